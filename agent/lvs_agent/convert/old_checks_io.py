@@ -42,7 +42,7 @@ def ask(question: Question) -> Answer:
         return run(question)
     except (OSError, EOFError, ValueError, http.client.HTTPException, ftplib.Error, poplib.error_proto) as error:
         return Answer(False, str(error) or type(error).__name__)
-    except (imaplib.IMAP4.error, smtplib.SMTPException, subprocess.TimeoutExpired, re.error) as error:
+    except (imaplib.IMAP4.error, subprocess.TimeoutExpired, re.error) as error:
         return Answer(False, str(error) or type(error).__name__)
 
 

@@ -38,7 +38,7 @@ def stand(document: Any) -> Stand:
     if not isinstance(document, dict):
         raise ValueError("a share is no mapping")  # noqa: TRY004 - as for every other fault in a message
     weight, view, master = (document.get(name, usual) for name, usual in vars(Stand()).items())
-    if type(weight) is not int or not 0 <= weight <= MOST_WEIGHT or type(view) is not str or type(master) is not bool:
+    if (type(weight), type(view), type(master)) != (int, str, bool) or not 0 <= weight <= MOST_WEIGHT:
         raise ValueError("a share of another form")
     return Stand(weight, view, master)
 

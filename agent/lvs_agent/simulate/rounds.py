@@ -31,23 +31,23 @@ def _rounds(servers: Sequence[Server]) -> Iterator[str]:
     """
     divisor = gcd(*(server.weight for server in servers))
     top = max(server.weight for server in servers) - divisor + 1
-    bar = _first_bar(servers)
+    current_weight = _first_current_weight(servers)
     while True:
-        yield from (server.name for server in servers if server.weight >= bar)
-        bar -= divisor
-        if bar <= 0:
-            bar = top
+        yield from (server.name for server in servers if server.weight >= current_weight)
+        current_weight -= divisor
+        if current_weight <= 0:
+            current_weight = top
 
 
-def _first_bar(servers: Sequence[Server]) -> int:
+def _first_current_weight(servers: Sequence[Server]) -> int:
     """The threshold after the servers were added to the table one by one, the last in the list first."""
-    bar = divisor = greatest = 0
+    current_weight = divisor = greatest = 0
     for server in reversed(servers):
         divisor, greatest = gcd(divisor, server.weight), max(greatest, server.weight)
         step = divisor or 1
         top = greatest - step + 1
-        if bar > top or not bar:
-            bar = top
+        if current_weight > top or not current_weight:
+            current_weight = top
         elif step > 1:
-            bar = bar // step * step + 1
-    return bar
+            current_weight = current_weight // step * step + 1
+    return current_weight

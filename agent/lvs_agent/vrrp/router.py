@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, FrozenSet, Hashable, Optional, Tuple
 
 if TYPE_CHECKING:
+    # pylint: disable-next=useless-import-alias
     from dataclasses import replace as replace  # noqa: PLC0414 - for the other modules of this package
 
 LEAD = 0.0005

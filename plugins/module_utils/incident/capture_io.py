@@ -117,8 +117,8 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
         )
     except OSError as error:
         raise CaptureError(f"tcpdump: {error.strerror}") from error
-    assert program.stdout is not None
-    assert program.stderr is not None
+    if program.stdout is None or program.stderr is None:
+        raise AssertionError("both are pipes")
     found, said = bytearray(), bytearray()
     output, errors = program.stdout.fileno(), program.stderr.fileno()
 

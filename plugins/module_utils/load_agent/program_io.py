@@ -344,7 +344,8 @@ def first_line(command: Sequence[str]) -> bytes:
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
         command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, start_new_session=True
     ) as process:
-        assert process.stdout is not None
+        if process.stdout is None:
+            raise AssertionError("it is a pipe")
         try:
             while b"\n" not in said and len(said) < MOST_LINE:
                 if not select.select([process.stdout], [], [], max(0.0, end - time.monotonic()))[0]:
@@ -370,7 +371,7 @@ class Server:
 
     async def meet(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         """One connection, from its beginning to its end."""
-        address = str((writer.get_extra_info("peername") or ("",))[0]).split("%")[0]
+        address = str((writer.get_extra_info("peername") or ("",))[0]).partition("%")[0]
         address = address.removeprefix("::ffff:")
         if self._welcome(address):
             self._open[address] += 1
