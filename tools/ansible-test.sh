@@ -24,6 +24,7 @@ VENV=${VENV:-$top/.venv}  # whose ansible-test it is
 # Behind the first folder (the virtual environment), before whatever shims follow.
 PATH=${PATH%%:*}:$PYTHONS:${PATH#*:}
 export PATH
+unset PYTHONDONTWRITEBYTECODE  # the test `import` would compile module_utils anew for every module
 # Sanity is asked of what the collection ships: without what galaxy.yml keeps out of it. The tests need their own files.
 case $1 in sanity) ships="python3 $top/tools/shipped.py galaxy.yml" ;; *) ships=cat ;; esac
 (cd "$top" && git ls-files -z --cached --others --exclude-standard | $ships | xargs -0 cp --parents -P -t "$tree")

@@ -55,7 +55,9 @@ class Run:
         self.out = Path(tempfile.mkdtemp(prefix=f"lvs-lab-{mark.name}-"))
         self.reports: Dict[str, List[pytest.TestReport]] = {}
         self._read = 0
-        inner = [sys.executable, "-m", "pytest", "-q", "-p", "no:xdist", "--rootdir", str(self.config.rootpath)]
+        # Without plugins and their options: a guest takes seconds to import them.
+        inner = ["env", "PYTEST_DISABLE_PLUGIN_AUTOLOAD=1", sys.executable, "-m", "pytest", "-q", "-o", "addopts="]
+        inner += ["-p", "no:cacheprovider", "--rootdir", str(self.config.rootpath)]
         inner += [str(self.config.rootpath / nodeid) for nodeid in (item.nodeid for item in items)]
         if mark.name == "uml":
             memory = str(mark.kwargs.get("mem", MEMORY))
