@@ -200,16 +200,23 @@ def _local_nodes(
     master has sent to it."""
     for host in local_nodes(documents, inventory) if len(directors) > 1 else ():
         methods = {one["lvs_method"] for one in real_server_plan.services(documents[host], inventory.addresses(host))}
+        daemon = effective.global_defs(documents[host]).lvs_sync_daemon
         if "NAT" in methods:
             yield (
                 f"{host}: error[local-node-nat]: a director cannot be a real server by NAT: as a backup it would answer"
                 " past the master\n  help: use DR or TUN, or other real servers"
             )
-        elif effective.global_defs(documents[host]).lvs_sync_daemon is None:
+        elif daemon is None:
             yield (
                 f"{host}: error[local-node-loop]: a director that is a real server needs lvs_sync_daemon: only then"
                 " does the kernel keep a backup from sending on what the master has sent it (net.ipv4.vs.backup_only)\n"
                 "  help: global_defs: {lvs_sync_daemon: INTERFACE INSTANCE}"
+            )
+        elif daemon.instance is None or any(one.active_active for one in documents[host].vrrp_instances):
+            yield (
+                f"{host}: error[local-node-both-daemons]: a director that is a real server forwards nothing while its"
+                " backup sync daemon runs (net.ipv4.vs.backup_only), and here it would always run\n"
+                "  help: name an instance in lvs_sync_daemon, and do without active_active"
             )
 
 

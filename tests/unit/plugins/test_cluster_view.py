@@ -110,6 +110,7 @@ def local(method, **more):
     ("cluster", "code"),
     [
         (local("DR"), "local-node-loop"),
+        (local("DR", global_defs={"lvs_sync_daemon": "eth0"}), "local-node-both-daemons"),
         (local("NAT"), "local-node-nat"),
         (local("DR", global_defs={"lvs_sync_daemon": "eth0 V"}), None),
     ],
