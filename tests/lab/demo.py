@@ -15,6 +15,7 @@ from __future__ import annotations
 import argparse
 import os
 import re
+import secrets
 import subprocess
 import sys
 import time
@@ -50,6 +51,7 @@ class Demo:
     def __init__(self, screen: Screen, cluster: Cluster, engine: str) -> None:
         self.screen, self.cluster, self.engine = screen, cluster, engine
         self.plays = 0
+        self.peer_key = secrets.token_hex(16)
 
     def play(self, what: str, **variables: object) -> Tuple[bool, Dict[str, int], float]:
         """Play playbooks/site.yml: whether all went well, changes for each host, seconds."""
@@ -57,7 +59,7 @@ class Demo:
         log = FOLDER / f"play-{self.plays}.log"
         command = [sys.executable, "-m", "ansible", "playbook", "playbooks/site.yml"]
         command += ["-i", f"{FOLDER}/inventory.ini", "-i", str(HERE / "demo" / "inventory.yml")]
-        for name, value in {"director_engine": self.engine, **variables}.items():
+        for name, value in {"director_engine": self.engine, "peer_key": self.peer_key, **variables}.items():
             command += ["-e", f"{name}={value}"]
         environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_FORCE_COLOR="0", PYTHONUNBUFFERED="1")
         start = time.monotonic()
@@ -180,6 +182,9 @@ def lose_director(demo: Demo) -> None:
     blackout = poller.blackout(cut)
     figure = f"{blackout:.2f} s, {poller.failed(cut)} requests failed, then d2 serves"
     screen.line("d1's power cut, blackout", figure, taken is not None and blackout < TAKEOVER_LIMIT)
+    poller.stop()
+    # This client waits as a real one does, so that a booting host on the same processors fails no request.
+    poller = Poller(None, VIP, every=0.01, timeout=5)
     start = time.monotonic()
     with screen.work("d1 boots"):
         demo.cluster.boot("d1")
@@ -190,9 +195,9 @@ def lose_director(demo: Demo) -> None:
     poller.stop()
     blackout, asked = poller.blackout(start), len(poller.since(start))
     screen.line("d1 back, takes over", "never" if back is None else f"{took:.1f} s after power on", back is not None)
-    # A director that returns takes the address from one that serves: that is a second failover, and nopreempt spares it.
-    cost = f"{poller.failed(start)} of {asked} requests failed, blackout {blackout:.2f} s (none with nopreempt)"
-    screen.line("what its return cost", cost, blackout < TAKEOVER_LIMIT)
+    cost = f"{poller.failed(start)} of {asked} requests failed, longest pause {blackout:.2f} s"
+    held = not poller.failed(start) if demo.engine == "agent" else blackout < TAKEOVER_LIMIT
+    screen.line("what its return cost", cost, held)
     answers = demo.ask()
     screen.line(f"{REQUESTS} requests through d1", spread(answers), set(answers) == set(REAL))
 
