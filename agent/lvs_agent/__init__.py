@@ -25,7 +25,7 @@ Each child has one channel to the parent (`parent/channel.py`). A message is a t
 
     to a child        reload DOCUMENT, status NUMBER, stop KEEP, ping
                       journal, vrrp, bfd_states, mastership_requests: facts that it needs (`ChildKind.hears`)
-                      begin AFTER_ANOTHER, announce ROUTER (vrrp)
+                      begin AFTER_ANOTHER, announce ROUTER, advertise ROUTER (vrrp); taking_over (peers)
                       returning (peers), settled (checker asked, peers told), returned, give_way (vrrp): when a
                       director that comes back may take over
                       mastership, drain: a command of an operator, with the number of its answer

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
@@ -17,23 +18,32 @@ from agent_cluster import LOAD, Load
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
 
+from lvs_agent.control import unix
+
 VIP, GATE = "10.0.0.100", "10.1.0.100"
 FLUSH = 2.5
 """Seconds after which the kernel's master daemon has told the others of a connection."""
 HELD_PROGRAM = str(Path(__file__).parent / "held.py")
 LINK = """    @lvs_agent peer 10.0.0.{peer}
     @lvs_agent peer_key 0123456789abcdef0123456789abcdef
-    @lvs_agent peer_wait 30
+    @lvs_agent peer_wait 200
 """
 CONF = """global_defs {{
     lvs_sync_daemon eth0 VI_1 id 7
 {link}}}
+track_file bonus {{
+    file {folder}/bonus
+    init_file 0
+}}
 vrrp_instance VI_1 {{
     interface eth0
     virtual_router_id 51
     priority {priority}
     version 3
     advert_int 0.3
+    track_file {{
+        bonus
+    }}
     virtual_ipaddress {{
         10.0.0.100/24
         10.1.0.100/24 dev eth1
@@ -72,12 +82,14 @@ class Director(Host):
         self.folder, self.file = Path("/run") / name, f"/run/{name}.log"
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir()
+        Path(self.file).unlink(missing_ok=True)
 
     def up(self, method: str, engine: str) -> None:
         subnet = "10.1.0" if method == "NAT" else "10.0.0"
         link = LINK.format(peer=3 - self.last) if engine == "agent" else ""
         services = "".join(SERVICE.format(port=port, method=method, subnet=subnet) for port in (80, 8080))
-        (self.folder / "conf").write_text(CONF.format(link=link, priority=self.priority) + services)
+        head = CONF.format(link=link, priority=self.priority, folder=self.folder)
+        (self.folder / "conf").write_text(head + services)
         words = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-D")
         words += ("--socket", f"{self.folder}/control.sock")
         if engine == "keepalived":
@@ -95,6 +107,9 @@ class Director(Host):
             except OSError:
                 continue
         self.close()
+
+    def status(self) -> dict:
+        return unix.ask({"command": "status"}, f"{self.folder}/control.sock", 30)["status"]
 
     def log(self) -> str:
         path = Path(self.file)
@@ -127,6 +142,24 @@ class Lab:
 
     def cut(self, name: str) -> None:
         self.directors.pop(name).cut()
+
+    @contextlib.contextmanager
+    def pair(self, method: str, engine: str):
+        """Boot both directors; d1 is the master. Afterwards their logs are printed and their power is cut."""
+        self.prepare(method, engine)
+        try:
+            d1 = self.boot("d1")
+            assert wait(lambda: d1.has(VIP) and len(d1.real_servers()) == 4, 60) is not None
+            d2 = self.boot("d2")
+            assert wait(
+                lambda: len(d2.real_servers()) == 4 and "backup" in d2.run("ipvsadm", "-l", "--daemon"), 60, 0.2
+            )
+            yield d1, d2
+        finally:
+            self.client.kill()
+            for name in list(self.directors):
+                print(f"--- {name}\n{self.directors[name].log()[-9000:]}")
+                self.cut(name)
 
     def prepare(self, method: str, engine: str) -> None:
         self.method, self.engine = method, engine
@@ -182,13 +215,8 @@ class Steps:
 
 def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int) -> list:
     """The master is killed, returns and takes over, the other one is killed and returns, and so on: what it cost."""
-    lab.prepare(method, engine)
-    steps = None
-    try:
-        d1 = lab.boot("d1")
-        assert wait(lambda: d1.has(VIP) and len(d1.real_servers()) == 4, 60) is not None
-        d2 = lab.boot("d2")
-        assert wait(lambda: len(d2.real_servers()) == 4, 60) is not None
+    with lab.pair(method, engine) as booted:
+        d1, d2 = booted
         steps, found = Steps(lab, held, rate), []
         time.sleep(FLUSH)
         steps.begin()
@@ -211,9 +239,3 @@ def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int) -> list
         assert wait(lambda: d2.has(VIP), 20) is not None
         found.append(steps.end("the master is killed again"))
         return found
-    finally:
-        if steps is not None:
-            lab.client.stop(steps.program, signal.SIGKILL)
-        for name in list(lab.directors):
-            print(f"--- {name}\n{lab.directors[name].log()[-9000:]}")
-            lab.cut(name)

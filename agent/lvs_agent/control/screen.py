@@ -106,6 +106,31 @@ def _troubles(screen: Screen, status: Mapping[str, Any]) -> Iterator[str]:
         yield screen.paint("! ", "bad") + text
 
 
+def _link_troubles(status: Mapping[str, Any]) -> List[str]:
+    found = []
+    peers = status.get("peers") or {}
+    held = (status.get("vrrp") or {}).get("returning") or {}
+    if held and peers.get("waits_for"):
+        left = max(each["seconds_left"] for each in held.values())
+        waits = ", ".join(peers["waits_for"])
+        found.append(f"{', '.join(held)}: holds back, for {left:.0f} s at most; it waits for {waits}")
+    for name, director in (peers.get("directors") or {}).items():
+        if not director["answers"]:
+            found.append(f"the director {name} does not answer: {director['trouble']}")
+        elif not director["same_services"]:
+            found.append(f"the director {name} has other virtual services: connections are not handed over")
+        found += [
+            f"the director {name} is MASTER of {router} too: adverts do not arrive; lvs-agent segment shows where"
+            for router in director.get("both_master", ())
+        ]
+    if peers.get("gives_way"):
+        found.append(f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and gives way")
+    for address, share in (peers.get("shares") or {}).items():
+        if share["trouble"]:
+            found.append(f"{address}: {share['trouble']}")
+    return found
+
+
 def troubles(status: Mapping[str, Any]) -> List[str]:
     """The problems to show first; empty if there are none."""
     found: List[str] = []
@@ -123,20 +148,7 @@ def troubles(status: Mapping[str, Any]) -> List[str]:
     for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
         if instance["faults"]:
             found.append(f"{name} is in FAULT: {', '.join(instance['faults'])}")
-    peers = status.get("peers") or {}
-    held = (status.get("vrrp") or {}).get("returning") or {}
-    if held and peers.get("waits_for"):
-        left = max(each["seconds_left"] for each in held.values())
-        waits = ", ".join(peers["waits_for"])
-        found.append(f"{', '.join(held)}: holds back, for {left:.0f} s at most; it waits for {waits}")
-    for name, director in (peers.get("directors") or {}).items():
-        if not director["answers"]:
-            found.append(f"the director {name} does not answer: {director['trouble']}")
-        elif not director["same_services"]:
-            found.append(f"the director {name} has other virtual services: connections are not handed over")
-    for address, share in (peers.get("shares") or {}).items():
-        if share["trouble"]:
-            found.append(f"{address}: {share['trouble']}")
+    found += _link_troubles(status)
     segment = status.get("segment") or {}
     found += [f"segment: {row['what']}; mend: {row['mend']}" for row in segment.get("findings", ())]
     if segment.get("failed"):

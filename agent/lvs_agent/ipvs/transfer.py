@@ -77,9 +77,8 @@ class Ways:
         return _Way((exact or same or entry.destinations)[0].forward, mark)
 
 
-def records(found: Iterable[Connection], table: Table) -> Iterator[sync.Record]:
+def records(found: Iterable[Connection], ways: Ways) -> Iterator[sync.Record]:
     """The sync records of these connections, without those whose service is not in the table."""
-    ways = Ways(table)
     for one in found:
         way = ways.find(one)
         if way is None or one.protocol not in PROTOCOLS:

@@ -7,13 +7,13 @@ from __future__ import annotations
 import logging
 import os
 import subprocess
-from typing import Tuple
+from typing import Optional, Set, Tuple
 
 from .quiet import Quiet, iptables_removal, nft_removal
 
 log = logging.getLogger("peers")
 
-PATIENCE = 2.0
+PATIENCE = 5.0
 _PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
 _RESTORE: Tuple[Tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
@@ -26,21 +26,31 @@ class Rules:
 
     def __init__(self) -> None:
         self._by: Tuple[str, ...] = ()
+        """The programs that may have set rules."""
+        self._failing: Set[str] = set()
+        """The programs that refused the rules while another one worked."""
 
     def set(self, wanted: Quiet) -> None:
         """Set the rules. If no program works, log that connections a few seconds old may break at the switch."""
         self.remove()
         if not wanted.addresses:
             return
-        if _run(("nft", wanted.nft())):
-            self._by = ("nft",)
+        if self._set(("nft", wanted.nft())):
             return
         for programs in _RESTORE:
             texts = [wanted.iptables(wide=wide) for wide in (False, True)]
-            if all(not text or _run((program, "--noflush"), text) for program, text in zip(programs, texts)):
-                self._by = tuple(program for program, text in zip(programs, texts) if text)
+            if all(not text or self._set((program, "--noflush"), text) for program, text in zip(programs, texts)):
                 return
+        self._failing.clear()
         log.warning("neither nft nor iptables works here: connections that began in this moment may break")
+
+    def _set(self, words: Tuple[str, ...], text: str = "") -> bool:
+        worked = False if words[0] in self._failing else _run(words, text)
+        if worked is False:
+            self._failing.add(words[0])
+        else:
+            self._by += words[:1]
+        return bool(worked)
 
     def remove(self) -> None:
         """Remove the rules."""
@@ -52,7 +62,8 @@ class Rules:
                 _run((program, "--noflush"), iptables_removal())
 
 
-def _run(words: Tuple[str, ...], text: str = "") -> bool:
+def _run(words: Tuple[str, ...], text: str = "") -> Optional[bool]:
+    """Whether the program succeeded; None if it took too long, so that this is not known."""
     try:
         done = subprocess.run(
             words,
@@ -65,7 +76,7 @@ def _run(words: Tuple[str, ...], text: str = "") -> bool:
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         log.debug("%s: %s", words[0], error)
-        return False
+        return False if isinstance(error, OSError) else None
     if done.returncode:
         log.debug("%s: %s", words[0], done.stderr.decode(errors="replace").strip())
     return done.returncode == 0

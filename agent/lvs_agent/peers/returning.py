@@ -62,8 +62,12 @@ def there(peer: Peer, now: float) -> bool:
     return now - peer.heard < SILENCE
 
 
-def waits(here: Said, peers: Mapping[str, Peer], since: float, now: float, *, syncs: bool = False) -> Tuple[str, ...]:
-    """What this director still waits for; empty if it can take over. syncs: lvs_sync_daemon is configured here."""
+def waits(
+    here: Said, peers: Mapping[str, Peer], since: float, now: float, *, syncs: bool = False, pings: bool = False
+) -> Tuple[str, ...]:
+    """What this director still waits for; empty if it can take over. syncs: lvs_sync_daemon is configured here.
+    pings: it is not decided yet whether another director reaches more ping nodes.
+    """
     found = []
     serving = False
     for name, peer in peers.items():
@@ -78,6 +82,8 @@ def waits(here: Said, peers: Mapping[str, Peer], since: float, now: float, *, sy
                 found.append(f"the connections of {name}")
         elif not here.master and not peer.said.returning:
             found.append(f"{name} to become MASTER, or this one")
+    if serving and pings:
+        found.append("the answers of the ping nodes")
     if serving and syncs and here.syncid < 0:
         found.insert(0, "the sync daemon of this host")
     if serving and not here.settled:

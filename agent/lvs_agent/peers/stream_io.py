@@ -248,7 +248,7 @@ def _listen(port: int) -> socket.socket:
     try:
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         sock.bind((where, port))
-        sock.listen(16)
+        sock.listen(1024)
         sock.setblocking(False)
     except OSError:
         sock.close()

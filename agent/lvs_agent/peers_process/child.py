@@ -39,6 +39,7 @@ def run(channel: Channel, document: Any, _carried: Mapping[str, str]) -> int:
             "vrrp": directors.hear,
             "settled": lambda settled: directors.settled(settled=settled),
             "returning": directors.returning,
+            "taking_over": directors.taking_over,
             "mastership_requests": directors.requested,
         },
     )

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, List
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
 from ..parent.life_io import inside
-from ..peers import reach, returning
+from ..peers import reach, returning, two_masters
 from ..peers.quiet import Quiet
 from ..peers.quiet_io import Rules
 from ..peers.returning import Peer, Said
@@ -42,6 +42,8 @@ FEW = 50
 """If a request gives no more than so many new connections, all count as transferred."""
 ROUNDS = 10
 """The most requests to a director while each gives more than FEW new connections."""
+SLOW = 2.0
+"""Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
 AFTER = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after the takeover at which to request connections that began on the old master in the meantime."""
 HELD = 3.0
@@ -58,6 +60,7 @@ class Taken:
     connections: int = 0
     lacking: int = 0
     asking: bool = False
+    asked_at: float = 0.0
     last: bool = False
     """Whether the present request is the last one before the takeover."""
 
@@ -78,6 +81,9 @@ class Directors:
         self.missing = samples.Missing(loop, self._connections)
         self._sampled = float("-inf")
         self.reach = reach.Reach()
+        self.both_master: Dict[str, Mapping[str, float]] = {}
+        """By director: since when each virtual router is MASTER there and here."""
+        self._quiet_since = float("-inf")
         self._name = os.urandom(NAME)
         self._quiet = Rules()
         self._states: Dict[str, str] = {}
@@ -145,10 +151,23 @@ class Directors:
 
     def hear(self, states: Dict[str, str]) -> None:
         """Take the states of the virtual routers."""
-        self._states = states
+        before, self._states = self._masters(), states
         self.sharing.follow(states)
-        if self._serves() is not self.here.master:
+        if self._masters().keys() - before.keys():
+            self.taking_over()
+        if self._serves() is not self.here.master or self._masters() != before:
             self._turn(self.loop.now())
+
+    def _masters(self) -> Dict[str, str]:
+        """By name, what identifies each virtual router that is MASTER here."""
+        routers = self.plan.routers if self.plan is not None else ()
+        return {name: identity for name, identity in routers if self._states.get(name) == "MASTER"}
+
+    def taking_over(self) -> None:
+        """A virtual router is about to become MASTER, or has just done so: get the newest connections."""
+        serving = any(self.peers[name].said.master for name in self._answering())
+        if serving and self.plan is not None and self.plan.syncs and self.loop.now() - self._quiet_since > AFTER[-1]:
+            self._fetch()
 
     def _serves(self) -> bool:
         """Whether a virtual router is MASTER here, or this director accepts clients of a shared address."""
@@ -183,11 +202,12 @@ class Directors:
             self._end_return()
         if self._since is not None:
             self._look_for_daemon()
-            if not self.here.settled:
-                self.tell(("to", "checker", ("settled",)))
+        if not self.here.settled:
+            self.tell(("to", "checker", ("settled",)))
         self._compare_reach(now)
         if now - self._sampled >= samples.EVERY and not self.here.master and self._since is None:
             self._sampled = now
+            self._look_for_daemon()
             for name, caller in self.callers.items():
                 if caller.stream is not None and self.peers[name].said.master and self.here.syncid >= 0:
                     _send(caller.stream, {"ask": "sample"})
@@ -196,7 +216,7 @@ class Directors:
         self.loop.wake("turn", now + (SELDOM if self._since is None else OFTEN), self._turn)
 
     def _state(self) -> Dict[str, Any]:
-        return {"said": self.here.told(), **self.sharing.told()}
+        return {"said": self.here.told(), "masters": list(self._masters().values()), **self.sharing.told()}
 
     def _tell_state(self) -> None:
         self.here = replace(self.here, master=self._serves())
@@ -216,7 +236,10 @@ class Directors:
 
     def _compare_reach(self, now: float) -> None:
         """Check whether another director reaches more ping nodes."""
-        if self.plan is None or not self.plan.nodes or now < self.nodes.since:
+        if self.plan is None or not self.plan.nodes:
+            self.reach = reach.Reach()
+            return
+        if now < self.nodes.since:
             return
         self.here = replace(self.here, reached=self.nodes.reached())
         able = [
@@ -225,10 +248,11 @@ class Directors:
             if returning.there(peer, now) and peer.said.settled and not peer.said.returning
         ]
         before, self.reach = self.reach, reach.judge(self.reach, self.here.reached, able, now)
-        if self.reach.gives_way is not before.gives_way:
-            gives = self.reach.gives_way
+        gives = self.reach.gives_way
+        if gives is not before.gives_way:
             what = "gives way to one that reaches more" if gives else "reaches as many as the others again"
             log.warning("this director reaches %d of %d ping nodes: %s", self.here.reached, len(self.plan.nodes), what)
+        if gives or before.gives_way:
             self.tell(("to", "vrrp", ("give_way", gives)))
 
     def _judge(self, now: float) -> None:
@@ -237,10 +261,10 @@ class Directors:
         for name, peer in self.peers.items():
             if returning.wanted(self.here, peer, now):
                 self._ask(name)
-        before, self.waits = (
-            self.waits,
-            returning.waits(self.here, self.peers, self._since, now, syncs=self.plan is not None and self.plan.syncs),
-        )
+        self._compare_reach(now)
+        syncs, before = self.plan is not None and self.plan.syncs, self.waits
+        pings = now < self.nodes.since or self.reach.since is not None
+        self.waits = returning.waits(self.here, self.peers, self._since, now, syncs=syncs, pings=pings)
         if self.waits:
             for taken in self.taken.values():
                 taken.last = False
@@ -280,6 +304,7 @@ class Directors:
     def _be_quiet(self) -> None:
         """Drop packets of connections that may be on their way to this director."""
         self._quiet.set(self.plan.quiet if self.plan is not None else Quiet())
+        self._quiet_since = self.loop.now()
         self.loop.wake("quiet", self.loop.now() + AFTER[-1] + 1.0, lambda _now: self._quiet.remove())
 
     def _ask_later(self, names: Iterable[str]) -> None:
@@ -316,7 +341,7 @@ class Directors:
         caller, taken = self.callers.get(name), self.taken.setdefault(name, Taken())
         if taken.asking or caller is None or caller.stream is None or self._daemon is None:
             return
-        taken.asking, taken.last = True, last
+        taken.asking, taken.last, taken.asked_at = True, last, self.loop.now()
         _send(caller.stream, {"ask": "connections", "syncid": self._daemon.syncid})
 
     def _ask_again(self, name: str, _now: float) -> None:
@@ -330,7 +355,9 @@ class Directors:
 
         def compared(lacking: int) -> None:
             taken.lacking, taken.asking = lacking, False
-            if count <= FEW or taken.rounds >= ROUNDS:
+            slow = self.loop.now() - taken.asked_at > SLOW
+            taken.last = taken.last or slow
+            if count <= FEW or taken.rounds >= ROUNDS or slow:
                 self.peers[name] = replace(self.peers[name], given=True)
             self._judge(self.loop.now())
 
@@ -392,6 +419,7 @@ class Directors:
         try:
             told = json.loads(body)
             if "said" in told:
+                self._compare_masters(name, frozenset(told.get("masters", ())))
                 self._on_state(name, returning.said(told["said"]))
                 if "shares" in told:
                     self.sharing.hear(name, told)
@@ -411,6 +439,16 @@ class Directors:
             log.debug("no list of connections: %s", error)
         except (ValueError, TypeError, AttributeError) as error:
             log.warning("%s says what is not understood here: %s", name, error)
+
+    def _compare_masters(self, name: str, identities: FrozenSet[str]) -> None:
+        now, ours = self.loop.now(), self._masters()
+        theirs = {router for router, identity in ours.items() if identity in identities}
+        silent = not returning.there(self.peers[name], now)
+        found = two_masters.compare(self.both_master.get(name, {}), ours.keys(), theirs, now, was_silent=silent)
+        self.both_master[name] = found.both
+        for message, routers in (("advertise", found.advertise), ("announce", found.announce)):
+            for router in routers:
+                self.tell(("to", "vrrp", (message, router)))
 
     def _on_state(self, name: str, said: Said) -> None:
         now, before = self.loop.now(), self.peers[name]

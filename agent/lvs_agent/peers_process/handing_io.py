@@ -10,6 +10,7 @@ missing ones.
 from __future__ import annotations
 
 import collections
+import itertools
 import logging
 import socket
 import struct
@@ -34,7 +35,7 @@ SETTLE = 0.02
 """Seconds until the kernel has entered received connections in its table."""
 TRIES = 3
 """The most attempts for connections that did not arrive."""
-_STEP = 50
+_LINES = 300
 """Lines of the table between two checks of the time."""
 
 
@@ -66,8 +67,8 @@ class Giver:
         count = 0
         seen: Set[str] = set()
 
-        def new() -> Iterator[str]:
-            for line in file:
+        def new(lines: List[str]) -> Iterator[str]:
+            for line in lines:
                 words = line.rsplit(None, 1)  # the last word of most lines is the remaining time
                 head = words[0] if words else ""
                 seen.add(head)
@@ -76,10 +77,11 @@ class Giver:
 
         def steps() -> Iterator[bool]:
             nonlocal count
-            found = transfer.records(connections.read(new()), table)
-            for datagram in sync.datagrams(syncid, found, LENGTH):
-                count += datagram[4]
-                self._stream.send(b"D" + datagram)
+            ways = transfer.Ways(table)
+            while lines := list(itertools.islice(file, _LINES)):
+                for datagram in sync.datagrams(syncid, transfer.records(connections.read(new(lines)), ways), LENGTH):
+                    count += datagram[4]
+                    self._stream.send(b"D" + datagram)
                 yield self._stream.full
 
         def over() -> None:
@@ -150,7 +152,9 @@ class Taker:
                 yield False
             for number, one in enumerate(listed(self._table)):
                 lacking.pop(transfer.key(one), None)
-                if number % _STEP == 0:
+                if not lacking:
+                    return
+                if number % _LINES == 0:
                     yield False
 
         def compared() -> None:

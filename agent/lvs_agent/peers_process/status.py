@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Dict
 
-from ..peers import returning
+from ..peers import returning, two_masters
 
 if TYPE_CHECKING:
     from .directors import Directors
@@ -36,6 +36,7 @@ def _director(here: Directors, name: str) -> Dict[str, Any]:
         "answers": answers,
         "trouble": "" if answers else why,
         **peer.said.told(),
+        "both_master": two_masters.lasting(here.both_master.get(name, {}), here.loop.now()) if answers else [],
         "same_services": peer.said.services == here.here.services,
         "connections_taken": taken.connections if taken is not None else 0,
     }

@@ -43,6 +43,8 @@ class Plan:
     """The network namespace of the IPVS table."""
     shared: Tuple[plan_shares.Shared, ...] = ()
     """The virtual routers whose addresses all directors serve."""
+    routers: Tuple[Tuple[str, str], ...] = ()
+    """The other virtual routers: the name in this file, and what identifies the router on every director."""
 
 
 def wanted(document: model.Document) -> bool:
@@ -71,7 +73,13 @@ def plan(document: model.Document) -> Plan:
         tuple(tuple(str(ip_address(each)) for each in node) for node in glob.ping_nodes),
         document.net_namespace_ipvs,
         plan_shares.plan(document),
+        tuple((one.name, _identity(one)) for one in document.vrrp_instances if not one.active_active),
     )
+
+
+def _identity(instance: model.VrrpInstance) -> str:
+    addresses = (item.address.partition("/")[0] for item in instance.virtual_ipaddress)
+    return f"{instance.virtual_router_id} {min(addresses, default=instance.name)}"
 
 
 def _quiet(document: model.Document, services: Services) -> Quiet:

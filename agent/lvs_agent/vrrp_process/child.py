@@ -70,6 +70,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
             "stop": stays.append,
             "returned": lambda switch: routers.returning.returned(switch=switch),
             "give_way": lambda gives: routers.returning.give_way(gives=gives),
+            "advertise": routers.advertise,
             "announce": routers.announce,
             "mastership": routers.mastership.ask,
             "mastership_requests": routers.mastership.resume,

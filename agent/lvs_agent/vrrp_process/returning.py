@@ -10,7 +10,7 @@ that a fault in that process cannot delay a takeover any longer.
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Set
+from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterable, Mapping
 
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
 from ..vrrp.planned import STANDBY
@@ -24,6 +24,10 @@ log = logging.getLogger("lvs-agent")
 
 AGAIN = 1.0
 """Seconds until the peers process is asked again: it may have been restarted."""
+VALID = 10.0
+"""Seconds for which the peers process's message to give way holds, and between two attempts to yield."""
+AHEAD = 1.0
+"""The most seconds before a preemption at which the peers process hears of it."""
 HEAR = 0.05
 """Seconds between two checks whether an advert of the present master has arrived."""
 
@@ -44,7 +48,9 @@ class Returning:
         self._until: Dict[str, float] = {}
         self._early: Dict[str, float] = {}
         """By router: the earliest time to preempt a master, from preempt_delay."""
-        self._gave_way: Set[str] = set()
+        self._gives_way = False
+        self._gave_way: Dict[str, float] = {}
+        """By router: when it last yielded to a director that reaches more ping nodes."""
 
     def hold(self, name: str) -> None:
         """Delay a router that starts or has left FAULT."""
@@ -52,11 +58,14 @@ class Returning:
         if not self.wait or router.settings.priority == OWNER or router.planned is not None or name in self._until:
             return
         now, delay = self._loop.now(), router.settings.preempt_delay
-        self._until[name] = until = now + (max(self.wait, delay + AGAIN) if delay else self.wait)
+        self._until[name] = now + (max(self.wait, delay + AGAIN) if delay else self.wait)
         self._early[name] = now + delay
         self._give(name, PlannedStandBy())
-        self._loop.wake(("returning", name), until, lambda _now: self._timed_out(name))
+        self._limit(name)
         self._ask_peers(now)
+
+    def _limit(self, name: str) -> None:
+        self._loop.wake(("returning", name), self._until[name], lambda _now: self._timed_out(name))
 
     def _ask_peers(self, now: float) -> None:
         if self._until:
@@ -102,35 +111,65 @@ class Returning:
                 self.hold(name)
 
     def _release(self, name: str, *, waiting: bool) -> None:
-        """End the delay: the router uses its configured priority again."""
+        """End the delay: the router uses its configured priority again, unless this director gives way."""
         if self._until.pop(name, None) is None:
             return
         self._early.pop(name, None)
         self._loop.wake(("returning", name), None, lambda _now: None)
         one = self._routers.get(name)
-        if one is not None and one.router.planned == STANDBY:
+        if one is None or one.router.planned != STANDBY:
+            return
+        if self._gives_way:
+            self._gave_way[name] = self._loop.now()
+        else:
             self._give(name, PlannedEnd(waiting=waiting))
 
-    def give_way(self, *, gives: bool) -> None:
-        """Yield to a director that reaches more of the outside targets (`gives`), or stop doing so.
+    def heard_lower(self, name: str) -> None:
+        """After an advert with a lower priority: tell the peers process shortly before the router preempts."""
+        router = self._routers[name].router
+        if not self.wait or router.state is not State.BACKUP or router.deadline is None:
+            return
 
-        A router stays MASTER if no other takes over.
+        def tell(_now: float) -> None:
+            if name in self._routers and self._routers[name].router.deadline == router.deadline:
+                self._tell(("to", "peers", ("taking_over",)))
+
+        self._loop.wake(("preempts", name), router.deadline - min(AHEAD, 2 * router.active_adver_interval), tell)
+
+    def give_way(self, *, gives: bool) -> None:
+        """Yield to a director that reaches more ping nodes (`gives`), or stop doing so. It ends unless it is repeated.
+
+        A router stays MASTER if no other takes over, and tries again later.
         """
+        now, self._gives_way = self._loop.now(), gives
+        self._loop.wake("give way", now + VALID if gives else None, lambda _now: self.give_way(gives=False))
         for name, one in list(self._routers.items()):
-            router = one.router
+            router, since = one.router, self._gave_way.get(name)
             if router.settings.priority == OWNER or name in self._until:
                 continue
-            if gives and router.planned is None and name not in self._gave_way:
-                self._give(name, PlannedStandBy())
-                self._gave_way.add(name)
-            elif not gives and name in self._gave_way:
-                self._gave_way.discard(name)
-                if router.planned == STANDBY:
+            if not gives:
+                if self._gave_way.pop(name, None) is not None and router.planned == STANDBY:
                     self._give(name, PlannedEnd())
+                continue
+            again = since is not None and now - since >= VALID
+            if (router.planned is None and (since is None or again)) or (again and router.state is State.MASTER):
+                self._give(name, PlannedStandBy())
+                self._gave_way[name] = now
 
-    def asked(self, names: Iterable[str]) -> None:
+    def rename(self, names: Mapping[str, str]) -> None:
+        """After a reload, forget removed routers and rename the others. names: new name by old name."""
+        for name in self._until:
+            self._loop.wake(("returning", name), None, lambda _now: None)
+        self._until, self._early, self._gave_way = (
+            {names[name]: time for name, time in times.items() if name in names}
+            for times in (self._until, self._early, self._gave_way)
+        )
+        for name in self._until:
+            self._limit(name)
+
+    def asked(self, names: Collection[str]) -> None:
         """An operator's request for these routers replaces their delay."""
-        self._gave_way -= set(names)
+        self._gave_way = {name: since for name, since in self._gave_way.items() if name not in names}
         gone = set(names) & set(self._until)
         for name in gone:
             del self._until[name], self._early[name]

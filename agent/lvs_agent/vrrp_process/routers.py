@@ -194,6 +194,7 @@ class Routers:
             self.routers[names[name]] = router
             self._wake(names[name])
         self.mastership.configure(names)
+        self.returning.rename(names)
 
     def _group_states(self) -> Dict[str, State]:
         """The states of sync groups whose members all run."""
@@ -377,11 +378,19 @@ class Routers:
             log.info("(%s) announces its addresses, as was asked", name)
             router.execute(Announce(router.plan.settings.addresses, 1), functools.partial(self._notify, name))
 
+    def advertise(self, name: str) -> None:
+        """Send an advert at once, if the router is MASTER and no planned switch is under way."""
+        one = self.routers.get(name)
+        if one is not None and one.router.state is State.MASTER and not (one.router.farewells or one.router.settle_at):
+            one.advertise(one.router.priority)
+
     # events
 
     def _on_advert(self, router: VirtualRouter, heard: packet.Heard, now: float) -> None:
         advert = heard.advert
         self._deliver(router.plan.name, AdvertReceived(advert.priority, advert.interval / 100, heard.source), now)
+        if advert.priority < router.router.priority:
+            self.returning.heard_lower(router.plan.name)
 
     def _due(self, name: str, _now: float = 0.0) -> None:
         router = self.routers.get(name)

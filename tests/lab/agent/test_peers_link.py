@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The link between two agents, over IPv4 and IPv6: who has the key answers, strangers and forgers change and delay
-nothing, and a director that returns holds back as long as it has to and no longer.
+nothing, the director that reaches the gateway serves, and two masters are told and ended.
 """
 
 from __future__ import annotations
@@ -18,24 +18,26 @@ import pytest
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
 
-from lvs_agent.control import unix
-from lvs_agent.peers.session import NAME, NUMBER, opening
+from lvs_agent.control import screen, unix
+from lvs_agent.peers.session import NAME, NUMBER, Session, opening
 from lvs_agent.plan.peers import PORT
 
-pytestmark = pytest.mark.netns(limit=120)
+pytestmark = pytest.mark.netns(limit=400)
 
+VIP = "10.0.0.100"
 KEY = "0123456789abcdef" * 2
 CONF = """global_defs {{
     @lvs_agent peer {peer}
     @lvs_agent peer_key {key}
     @lvs_agent peer_wait 20
-}}
+{more}}}
 vrrp_instance VI_1 {{
     interface eth0
     virtual_router_id 51
     priority {priority}
     version 3
     advert_int 0.2
+    garp_master_delay 0
     virtual_ipaddress {{
         10.0.0.100/24
     }}
@@ -50,7 +52,8 @@ class Director(Host):
         self.conf, self.socket = f"/run/{name}.conf", f"/run/{name}/control.sock"
 
     def up(self, **facts: object) -> None:
-        Path(self.conf).write_text(CONF.format(**{"key": KEY, **facts}))
+        Path(f"/run/{self.name}.log").write_text("")
+        Path(self.conf).write_text(CONF.format(**{"key": KEY, "more": "", **facts}))
         words = ("run", "-n", "-l", "-D", "-f", self.conf, "--socket", self.socket)
         self.program = self.start(
             "env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", *words, log=f"/run/{self.name}.log"
@@ -105,22 +108,80 @@ def test_another_key_is_nobody(pair):
 
 
 def test_forgers_change_and_delay_nothing(pair):
-    """From the other director's own address: strangers are not even read."""
+    """From the other director's own address, as strangers are not even read: ten messages on each connection."""
     d1, d2 = pair
     d2.up(peer="10.0.0.1", priority=100)
     d1.up(peer="10.0.0.2", priority=150)
     assert wait(lambda: d1.vrrp() == "MASTER" and d2.other().get("answers"), 30) is not None
+    ours = opening(os.urandom(NAME), os.urandom(NUMBER))
+    earlier = Session(KEY.encode(), ours, caller=True)
+    earlier.receive(opening(os.urandom(NAME), os.urandom(NUMBER)))
+    replayed = b"".join(earlier.seal(b'{"said":{"services":"forged"}}') for _turn in range(10))
+    kinds = (replayed, replayed[:-7], replayed[:4] + os.urandom(len(replayed) - 4))
+    assert wait(lambda: d2.vrrp() == "BACKUP", 30) is not None
     before = d2.status()["vrrp"]["instances"]["VI_1"]["counters"]
-    forged, end = 0, time.monotonic() + 2
+    forged, start = 0, time.monotonic()
     with d1:
-        while time.monotonic() < end:
-            with contextlib.suppress(OSError), socket.create_connection(("10.0.0.2", PORT), 1) as one:
-                one.sendall(opening(os.urandom(NAME), os.urandom(NUMBER)) + os.urandom(200 if forged % 2 else 20))
+        for _turn in range(2000):
+            with contextlib.suppress(OSError), socket.create_connection(("10.0.0.2", PORT), 10) as one:
+                one.sendall(ours + kinds[forged % 3])
                 forged += 1
-    print(f"{forged / 2:.0f} forged connections a second")
+    print(f"{forged / (time.monotonic() - start):.0f} forged connections a second")
     status = d2.status()
     after = status["vrrp"]["instances"]["VI_1"]
+    print(f"the latest timer of VRRP: {status['vrrp']['lateness_seconds']} s")
     assert forged > 100
+    assert status["peers"]["directors"]["10.0.0.1"]["same_services"]
     assert (after["state"], after["counters"].get("transitions")) == ("BACKUP", before.get("transitions"))
     assert status["vrrp"]["lateness_seconds"] < 0.2
     assert wait(lambda: d2.other().get("answers") and d1.other().get("answers"), 10) is not None
+
+
+@pytest.fixture
+def gateway(pair):
+    made = Host("gateway")
+    plug(made, "eth0", "br0", "10.0.0.254/24")
+    yield made
+    made.close()
+
+
+def drop(host: Host, packets: str) -> None:
+    """Drop these packets when they arrive, and no others."""
+    chain = "add table ip lab; add chain ip lab in { type filter hook input priority 0; }; flush chain ip lab in"
+    host.run("nft", chain + (f"; add rule ip lab in {packets} drop" if packets else ""))
+
+
+def test_the_director_that_reaches_the_gateway_serves(pair, gateway):
+    d1, d2 = pair
+    node = "@lvs_agent ping_node 10.0.0.254\n"
+    drop(gateway, "ip saddr 10.0.0.1")
+    d2.up(peer="10.0.0.1", priority=100, more=node)
+    assert wait(lambda: d2.has(VIP), 30) is not None
+    d1.up(peer="10.0.0.2", priority=150, more=node)
+    assert wait(lambda: "gives way" in d1.log() and not d1.status()["vrrp"]["returning"], 40, 0.2) is not None
+    assert "-> MASTER" not in d1.log()
+    assert any("reaches 0 of 1 ping nodes" in line for line in screen.troubles(d1.status()))
+    drop(gateway, "")
+    assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 40, 0.2) is not None
+    drop(gateway, "ip saddr 10.0.0.1")
+    assert wait(lambda: d2.has(VIP) and not d1.has(VIP), 40, 0.2) is not None
+
+
+def test_clients_return_to_a_master_that_never_heard_the_second_one(pair, gateway):
+    d1, d2 = pair
+
+    def reaches(director: Director) -> bool:
+        return director.run("ip", "-br", "link", "show", "eth0").split()[2] in gateway.run("ip", "neigh", "show", VIP)
+
+    d1.up(peer="10.0.0.2", priority=150)
+    assert wait(lambda: d1.has(VIP), 30) is not None
+    d2.up(peer="10.0.0.1", priority=100)
+    assert wait(lambda: d2.vrrp() == "BACKUP" and d1.other().get("answers"), 30, 0.2) is not None
+    gateway.run("ping", "-c1", "-w10", VIP)
+    for each in pair:
+        drop(each, "ip protocol vrrp")
+    assert wait(lambda: reaches(d2), 30, 0.2) is not None
+    told = "the director 10.0.0.2 is MASTER of VI_1 too"
+    assert wait(lambda: told in " ".join(screen.troubles(d1.status())), 20, 0.2) is not None
+    drop(d2, "")
+    assert wait(lambda: reaches(d1) and not d2.has(VIP), 20, 0.2) is not None

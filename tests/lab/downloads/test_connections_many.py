@@ -4,12 +4,21 @@
 
 from __future__ import annotations
 
+import os
+import socket
+import time
+from pathlib import Path
+
 import pytest
-from kept import Lab, take_turns
+from kept import FLUSH, VIP, Lab, Steps, take_turns
+from netns import wait
 
-pytestmark = pytest.mark.uml(limit=900, mem="1024M")
+from lvs_agent.ipvs import sync
+from lvs_agent.ipvs.table import Forward
 
-HELD, RATE = 1000, 200
+pytestmark = pytest.mark.uml(limit=1500, mem="1024M")
+
+HELD, RATE, IDLE = 1000, 200, 100_000
 
 
 @pytest.fixture(scope="module")
@@ -30,3 +39,73 @@ def test_with_keepalived_those_who_are_idle_are_lost(lab):
     found = take_turns(lab, "DR", "keepalived", HELD, RATE)
     assert found[0]["lost"] == 0
     assert sum(row["lost"] for row in found) > 0
+
+
+def test_the_newest_connections_survive_a_preemption(lab):
+    with lab.pair("DR", "agent") as (d1, d2):
+        assert wait(lambda: "are here" in d2.log() and not d2.status()["vrrp"]["returning"], 60, 0.5) is not None
+        assert wait(lambda: "LVS" not in d2.run("iptables-legacy-save"), 60, 0.5) is not None
+        with lab.client:
+            young = [socket.create_connection((VIP, 80), 20) for _turn in range(10)]
+        (d2.folder / "bonus").write_text("100\n")
+        assert wait(lambda: d2.has(VIP) and not d1.has(VIP), 60, 0.2) is not None
+        for one in young:
+            with one:
+                one.sendall(b".")
+                assert all(one.recv(1) for _byte in range(16))
+
+
+def established(director) -> int:
+    """The connections to the port of the downloads, as the schedulers count them."""
+    rows = director.run("ipvsadm", "-Ln", "-t", f"{VIP}:80").splitlines()[3:]
+    return sum(int(row.split()[4]) for row in rows)
+
+
+def add_idle_connections(lab, director) -> None:
+    """Send them to the director's sync daemon, as another director would, until it has all."""
+    flags, wanted = sync.F_NOOUTPUT | Forward.DR, established(director) + IDLE
+    records = (
+        sync.Record(6, f"10.64.0.{n % 250}", 2000 + n // 250, VIP, 80, f"10.0.0.{11 + n % 2}", 80, flags, 1, 0, 900)
+        for n in range(IDLE)
+    )
+    datagrams = list(sync.datagrams(7, records, 1400))
+
+    def send() -> bool:
+        with lab.client, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as out:
+            out.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton("10.0.0.9"))
+            for datagram in datagrams:
+                out.sendto(datagram, ("224.0.0.81", 8848))
+                time.sleep(0.001)  # the pace that its buffer takes
+        return established(director) >= wanted
+
+    assert wait(send, 120) is not None
+
+
+def processor_time(director) -> float:
+    """The seconds that the peers process has used."""
+    words = Path(f"/proc/{director.status()['processes']['peers']['pid']}/stat").read_text().rpartition(")")[2].split()
+    return (int(words[11]) + int(words[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
+    with lab.pair("DR", "agent") as (_d1, d2):
+        steps = Steps(lab, HELD, RATE)
+        time.sleep(FLUSH)
+        lab.cut("d1")
+        assert wait(lambda: d2.has(VIP), 20) is not None
+        add_idle_connections(lab, d2)
+        used, start = processor_time(d2), time.monotonic()
+        steps.begin()
+        d1 = lab.boot("d1")
+        assert wait(lambda: "-> MASTER" in d1.log() and not d2.has(VIP), 300, 0.5) is not None
+        took = time.monotonic() - start
+        row = steps.end("it returns to 100,000 idle connections")
+        late = [each.status()["vrrp"]["lateness_seconds"] for each in (d1, d2)]
+        print(
+            f"{took:.1f} s from its start; processor {processor_time(d1):.1f} s and {processor_time(d2) - used:.1f} s"
+        )
+        print(f"the latest timers of VRRP, s: {late}")
+        assert "-> MASTER: the standby is over" in d1.log()
+        assert "waited long enough" not in d1.log()
+        assert established(d1) >= IDLE + HELD
+        assert (row["lost"], row["failed"]) == (0, {})

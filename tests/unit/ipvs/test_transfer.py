@@ -50,7 +50,7 @@ DR, OUT, IDLE, TEMPLATE = 3, sync.F_NOOUTPUT, sync.F_INACTIVE, sync.F_TEMPLATE
     ],
 )  # fmt: skip
 def test_one(line: str, flags: int, state: int, mark: int) -> None:
-    (found,) = transfer.records(read([HEAD, line]), TABLE)
+    (found,) = transfer.records(read([HEAD, line]), transfer.Ways(TABLE))
     assert (found.flags, found.state, found.fwmark) == (flags, state, mark)
     assert found.timeout == int(line.rsplit(maxsplit=1)[-1]) + 1
     (datagram,) = sync.datagrams(7, [found], 1400)
@@ -61,4 +61,4 @@ def test_one(line: str, flags: int, state: int, mark: int) -> None:
 
 def test_what_no_service_has_is_left_out() -> None:
     line = "TCP 0A000001 9C40 0A000099 0050 0A000099 0050 ESTABLISHED     899"
-    assert list(transfer.records(read([HEAD, line]), TABLE)) == []
+    assert list(transfer.records(read([HEAD, line]), transfer.Ways(TABLE))) == []

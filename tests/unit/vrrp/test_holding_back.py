@@ -173,3 +173,31 @@ def test_to_give_way_and_back() -> None:
     assert host.run(8) is State.BACKUP
     host.returning.give_way(gives=False)
     assert host.one.router.state is State.MASTER
+
+
+def test_giving_way_ends_when_the_peers_process_is_gone() -> None:
+    host = Host().start()
+    host.run(2.5)
+    host.returning.give_way(gives=True)
+    host.returning.returned(switch=True)
+    assert host.run(12) is State.BACKUP
+    assert host.run(13) is State.MASTER
+
+
+def test_the_time_limit_holds_for_a_renamed_router() -> None:
+    host = Host().start()
+    host.run(2.5)
+    host.returning._routers = {"W": host.one}
+    host.returning.rename({"V": "W"})
+    assert host.run(19.9) is State.BACKUP
+    assert host.run(20.1) is State.MASTER
+
+
+@pytest.mark.parametrize("preempt", [True, False])
+def test_the_peers_process_hears_of_a_preemption_before_it(preempt: bool) -> None:
+    host = Host(preempt=preempt)
+    host.give("V", Startup())
+    host.run(1)
+    host.returning.heard_lower("V")
+    assert host.run(3 if preempt else 10) is State.BACKUP
+    assert host.told == [("to", "peers", ("taking_over",))] * preempt
