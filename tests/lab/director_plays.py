@@ -70,7 +70,7 @@ class Play:
         command += ["-i", f"{cluster.folder}/inventory.ini", "-i", str(inventory), *arguments]
         environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_FORCE_COLOR="0")
         self.process = subprocess.Popen(
-            [*command, "-e", json.dumps(variables)],
+            cluster.inside([*command, "-e", json.dumps(variables)]),
             cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             text=True, start_new_session=True,
         )  # fmt: skip

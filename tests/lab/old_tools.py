@@ -133,26 +133,20 @@ class Asked:
         self.figures.pop("pauses")
 
 
+def _play(cluster, name, inventory, *arguments):
+    words = [sys.executable, "-m", "ansible", "playbook", "-i", inventory, str(ROOT / "playbooks" / name), *arguments]
+    done = cluster.run(["env", "-C", str(ROOT), "ANSIBLE_NOCOLOR=1", *words], check=False)
+    return done.stdout + done.stderr, done.returncode == 0
+
+
 def adopt(cluster, folder):
     """(what lvs.cluster.adopt printed, whether it succeeded, the folder that it wrote)."""
-    done = subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", "-i", f"{cluster.folder}/inventory.ini",
-         str(ROOT / "playbooks" / "adopt.yml"), "-e", f"adopt_dest={folder}"],
-        cwd=ROOT, capture_output=True, text=True, check=False,
-        env={**plays.os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_COLLECTIONS_PATH": f"{ROOT}/.ansible/collections"},
-    )  # fmt: skip
-    return done.stdout + done.stderr, done.returncode == 0, folder
+    return (*_play(cluster, "adopt.yml", f"{cluster.folder}/inventory.ini", "-e", f"adopt_dest={folder}"), folder)
 
 
-def site(folder, *arguments):
+def site(cluster, folder, *arguments):
     """(what the site play printed with the adopted inventory alone, whether it succeeded)."""
-    done = subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", "-i", f"{folder}/inventory.yml",
-         str(ROOT / "playbooks" / "site.yml"), "--diff", *arguments],
-        cwd=ROOT, capture_output=True, text=True, check=False,
-        env={**plays.os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_COLLECTIONS_PATH": f"{ROOT}/.ansible/collections"},
-    )  # fmt: skip
-    return done.stdout + done.stderr, done.returncode == 0
+    return _play(cluster, "site.yml", f"{folder}/inventory.yml", "--diff", *arguments)
 
 
 GET_DR = ["curl", "-s", "-m", "2", "http://10.9.0.80/"]

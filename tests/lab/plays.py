@@ -131,7 +131,7 @@ class Play:
         command = [sys.executable, "-m", "ansible", "playbook", str(root / "playbooks/site.yml"), "--diff"]
         command += ["-i", f"{cluster.folder}/inventory.ini", "-i", str(path), *arguments]
         done = subprocess.run(
-            [*command, "-e", json.dumps(variables)],
+            cluster.inside([*command, "-e", json.dumps(variables)]),
             cwd=root, env=dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_COLLECTIONS_PATH=f"{root}/.ansible/collections"),
             capture_output=True, text=True, check=False,
         )  # fmt: skip

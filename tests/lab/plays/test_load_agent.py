@@ -59,7 +59,7 @@ def play(cluster, *arguments, **variables):
     words = [sys.executable, "-m", "ansible", "playbook", "-i", f"{cluster.folder}/inventory.ini", "--diff"]
     words += ["-i", f"{cluster.folder}/hosts.json", "-e", json.dumps(variables), *arguments]
     done = subprocess.run(
-        [*words, f"{cluster.folder}/play.json"],
+        cluster.inside([*words, f"{cluster.folder}/play.json"]),
         cwd=ROOT, env=dict(os.environ, ANSIBLE_NOCOLOR="1"), capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr

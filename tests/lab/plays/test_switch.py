@@ -34,7 +34,7 @@ def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
-            told, good = old_tools.site(folder)
+            told, good = old_tools.site(cluster, folder)
             assert good, told
         print(f"ipvsadm by DR: {asked.figures}")
         assert asked.figures["failed"] == {}
@@ -60,9 +60,9 @@ def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
             for address in ("10.9.0.81", "10.9.1.254"):
                 cluster.ssh("d1", f"ip address add {address}/32 dev lo")
             cluster.ssh("d1", "systemctl disable heartbeat; systemctl kill --signal=KILL heartbeat")
-            told, good = old_tools.site(folder, "--limit", "d1,real_servers")
+            told, good = old_tools.site(cluster, folder, "--limit", "d1,real_servers")
             assert good, told
-            told, good = old_tools.site(folder)
+            told, good = old_tools.site(cluster, folder)
             assert good, told
             for address in ("10.9.0.81", "10.9.1.254"):
                 cluster.ssh("d1", f"ip address delete {address}/32 dev lo")

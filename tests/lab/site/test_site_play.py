@@ -47,7 +47,7 @@ class Play:
         variables = {"director_watch": 8, "director_confirm_within": 90, **variables}
         settings = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_SSH_ARGS": f"-F {cluster.folder}/ssh_config"}
         done = subprocess.run(
-            [*command, "-e", json.dumps(variables)],
+            cluster.inside([*command, "-e", json.dumps(variables)]),
             cwd=ROOT, env=dict(os.environ, **settings), capture_output=True, text=True, check=False,
         )  # fmt: skip
         self.output = done.stdout + done.stderr

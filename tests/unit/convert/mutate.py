@@ -107,4 +107,4 @@ def main(count: int, seed: int) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(bool(main(int((sys.argv + ["10000"])[1]), int((sys.argv + ["", "1"])[2]))))
+    sys.exit(bool(main(int((sys.argv + ["10000"])[1]), int((sys.argv[2:] or ["1"])[0]))))
