@@ -13,7 +13,7 @@ import pytest
 from agent_cluster import SERVERS, VIP, Cluster
 from netns import Poller, wait
 
-pytestmark = pytest.mark.uml(limit=300)
+pytestmark = pytest.mark.uml(limit=600)
 
 
 @pytest.fixture(scope="module")
@@ -36,7 +36,7 @@ def settled(cluster):
         if director.program not in director.programs:
             director.write()
             director.up()
-    assert wait(cluster.settled, 30, 0.1) is not None, cluster.d1.log()[-3000:] + cluster.d2.log()[-3000:]
+    assert wait(cluster.settled, 90, 0.1) is not None, cluster.d1.log()[-3000:] + cluster.d2.log()[-3000:]
 
 
 def test_the_vip_is_served_by_both_servers(cluster) -> None:

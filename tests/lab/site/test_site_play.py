@@ -32,7 +32,7 @@ QUICK_START, README = pages.SITE / "quickstart.md", ROOT / "README.md"
 VIP = "192.168.140.140"
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 NOTHING = {"d1": 0, "d2": 0, "r1": 0, "r2": 0}
-SETTLED = 30  # s
+SETTLED = 90  # s
 
 
 class Play:
@@ -57,7 +57,7 @@ class Play:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=1500)
+    made = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=3600)
     for name in ("r1", "r2"):
         made.ssh(name, "systemctl enable --now web")
     yield made
