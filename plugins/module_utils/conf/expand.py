@@ -36,6 +36,7 @@ _DEEPEST = 50
 _MOST_TEXT = 32 << 20
 _INCLUDE = re.compile(r"include([rmwba]?)(?=[ \t]|\Z)[ \t]*(.*)")
 _BRACES = re.compile(r'"[^"]*"?|[{}]')
+_BEFORE_SEQUENCE = re.compile(r'(?:[^"]|"[^"]*")*?\{(?=[ \t]*~(?:SEQ|LST))')
 _TEMPLATE = re.compile(r"\{\{[^{}]*\}\}|\{%[^{}]*%\}")
 _DEFINITION = re.compile(r"\$([A-Za-z_][A-Za-z0-9_]*)=[ \t]*")
 
@@ -233,6 +234,9 @@ class Expander:
                 self.places.findings.append(found)
             if text.startswith(("~SEQ", "~LST")):
                 self._sequence(line, depth)
+            elif "~" in text and (opening := _BEFORE_SEQUENCE.match(text)):
+                self.process(line.part(0, opening.end()), depth)
+                self._sequence(line.part(opening.end()).strip(), depth)
             elif "$" in text:
                 self._replace(line, depth)
             else:

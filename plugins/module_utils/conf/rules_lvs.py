@@ -12,6 +12,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from . import effective, model
+from .rule_context import first_of_name
 from .rules_checks import REAL_RULES as CHECK_RULES
 
 if TYPE_CHECKING:
@@ -133,6 +134,29 @@ def ports_can_be_reached(context: RuleContext, server: model.VirtualServer, real
         context.warning("port-mismatch", message, real, help_text=help_text, word=2)
 
 
+def ports_of_groups_can_be_reached(context: RuleContext) -> None:
+    """With DR and TUN, the port of a real or sorry server must be that of each member of the group."""
+    groups = first_of_name(context.document.virtual_server_groups)
+    ports = {group.name: {member.port or 0 for member in group.members} for group in groups}
+    marked = {group.name for group in groups if any(member.address is None for member in group.members)}
+    for server in context.document.virtual_servers:
+        if server.group not in ports:
+            continue
+        targets: list[tuple[Any, str, Any, str]] = [
+            (real.port, effective.forwarding(server, real).method, real, "") for real in server.real_servers
+        ]
+        if server.sorry_server is not None:
+            targets.append(
+                (server.sorry_server.port, effective.sorry_forwarding(server).method, server, "sorry_server")
+            )
+        for port, method, block, attribute in targets:
+            if port and method != "NAT" and not ports[server.group] <= {port}:
+                code = "port-ignored" if server.group in marked else "port-mismatch"
+                message = f"{method} cannot change the port: not every member of {server.group} has {port}"
+                context.warning(code, message, block, attribute, help_text="packets keep their port", word=2)
+                break
+
+
 def families_of_servers_match(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """A real server must be of the same address family as the service, except with TUN."""
     version6 = _is_ipv6(server)
@@ -191,6 +215,16 @@ def _sorry(context: RuleContext, server: model.VirtualServer) -> None:
     if method != "NAT" and sorry.port and server.address is not None and sorry.port != (server.port or 0):
         message = f"{method} cannot change the port: {server.port or 0} is used, not {sorry.port}"
         context.warning("port-mismatch", message, server, "sorry_server", word=2)
+    if method != "NAT" and sorry.port and server.fwmark is not None:
+        message = f"{method} of a firewall mark changes no port: {sorry.port} is ignored"
+        context.warning("port-ignored", message, server, "sorry_server", word=2)
+    same = next(
+        (real for real in server.real_servers if (real.address, real.port) == (sorry.address, sorry.port)), None
+    )
+    if same is not None and effective.inhibit_on_failure(server, same) != bool(server.sorry_server_inhibit):
+        message = f"{sorry.address} is a real server too: keepalived inhibits the sorry server only if it does that one"
+        help_text = "write both inhibit_on_failure and sorry_server_inhibit, or neither"
+        context.warning("contradiction", message, server, "sorry_server", help_text=help_text)
 
 
 def sorry_words_need_a_sorry_server(context: RuleContext, server: model.VirtualServer) -> None:
@@ -318,4 +352,4 @@ def addresses_are_no_sources(context: RuleContext) -> None:
                     )
 
 
-RULES = (services_are_distinct, servers_are_sound, addresses_are_no_sources)
+RULES = (services_are_distinct, servers_are_sound, ports_of_groups_can_be_reached, addresses_are_no_sources)

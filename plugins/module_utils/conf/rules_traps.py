@@ -67,16 +67,21 @@ def own_interface_is_tracked_anyway(context: RuleContext) -> None:
 
 
 def routes_can_be_watched(context: RuleContext) -> None:
-    """A route without an interface is not added again if another program deletes it."""
-    for instance in context.document.vrrp_instances:
-        for position, route in enumerate(instance.virtual_routes):
-            named = route.dev or route.no_track or route.type in ("blackhole", "unreachable", "prohibit", "throw")
-            if not named and not any(hop.dev for hop in route.nexthops):
-                message = f"the route to {route.to} names no interface: keepalived does not watch it"
-                help_text = "write dev INTERFACE, or no_track if that is meant"
-                context.warning(
-                    "unwatched-route", message, instance, "virtual_routes", help_text=help_text, item=position
-                )
+    """keepalived watches only routes with an interface of their own, not that of a nexthop, and with its protocol."""
+    blocks: list[tuple[Any, str]] = [(instance, "virtual_routes") for instance in context.document.vrrp_instances]
+    for block, attribute in (*blocks, (context.document, "static_routes")):
+        for position, route in enumerate(getattr(block, attribute)):
+            if route.no_track:
+                continue
+            if route.protocol not in (None, "18", "keepalived"):
+                message = f"keepalived gives the route to {route.to} its own protocol, not {route.protocol}"
+                help_text = "write no_track, or no protocol"
+                context.warning("useless-option", message, block, attribute, help_text=help_text, item=position)
+            if not route.dev and route.type not in ("blackhole", "unreachable", "prohibit", "throw"):
+                why = "has nexthops" if route.nexthops else "names no interface"
+                message = f"the route to {route.to} {why}: keepalived does not watch it"
+                help_text = f"write {'' if route.nexthops else 'dev INTERFACE, or '}no_track if that is meant"
+                context.warning("unwatched-route", message, block, attribute, help_text=help_text, item=position)
 
 
 def pace_of_an_interface_is_set_once(context: RuleContext) -> None:

@@ -56,6 +56,20 @@ def virtual_routers_are_distinct(context: RuleContext) -> None:
         seen.setdefault(identity, instance)
 
 
+def unicast_routers_are_distinct(context: RuleContext) -> None:
+    """Unicast instances with one VRID, interface and source address cannot tell the adverts of a common peer apart."""
+    seen: dict[Any, model.VrrpInstance] = {}
+    for instance in first_of_name(context.document.vrrp_instances):
+        vrid, source = instance.virtual_router_id, instance.unicast_src_ip or instance.mcast_src_ip
+        for peer in instance.unicast_peer:
+            other = seen.setdefault((instance.interface, vrid, source, peer.address), instance)
+            if other is not instance:
+                message = f"VRID {vrid} with the peer {peer.address} is that of vrrp_instance {other.name}"
+                help_text = "keepalived does not start with it; each virtual router needs its own, 1 to 255"
+                context.warning("duplicate-vrid", message, instance, "virtual_router_id", help_text=help_text)
+                break
+
+
 def priorities_are_meant(context: RuleContext) -> None:
     """With state MASTER and no priority, the priority is 255, which is only for the owner of the addresses."""
     for instance in context.document.vrrp_instances:
@@ -319,9 +333,14 @@ def vmac_words_need_a_vmac(context: RuleContext) -> None:
             context.warning("useless-option", message, instance, "promote_secondaries", word=0)
         if instance.accept and instance.no_accept:
             context.warning("contradiction", "accept and no_accept: the last counts", instance, "no_accept", word=0)
-        if instance.unicast_peer and instance.use_vmac is not None and not instance.vmac_xmit_base:
+        word = "use_ipvlan" if instance.use_vmac is None else "use_vmac"
+        if not instance.unicast_peer or getattr(instance, word) is None:
+            continue
+        if instance.interface is None:
+            context.warning("useless-option", f"{word} needs interface: keepalived ignores it", instance, word, word=0)
+        elif word == "use_vmac" and not instance.vmac_xmit_base:
             message = "unicast with use_vmac needs vmac_xmit_base: it is turned on"
-            context.warning("implied-option", message, instance, "use_vmac", word=0)
+            context.warning("implied-option", message, instance, word, word=0)
 
 
 def names_of_vmacs_are_distinct(context: RuleContext) -> None:
@@ -343,6 +362,7 @@ def names_of_vmacs_are_distinct(context: RuleContext) -> None:
 RULES = (
     interfaces_are_named,
     virtual_routers_are_distinct,
+    unicast_routers_are_distinct,
     priorities_are_meant,
     preemption_is_consistent,
     intervals_fit_the_version,

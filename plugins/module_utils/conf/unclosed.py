@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Optional
 
 from . import model
 from .findings import TOLERATED
-from .spec import BLOCK, LINE, spec
+from .spec import BLOCK, GONE, LINE, homes, spec
 from .words import split
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ def harmless(builder: Builder, places: Positions) -> bool:
     """
     stray = next((node for node in builder.top if node[0] == "}"), None)
     nodes = [node for node in builder.top if node[0] != "}"]
-    if not _at_home(spec(model.Document), nodes):
+    if not _at_home(spec(model.Document), nodes, closed_early=stray is not None):
         return False
     if builder.open:
         place, text = _last_open(builder, places)
@@ -49,13 +49,22 @@ def harmless(builder: Builder, places: Positions) -> bool:
     return True
 
 
-def _at_home(of: Spec, nodes: list[Node]) -> bool:
-    """Whether all keywords in a block and in its inner blocks are known there."""
+def _at_home(of: Spec, nodes: list[Node], *, closed_early: bool) -> bool:
+    """Whether no line in a block or in its inner blocks belongs to another block.
+
+    closed_early: there is a brace too many, so an unknown line behind a block may be an item of that block.
+    """
+    may_be_item = False
     for text, _place, children in nodes:
-        entry = of.words.get(split(text)[0]) if text else None
+        word = split(text)[0] if text else ""
+        entry = of.words.get(word)
+        if children is not None:
+            may_be_item = closed_early
+        elif entry is None and (word in GONE or not (may_be_item or word in homes())):
+            continue
         if entry is None or (entry.mode == LINE) != (children is None):
             return False
-        if entry.mode == BLOCK and not _at_home(spec(entry.kind.block), children or []):
+        if entry.mode == BLOCK and not _at_home(spec(entry.kind.block), children or [], closed_early=closed_early):
             return False
     return True
 

@@ -123,7 +123,7 @@ MISTAKES = [
     ("legacy-keyword", N, "global_defs {\n  ¶lvs_process_name x\n}\n"),
     ("legacy-keyword", N, instance("  ¶vmac_garp_intvl all 5")),
     ("legacy-value", N, instance("  state ¶SLAVE")),
-    ("legacy-value", N, "static_routes {\n  10.0.0.0/8 ¶gw 10.1.1.1\n}\n"),
+    ("legacy-value", N, "static_routes {\n  10.0.0.0/8 ¶gw 10.1.1.1 dev eth0\n}\n"),
     ("legacy-value", N, "global_defs {\n  lvs_sync_daemon eth0 VI_1 ¶7\n}\n" + instance("")),
     # braces and quotes
     ("extra-brace", T, instance("") + "¶}\n"),
