@@ -19,6 +19,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Sequence
 
+_MORE = 1 << 16
+"""Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""
 STATE = "/var/lib/lvs-agent"
 PID_FILE = "/run/keepalived.pid"
 """The pid file of keepalived, and of an agent."""
@@ -45,7 +47,7 @@ def answer(question: str) -> str:
     try:
         if question.startswith(FILE):
             with open(path, "rb") as file:
-                return digest(file.read(MOST))
+                return digest(file.read(min(MOST, os.fstat(file.fileno()).st_size + _MORE)))
         if question.startswith(FOLDER):
             return listing(os.listdir(path))
         if os.path.isdir(path):
@@ -134,7 +136,7 @@ def _read(path: str) -> bytes:
             raise Damaged("others than root may have written it")
         if found.st_size > MOST:
             raise Damaged(f"it is larger than {MOST >> 20} MiB")
-        return file.read(MOST)
+        return file.read(found.st_size)
 
 
 def write(path: str, prepared: Prepared) -> None:

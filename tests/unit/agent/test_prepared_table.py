@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import tracemalloc
 import subprocess
 import sys
 from types import SimpleNamespace
@@ -255,3 +256,16 @@ def test_little_is_imported_before_it_is_sent():
         "lvs_agent.prepared_table_io",
     }
     assert loaded & {"typing", "re", "enum", "socket", "hashlib", "json", "argparse", "dataclasses", "logging"} == set()
+
+
+def test_a_small_file_takes_little_memory(tmp_path) -> None:
+    """read(N) reserves N bytes, which a small host may not have."""
+    path = str(tmp_path / "small")
+    prepared_table_io._write(path, b"small")
+    tracemalloc.start()
+    try:
+        assert prepared_table_io._read(path) == b"small"
+        assert prepared_table_io.answer(prepared_table_io.FILE + path) == prepared_table_io.digest(b"small")
+        assert tracemalloc.get_traced_memory()[1] < 8 << 20
+    finally:
+        tracemalloc.stop()
