@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """playbooks/site.yml over ssh on the demo's hosts: real systemd, real ip_vs. The tests follow one another.
 
-d1 and r1 have Debian 12, d2 and r2 Debian 13.
+d1 and r1 have Debian 12, d2 and r2 Debian 13. `make plays` also runs those that are marked `long`.
 """
 
 from __future__ import annotations
@@ -141,6 +141,7 @@ def test_the_second_play_changes_nothing(cluster):
     assert play.changes == NOTHING, play.output
 
 
+@pytest.mark.long
 def test_a_mistake_keeps_the_cluster_as_it_is(cluster):
     present = {name: state(cluster, name) for name in cluster.hosts}
     play = Play(cluster, director_config=CONFIG.replace("weight 1", "weight many"))
@@ -173,9 +174,11 @@ def test_a_change_is_reloaded_not_restarted(cluster):
     assert "reload lvs-agent.service" in play.output
     assert wait(lambda: "-p 77" in table(cluster, "d1"), SETTLED, 0.2) is not None
     assert cluster.ssh("d1", asked).stdout == running
+    assert "bug in" not in cluster.ssh("d1", "journalctl -u lvs-agent -o cat").stdout
     assert masters(cluster) == ["d1"]
 
 
+@pytest.mark.long
 def test_a_play_that_ended_before_the_reload_is_made_good(cluster):
     cluster.ssh("d1", "sed -i 's/persistence_timeout 77/persistence_timeout 78/' /etc/keepalived/keepalived.conf")
     play = Play(cluster, "--limit", "d1", persistence_timeout=78)
@@ -184,6 +187,7 @@ def test_a_play_that_ended_before_the_reload_is_made_good(cluster):
     assert wait(lambda: "-p 78" in table(cluster, "d1"), SETTLED, 0.2) is not None
 
 
+@pytest.mark.long
 def test_who_holds_the_address_now_is_changed_last(cluster):
     cluster.ssh("d2", "lvs-agent takeover --for 300")
     assert wait(lambda: masters(cluster) == ["d2"], SETTLED, 0.2) is not None
@@ -196,6 +200,7 @@ def test_who_holds_the_address_now_is_changed_last(cluster):
     assert Play(cluster, persistence_timeout=78).good
 
 
+@pytest.mark.long
 def test_another_engine_runs_the_same_file(cluster):
     play = Play(cluster, "--limit", "d2", director_engine="keepalived", persistence_timeout=78)
     assert play.good, play.output

@@ -120,10 +120,12 @@ def test_a_stranger_with_the_address(segment) -> None:
 def test_the_address_as_sender(segment) -> None:
     segment["rs1"].sysctl(**{"net/ipv4/conf/all/arp_announce": 0})
     with segment["rs1"]:
-        words = ("ping", "-c", "8", "-i", "0.3", "-W", "1", "-I", VIP, "10.1.0.77")  # nobody is there: it asks and asks
+        words = ("ping", "-c", "400", "-i", "0.3", "-W", "1", "-I", VIP, "10.1.0.77")  # nobody is there: it asks and asks
         pinging = subprocess.Popen(words, stdout=subprocess.DEVNULL)
     found = segment.look()
+    pinging.terminate()
     pinging.wait()
+    segment["rs1"].batch("neigh flush to 10.1.0.77 nud all")
     segment["rs1"].sysctl(**{"net/ipv4/conf/all/arp_announce": 2})
     assert named(found) == {("vip-as-sender", "10.1.0.11")}
     assert found[0]["mend"] == "sysctl -w net.ipv4.conf.all.arp_announce=2"

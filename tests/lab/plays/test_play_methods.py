@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One play for DR, NAT and TUN, IPv4 and IPv6, from one description with a secret in it; all of them: `make plays`."""
+"""One play for DR, NAT and TUN, IPv4 and IPv6, from one description with a secret in it."""
 
 from __future__ import annotations
 
