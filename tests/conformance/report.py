@@ -104,6 +104,4 @@ other router. Each row has a positive and a negative test.
 Results that differ from descriptions of keepalived 2.4.3, seen with 2.2.7: it drops a packet with count 0 (R15) and one with
 another address list, also in version 3 (R16, R17); each discarded packet for its VRID restarts its Adver_Timer; it has no
 setting for a checksum over the message alone (T18). FRR 8.4.4 takes the reserved bits for a part of the interval (R21), and
-an interval of 0 silences an Active router (R14).
-
-[How each test was seen failing](conformance-breaks.md) shows that the tests detect mistakes."""
+an interval of 0 silences an Active router (R14)."""
