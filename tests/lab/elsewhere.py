@@ -23,9 +23,10 @@ from pathlib import Path
 from typing import Dict, List, Optional, Tuple
 
 import pytest
+from netns import SLOWER
 
 HERE = Path(__file__).parent
-LIMIT = 600  # s for all the tests of one file, unless the mark says limit=...
+LIMIT = 600  # s for all the tests of one file on a quiet machine, unless the mark says limit=...
 MEMORY = "512M"  # of a guest, unless the mark says mem=...
 HANDED_ON = ("PYTHONPATH", "RESTARTS", "ROUTED")
 """What a guest gets of the environment."""
@@ -51,7 +52,7 @@ class Run:
         self.config = items[0].config
         self.todo = {item.nodeid for item in items}
         self.failed = False
-        self.limit = int(mark.kwargs.get("limit", LIMIT))
+        self.limit = SLOWER * int(mark.kwargs.get("limit", LIMIT))
         self.out = Path(tempfile.mkdtemp(prefix=f"lvs-lab-{mark.name}-"))
         self.reports: Dict[str, List[pytest.TestReport]] = {}
         self._read = 0

@@ -111,7 +111,7 @@ class Host:
             os.killpg(program.pid, signum)
         else:
             program.send_signal(signum)
-        status = program.wait(limit)
+        status = program.wait(limit * SLOWER)
         self.programs.remove(program)
         return status
 
@@ -296,6 +296,8 @@ class KeepOpen(threading.Thread):
 
 
 SETTLED = 2.0
+SLOWER = 4
+"""How many times as long as on a quiet machine an event may take before a test gives up."""
 
 
 def settled(right: Callable[[], object]) -> Callable[[float], bool]:
@@ -310,10 +312,19 @@ def settled(right: Callable[[], object]) -> Callable[[float], bool]:
     return look
 
 
+def seen_during(seconds: float, look: Callable[[], object]) -> set:
+    """All that `look` returns in that time: for proving that nothing changes."""
+    end, seen = time.monotonic() + seconds, set()
+    while time.monotonic() < end:
+        seen.add(look())
+        time.sleep(0.05)
+    return seen
+
+
 def wait(condition: Callable[[], object], limit: float, every: float = 0.02) -> Optional[float]:
-    """Seconds until the condition held, or None when it did not within `limit` s."""
+    """Seconds until the condition held, or None when it did not come. limit: the seconds that a quiet machine needs at most."""
     start = time.monotonic()
-    while time.monotonic() - start < limit:
+    while time.monotonic() - start < limit * SLOWER:
         if condition():
             return time.monotonic() - start
         time.sleep(every)

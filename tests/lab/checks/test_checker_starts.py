@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from checker_directors import PLAIN, SERVERS, both, run, virtual
-from netns import wait
+from netns import seen_during, wait
 
 from lvs_agent.control import unix
 
@@ -192,7 +192,7 @@ def test_the_next_checker_knows_who_is_drained_and_which_quorum_is_kept(director
     assert wait(lambda: ours.saved().count("-r 10.0.0.2:80") == ours.saved().count("-r") == 2, 15, 0.1) is not None
     saved, killed, seen = ours.saved(), ours.checker(), set()
     os.kill(killed, signal.SIGKILL)
-    wait(lambda: bool(seen.add(ours.saved())), 3, 0.05)
+    seen |= seen_during(3, ours.saved)
     assert seen == {saved}
     assert ours.checker() not in (0, killed)
     assert unix.ask({"command": "undrain", "server": "10.0.0.1:80"}, socket, 10)["ok"]

@@ -68,7 +68,7 @@ def test_a_dead_run_fails_all_its_tests_that_are_left(tmp_path, mark, death, sta
     assert printed.count(f"the run there ended with status {status}") == 2
 
 
-@pytest.mark.parametrize(("mark", "limit", "status"), [("netns", 3, -9), ("uml", 6, 124)])
+@pytest.mark.parametrize(("mark", "limit", "status"), [("netns", 1, -9), ("uml", 2, 124)])
 def test_a_run_over_its_time_fails_all_its_tests_that_are_left(tmp_path, mark, limit, status):
     printed = outer(tmp_path, mark, DIES.replace("{death}", "time.sleep(60)"), limit)
     for test in ("test_dies", "test_after"):

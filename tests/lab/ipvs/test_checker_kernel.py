@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from checker_directors import PLAIN, both, checked, equal, run, virtual
-from netns import wait
+from netns import seen_during, wait
 
 from lvs_agent.control import unix
 
@@ -183,7 +183,7 @@ def test_a_killed_checker_leaves_the_table_and_its_successor_adopts_it(directors
     saved, seen, killed = ours.saved(), set(), ours.checker()
     os.kill(killed, signal.SIGKILL)
     wait(lambda: seen.add(ours.saved()) or ours.checker() not in (0, killed), 10)
-    wait(lambda: bool(seen.add(ours.saved())), 4, 0.05)
+    seen |= seen_during(4, ours.saved)
     assert seen == {saved}
     ours.revive_web("10.0.0.2")
     assert wait(lambda: ours.saved().count("-r") == 2, 20) is not None

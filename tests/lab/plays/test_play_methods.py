@@ -11,7 +11,7 @@ from netns import wait
 pytestmark = pytest.mark.hosts
 
 METHODS = ("DR", "NAT", "TUN")
-SETTLED = 120  # s
+SETTLED = 40  # s
 CANARY, PATTERN = "kanarie7", "kanari[e]7"  # the pattern does not find the command that looks for it
 WATCH = f"systemd-run -q --unit=seen sh -c 'while sleep 0.2; do cat /proc/[0-9]*/cmdline; done | grep -a -m1 {PATTERN} >/run/seen'"
 FILES = f"grep -rlI '{PATTERN}' /etc /var /usr/local /run /root /tmp /dev/shm 2>/dev/null | xargs -r stat -c '%a %U %n'"

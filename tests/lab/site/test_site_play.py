@@ -32,7 +32,7 @@ QUICK_START, README = pages.SITE / "quickstart.md", ROOT / "README.md"
 VIP = "192.168.140.140"
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 NOTHING = {"d1": 0, "d2": 0, "r1": 0, "r2": 0}
-SETTLED = 90  # s
+SETTLED = 30  # s
 
 
 class Play:

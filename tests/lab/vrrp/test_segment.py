@@ -120,7 +120,18 @@ def test_a_stranger_with_the_address(segment) -> None:
 def test_the_address_as_sender(segment) -> None:
     segment["rs1"].sysctl(**{"net/ipv4/conf/all/arp_announce": 0})
     with segment["rs1"]:
-        words = ("ping", "-c", "400", "-i", "0.3", "-W", "1", "-I", VIP, "10.1.0.77")  # nobody is there: it asks and asks
+        words = (
+            "ping",
+            "-c",
+            "400",
+            "-i",
+            "0.3",
+            "-W",
+            "1",
+            "-I",
+            VIP,
+            "10.1.0.77",
+        )  # nobody is there: it asks and asks
         pinging = subprocess.Popen(words, stdout=subprocess.DEVNULL)
     found = segment.look()
     pinging.terminate()

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 import os
-import tracemalloc
 import subprocess
 import sys
+import tracemalloc
 from types import SimpleNamespace
 
 import pytest

@@ -80,7 +80,8 @@ def test_a_report_is_written_and_nobody_ends(agent, tmp_path, number: int) -> No
     (tmp_path / "status").unlink()
     os.kill(pid, number)
     until((tmp_path / "status").exists)
-    assert len(list(tmp_path.glob("keepalived.*"))) == 1
+    dumps = {"keepalived_check.data", "keepalived_parent.data"} if number == signal.SIGUSR1 else set()
+    assert {path.name for path in tmp_path.glob("keepalived*")} == dumps  # the others are of virtual routers
     assert (tmp_path / "status").read_text().count('"deaths": 0') == first.count('"deaths": 0') > 0
 
 
