@@ -50,12 +50,19 @@ class ActionModule(ActionBase):
         names = {view["mac"]: host for host, view in views.items()}
         # A virtual address can move, so it does not identify a host.
         names.update({a: host for host, held in own.items() for a in held if a not in addresses and a not in _LOCAL})
+        modes = {a: watch.mode(cluster, views, a) for a in addresses}
+        directors = [host for host in args["directors"] if host in views]
         result.update(
             changed=False,
             findings=[dict(vars(finding)) for finding in watch.judge(cluster, views)],
-            holders={a: [host for host in args["directors"] if a in own.get(host, ())] for a in addresses},
+            modes=modes,
+            holders={a: [host for host in directors if watch.holds(views[host], a)] for a in addresses},
             answering={
-                a: [mac for host in args["directors"] if host in views for mac in proof.macs(a, views[host])]
+                a: [
+                    mac
+                    for host in directors
+                    for mac in proof.macs(a, views[host], shared=modes[a] == watch.ACTIVE_ACTIVE)
+                ]
                 for a in addresses
             },
             names=names,

@@ -11,9 +11,9 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import compare, junit, records, report
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.bounds import KINDS, bound
+from ansible_collections.lvs.cluster.plugins.module_utils.drill.bounds import KINDS
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import Timeline, timeline
-from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_page, drill_theory, inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_page, drill_routers, drill_theory, inventory
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "log": {"type": "path", "required": True},
@@ -41,12 +41,17 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         names = {str(key): str(value) for key, value in args["names"].items()}
-        texts = drill_theory.texts(args["directors"], inventory.of_task(task_vars or {})) if args["directors"] else {}
+        texts: dict[str, str] = {}
+        hold_time = None
+        if args["directors"]:
+            known = inventory.of_task(task_vars or {})
+            texts = drill_theory.texts(args["directors"], known)
+            hold_time = max((each.hold_time for each in drill_routers.routers(args["directors"], known)), default=None)
         try:
             with open(args["log"], encoding="utf-8") as lines:
                 found, broken = records.parse(lines)
             seen = timeline(found)
-            made = report.report(seen, *_asked(args, seen, texts), names)
+            made = report.report(seen, *_asked(args, seen, texts, hold_time), names)
             if args["previous"]:
                 with open(args["previous"], encoding="utf-8") as file:
                     result["comparison"] = compare.compare(json.load(file), made)
@@ -74,14 +79,13 @@ class ActionModule(ActionBase):
 
 
 def _asked(
-    args: dict[str, t.Any], seen: Timeline, texts: dict[str, str]
+    args: dict[str, t.Any], seen: Timeline, texts: dict[str, str], hold_time: float | None
 ) -> tuple[report.Scenario, t.Any, report.Limits]:
-    theory = drill_theory.theory(texts, args["target"], str(seen.settings.get("address")))
     scenario = report.Scenario(
         args["scenario"], args["title"] or args["scenario"], args["kind"], args["target"], args["engine"]
     )
     return (
         scenario,
-        bound(args["kind"], theory.vrrp, theory.check),
+        drill_theory.bound(args["kind"], texts, args["target"], str(seen.settings.get("address")), hold_time),
         report.Limits(args["max_blackout"], args["max_lost"]),
     )

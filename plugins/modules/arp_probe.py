@@ -92,6 +92,18 @@ view:
       elements: list
       returned: always
       sample: [[192.0.2.80, eth0]]
+    routed:
+      description: The virtual addresses that this host accepts as a director behind routers.
+      type: list
+      elements: str
+      returned: always
+      sample: [198.51.100.80]
+    announced:
+      description: Those of them that it offers to the routers now.
+      type: list
+      elements: str
+      returned: always
+      sample: [198.51.100.80]
     sightings:
       description:
         - MAC addresses of other hosts that answered for a virtual address, announced it or used it as sender.

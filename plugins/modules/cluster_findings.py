@@ -83,8 +83,15 @@ findings:
       address: 192.0.2.80
       what: real server rs2 (52:54:00:00:00:12) answers for 192.0.2.80
       mend: sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
+modes:
+  description:
+    - How each address is served. V(vrrp) is by one director, V(active_active) by all on one segment, and V(announce) by
+      all behind routers.
+  type: dict
+  returned: success
+  sample: {192.0.2.80: vrrp}
 holders:
-  description: The directors that have each address.
+  description: The directors that have each address, or announce it to routers.
   type: dict
   returned: success
   sample: {192.0.2.80: [dir1]}

@@ -103,6 +103,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+proved:
+  description: The packets of the probes to O(address) reach this host.
+  type: bool
+  returned: with O(state=proved), on success
+  sample: true
 done:
   description: The results of the commands that caused the fault, if they have run.
   type: dict
@@ -120,7 +125,7 @@ import re
 from typing import List, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, prover
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, observe, prover, socket_io
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.detach import DetachError
 
 PLACE = re.compile(r"\[?([0-9A-Fa-f.:]+?)\]?:([0-9]{1,5})\Z")
@@ -164,9 +169,11 @@ def restore(module: AnsibleModule) -> None:
 
 def prove(module: AnsibleModule) -> None:
     options = module.params
+    address, limit = options["address"], min(options["limit"], 20)
+    routed = socket_io.plain(address) in observe.announcements(module.run_command)["routed"]
     for probe in places(options["probes"]) if not module.check_mode else ():
-        prover.prove(options["address"], probe, options["token"], os.uname().nodename, min(options["limit"], 20))
-    module.exit_json(changed=False)
+        prover.prove(address, probe, options["token"], os.uname().nodename, limit, routed=routed)
+    module.exit_json(changed=False, proved=True)
 
 
 def main() -> None:
@@ -205,7 +212,7 @@ def main() -> None:
         elif module.params["state"] == "locked":
             module.exit_json(changed=module.check_mode or fault.lock(name, hold))
         module.exit_json(changed=module.check_mode or fault.unlock(name))
-    except (fault.FaultError, prover.ProverError, DetachError, ValueError, OSError) as error:
+    except (fault.FaultError, prover.ProverError, observe.ObserveError, DetachError, ValueError, OSError) as error:
         module.fail_json(msg=str(error))
 
 

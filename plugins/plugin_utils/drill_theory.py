@@ -48,6 +48,25 @@ def theory(directors: t.Mapping[str, t.Any], target: str, address: str) -> Theor
     return Theory(max(routers, key=lambda vrrp: vrrp.priority, default=None), max(checks, default=None))
 
 
+def bound(
+    kind: str, directors: t.Mapping[str, t.Any], target: str, address: str, hold_time: float | None
+) -> bounds.Bound:
+    """The longest interruption, by the way in which the files serve the address. hold_time: that of the routers."""
+    found = theory(directors, target, address)
+    documents = [conf.read(str(text), f"{host}:keepalived.conf").document for host, text in directors.items()]
+    instances = [
+        instance
+        for document in documents
+        for instance in document.vrrp_instances
+        if any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
+    ]
+    if any(instance.active_active for instance in instances):
+        return bounds.shared_bound(kind, found.check)
+    if not instances and any(effective.global_defs(document).announce_table for document in documents):
+        return bounds.announced_bound(kind, hold_time, found.check)
+    return bounds.bound(kind, found.vrrp, found.check)
+
+
 def _vrrp_settings(document: model.Document, instance: model.VrrpInstance) -> bounds.Vrrp:
     return bounds.Vrrp(
         effective.version(document, instance), effective.advert_int(document, instance), effective.priority(instance)

@@ -8,6 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Optional
 
+SILENCE, AGREEMENT = 3.0, 1.0
+"""With active_active: the seconds after which a silent director is gone, and those allowed for dividing its clients."""
+
 
 @dataclass(frozen=True)
 class Bound:
@@ -63,6 +66,26 @@ def bound(kind: str, vrrp: Optional[Vrrp], check: Optional[float] = None) -> Bou
     if kind == "graceful":
         return Bound(skew, f"skew_time = {how}")
     return Bound(master_down_interval(vrrp), f"3 x {vrrp.advert_int:g} s + skew_time, skew_time = {how}")
+
+
+def announced_bound(kind: str, hold_time: Optional[float], check: Optional[float] = None) -> Bound:
+    """The same for the connections of one director behind routers. `hold_time`: of BGP (RFC 4271, 4.2), in seconds."""
+    if kind in ("planned", "graceful"):
+        return Bound(0.0, "0: the director serves on until the routers use the others")
+    if kind != "silent":
+        return bound(kind, None, check)
+    if hold_time is None:
+        return Bound(None, "the hold time of the routers is not known")
+    return Bound(hold_time, f"hold_time = {hold_time:g} s, less with BFD; only for the connections of that director")
+
+
+def shared_bound(kind: str, check: Optional[float] = None) -> Bound:
+    """The same for the clients of one director with active_active. The link between the directors moves them."""
+    if kind == "silent":
+        return Bound(SILENCE + AGREEMENT, f"{SILENCE:g} s of silence + {AGREEMENT:g} s for the directors to agree")
+    if kind in ("planned", "graceful"):
+        return Bound(AGREEMENT, f"{AGREEMENT:g} s for the directors to agree")
+    return bound(kind, None, check)
 
 
 def check_time(delay_loop: float, connect_timeout: float, retry: int, delay_before_retry: float) -> float:

@@ -151,6 +151,7 @@ def _hear_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[], 
     """Receive marks and write them into the log.
 
     A proof that a director sends from the virtual address is returned to it. After the second one, the requests start.
+    A probe that sends already returns them too: that shows which of several directors gets its packets.
     """
     sock = socket_io.listening(settings.mark_port)
 
@@ -160,7 +161,7 @@ def _hear_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[], 
                 data, origin = sock.recvfrom(1024)
                 mark = marks.unpack(data, settings.mark_token)
                 if mark and mark[0] in (proof.PROVE, proof.PROVEN):
-                    if settings.waits and socket_io.plain(origin[0]) == socket_io.plain(settings.address):
+                    if socket_io.plain(origin[0]) == socket_io.plain(settings.address):
                         sock.sendto(data, origin)
                         if mark[0] == proof.PROVEN:
                             observe()

@@ -20,6 +20,8 @@ from .segment_listener import SegmentListener
 Runner = Callable[[List[str]], Tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 SYSCTLS = ("arp_ignore", "arp_announce", "rp_filter")
+PROTOCOL = 76
+"""The protocol number of the routes that the agent writes with announce_table."""
 
 
 class ObserveError(Exception):
@@ -36,7 +38,7 @@ def observe(
     during the whole time, as [address, interface]. `sightings`: the frames in which other hosts used an address
     (`span`: seconds from the first to the last). `adverts`: the VRRP adverts on the interface. `heard`: the adverts
     that passed this host's firewall. `sysctl`: values by name. `route`: the route to `route_to`, or None if that is
-    empty.
+    empty. `routed` and `announced`: see `announcements`.
     """
     sightings: Dict[Tuple[str, str, str], List[float]] = {}  # when
     adverts: Dict[Tuple[int, int, str, bool], Dict[str, Any]] = {}
@@ -68,6 +70,7 @@ def observe(
         "asked": wire.asked,
         # An address that was added or removed meanwhile is moving between directors, which is no fault.
         "addresses": [row for row in own_addresses(run) if row in before],
+        **announcements(run),
         "sightings": [
             {"address": ip, "mac": seen_mac, "how": how, "count": len(times), "span": round(times[-1] - times[0], 3)}
             for (ip, seen_mac, how), times in sorted(sightings.items())
@@ -116,6 +119,16 @@ def own_addresses(run: Runner) -> List[List[str]]:
     """All addresses of this host as [address, interface]."""
     rows = _ip(run, "address", "show")
     return [[entry["local"], row["ifname"]] for row in rows for entry in row.get("addr_info", ()) if "local" in entry]
+
+
+def announcements(run: Runner) -> Dict[str, List[str]]:
+    """`routed`: the addresses that a director behind routers accepts, by a local route and on no interface.
+    `announced`: those that it offers to the routers now."""
+    rows = _ip(run, "route", "show", "table", "all", "protocol", str(PROTOCOL))
+    return {
+        name: sorted({row["dst"] for row in rows if row.get("type") == kind})
+        for name, kind in (("routed", "local"), ("announced", "blackhole"))
+    }
 
 
 def sysctls(interface: str) -> Dict[str, int]:

@@ -6,29 +6,35 @@
 On the segment of the address, the proof is the MAC address of the director that has the address now. Behind a router,
 the director sends a datagram from the address, the probe returns it, and the director confirms that it arrived
 (daemon.py, prover.py). The labels of these datagrams are PROVE and PROVEN.
+
+Where all directors serve the address, all of them try. Those that get their datagram back get the probe's requests too.
 """
 
 from __future__ import annotations
 
 from typing import Any, Collection, Dict, List, Mapping, Sequence
 
+from .frames import SHARED_MAC
+from .watch import holds
+
 PROVE, PROVEN = "prove", "proven"
 LIMIT = 120.0
 """The time in seconds that a probe behind a router waits for the proof."""
 
 
-def macs(address: str, view: Mapping[str, Any]) -> List[str]:
+def macs(address: str, view: Mapping[str, Any], *, shared: bool = False) -> List[str]:
     """The MAC addresses with which a host answers for an address that it has. view: the result of observe.observe
     there.
 
     These are the address of its interface, and those of the virtual routers (RFC 9568, 7.3) whose adverts contain the
-    address.
+    address. shared: the directors answer with the MAC address of active_active, which also ends with the VRID.
     """
-    if not any(own == address for own, _device in view["addresses"]):
+    if not holds(view, address):
         return []
     family = 2 if ":" in address else 1
+    prefix = SHARED_MAC if shared else f"00:00:5e:00:{family:02x}"
     spoken = [row["vrid"] for row in view["adverts"] if row["sent"] and address in row["addresses"]]
-    return [str(view["mac"]).lower(), *(f"00:00:5e:00:{family:02x}:{vrid:02x}" for vrid in dict.fromkeys(spoken))]
+    return [str(view["mac"]).lower(), *(f"{prefix}:{vrid:02x}" for vrid in dict.fromkeys(spoken))]
 
 
 def routed(way: Mapping[str, str]) -> bool:

@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import contextlib
+import select
 import socket
 import time
-from typing import Tuple
+from typing import List, Optional, Tuple
 
 from . import marks, proof, socket_io
 
+IP_FREEBIND = 15
 AGAIN = 0.2
 """The time in seconds between two datagrams to a probe that does not answer."""
 
@@ -19,17 +22,25 @@ class ProverError(Exception):
     """The probe did not answer, or this host does not have the address. The message says which."""
 
 
-def prove(address: str, probe: Tuple[str, int], token: str, host: str, limit: float) -> None:
-    """Send from `address` to the probe until it has returned both datagrams. Raises ProverError."""
+def prove(address: str, probe: Tuple[str, int], token: str, host: str, limit: float, *, routed: bool = False) -> None:
+    """Send from `address` to the probe until it has returned both datagrams. Raises ProverError.
+
+    routed: this host has the address by a local route. Routers that hash ports may give the returned datagram to
+    another director, so each attempt has a new port until one leads back here.
+    """
     until = time.monotonic() + limit
-    with socket.socket(socket_io.family(address), socket.SOCK_DGRAM) as sock:
-        try:
-            sock.bind((address, 0))
-        except OSError as error:
-            raise ProverError(f"this host does not have {address}: {error.strerror}") from error
-        sock.settimeout(AGAIN)
+    sockets: List[socket.socket] = []
+    with contextlib.ExitStack() as opened:
         for label in (proof.PROVE, proof.PROVEN):
-            while not _returned(sock, marks.pack(token, label, host, time.time()), probe):
+            data = marks.pack(token, label, host, time.time())
+            while True:
+                if label == proof.PROVE:
+                    sockets.append(opened.enter_context(socket.socket(socket_io.family(address), socket.SOCK_DGRAM)))
+                    _bind(sockets[-1], address, routed=routed)
+                found = _returned(sockets, data, probe)
+                if found:
+                    sockets = [found]
+                    break
                 if time.monotonic() > until:
                     raise ProverError(
                         f"the probe at {probe[0]} port {probe[1]} does not answer {address}: its way to that address"
@@ -37,14 +48,26 @@ def prove(address: str, probe: Tuple[str, int], token: str, host: str, limit: fl
                     )
 
 
-def _returned(sock: socket.socket, data: bytes, probe: Tuple[str, int]) -> bool:
-    """Send the data once, and wait at most AGAIN seconds for the same data in return."""
+def _bind(sock: socket.socket, address: str, *, routed: bool) -> None:
+    sock.setblocking(False)
+    if routed:  # for IPv6, a local route is not enough to bind
+        sock.setsockopt(socket.IPPROTO_IP, IP_FREEBIND, 1)
+    try:
+        sock.bind((address, 0))
+    except OSError as error:
+        raise ProverError(f"this host does not have {address}: {error.strerror}") from error
+
+
+def _returned(sockets: List[socket.socket], data: bytes, probe: Tuple[str, int]) -> Optional[socket.socket]:
+    """Send the data once from the last socket. Returns the socket that gets the same data within AGAIN seconds."""
     end = time.monotonic() + AGAIN
     try:
-        sock.sendto(data, probe)
+        sockets[-1].sendto(data, probe)
         while time.monotonic() < end:
-            if sock.recv(1024) == data:
-                return True
-    except OSError:  # a timeout or an ICMP error; wait before the next attempt
+            ready: List[socket.socket] = select.select(sockets, [], [], max(0.0, end - time.monotonic()))[0]
+            for sock in ready:
+                if sock.recv(1024) == data:
+                    return sock
+    except OSError:  # no route, or an ICMP error; wait before the next attempt
         time.sleep(max(0.0, end - time.monotonic()))
-    return False
+    return None

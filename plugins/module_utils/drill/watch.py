@@ -17,6 +17,8 @@ from .frames import SHARED_MAC, VIRTUAL_MAC
 
 View = Mapping[str, Any]
 DIRECTOR, REAL_SERVER = "director", "real_server"
+VRRP, ACTIVE_ACTIVE, ANNOUNCE = "vrrp", "active_active", "announce"
+"""The modes in which an address is served: by one director, by all on one segment, or by all behind routers."""
 REAL_SERVER_ARP = "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2"
 
 
@@ -129,16 +131,41 @@ def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> List[Fin
     return found
 
 
+def _directors(cluster: Cluster, views: Mapping[str, View]) -> List[str]:
+    return [host for host, role in cluster.roles.items() if role == DIRECTOR and host in views]
+
+
+def holds(view: View, address: str) -> bool:
+    """Whether a host has the address on an interface, or announces it to routers."""
+    return address in view.get("announced", ()) or any(own == address for own, _device in view["addresses"])
+
+
+def mode(cluster: Cluster, views: Mapping[str, View], address: str) -> str:
+    """How the directors serve the address: VRRP, ACTIVE_ACTIVE or ANNOUNCE."""
+    directors = [views[host] for host in _directors(cluster, views)]
+    if any(address in view.get("routed", ()) for view in directors):
+        return ANNOUNCE
+    # A director that answers with another MAC address does not share: the shared one is then a stranger's.
+    answering = set(_seen(views, address, ("reply", "announce"))) - set(cluster.allowed)
+    return ACTIVE_ACTIVE if answering and all(mac[:14] == SHARED_MAC for mac in answering) else VRRP
+
+
 def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> List[Finding]:
     """Findings about an address that no director or more than one director has. The adverts show the reason."""
-    directors = [host for host, role in cluster.roles.items() if role == DIRECTOR and host in views]
+    directors, served = _directors(cluster, views), mode(cluster, views, address)
     # The director's own addresses count, not its answers, because the address may have moved during the observation.
     have = [h for h in directors if any(own == address for own, _device in views[h]["addresses"])]
     answering = _seen(views, address, ("reply", "announce"))
-    if answering and all(mac[:14] == SHARED_MAC for mac in answering):
-        return []  # active_active: all directors are meant to have it
+    if served == ACTIVE_ACTIVE:
+        return []  # all directors are meant to have it
     if len(have) > 1:
         return [_split(views, address, have)]
+    if served == ANNOUNCE:
+        if any(holds(views[host], address) for host in directors):
+            return []
+        what = f"no director of {in_words(directors)} announces {address} to the routers"
+        mend = "look at lvs-agent status: the directors are withdrawn, or no virtual server has its quorum"
+        return [Finding("no-holder", "", what, mend, address)]
     asked = any(view["asked"] for view in views.values())
     if not have and asked and not answering:
         what = f"no host answers for {address}, and no director of {in_words(directors)} has it"
@@ -211,7 +238,7 @@ def _sent_adverts_text(host: str, view: View) -> str:
 def unheard(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
     """Findings about directors that do not receive the adverts of another one, even if that has caused no fault yet."""
     found = []
-    directors = [host for host, role in cluster.roles.items() if role == DIRECTOR and host in views]
+    directors = _directors(cluster, views)
     for sender in directors:
         sent = {
             f"{row['source']} {row['vrid']}": row["count"]

@@ -17,7 +17,7 @@ argument_specs:
         description:
           - V(takeover), V(standby), V(stop), V(kill), V(freeze), V(link_down), V(one_way_loss), V(partition),
             V(reboot), V(real_server_killed), V(real_server_slow), V(all_real_servers), V(reload_under_load),
-            V(clock_step), V(check_storm), or one of O(drill_extra_scenarios).
+            V(clock_step), V(check_storm), V(withdraw), or one of O(drill_extra_scenarios).
         type: str
         required: true
       drill_confirm:

@@ -28,8 +28,42 @@
     probes: ["{{ drill_probe_place }}"]
     token: "{{ drill_token }}"
   when:
+    - drill_mode == 'vrrp'
     - inventory_hostname == drill_master
     - hostvars[ansible_play_hosts_all[0]].drill_started.waits | default(false)
+
+- name: Find a director that serves the probe, where several serve the address
+  when: drill_mode != 'vrrp' and drill_probe_address | length > 0
+  vars:
+    drill_proofs: "{{ drill_holders | map('extract', hostvars, 'drill_proof') | list }}"
+    drill_reached: "{{ drill_holders | zip(drill_proofs) | selectattr('1.proved', 'defined') | map('first') | list }}"
+  block:
+    - name: Let each director try to prove that it answers
+      lvs.cluster.drill_fault:
+        name: "{{ drill_id }}"
+        state: proved
+        address: "{{ drill_address }}"
+        probes: ["{{ drill_probe_place }}"]
+        token: "{{ drill_token }}"
+        limit: 5
+      register: drill_proof
+      failed_when: false
+      when: inventory_hostname in drill_holders
+
+    - name: Check that one of them succeeded
+      ansible.builtin.assert:
+        that: drill_reached | length > 0
+        fail_msg: "{{ drill_proofs[0].msg | default('no director gets the packets of the probe') }}"
+        quiet: true
+      run_once: true
+
+    - name: Let that director count as the master
+      ansible.builtin.set_fact:
+        drill_master: "{{ drill_reached[0] }}"
+      run_once: true
+
+    - name: Select the hosts for the fault again
+      ansible.builtin.import_tasks: select.yml
 
 - name: Check that the cluster answers
   lvs.cluster.drill_probe:

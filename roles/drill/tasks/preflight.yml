@@ -37,9 +37,30 @@
   ansible.builtin.assert:
     that:
       - drill_wrong == []
-      - drill_judged.holders[drill_address] | length == 1
-    fail_msg: "{{ drill_wrong | map(attribute='what') | join('; ') or 'not exactly one director has ' ~ drill_address }}"
+      - drill_held_well | bool
+    fail_msg: >-
+      {{ drill_wrong | map(attribute='what') | join('; ')
+         or ('not exactly one director has ' if drill_mode == 'vrrp' else 'fewer than two directors serve ') ~ drill_address }}
     quiet: true
+  run_once: true
+
+- name: Check that the scenario fits the cluster
+  ansible.builtin.assert:
+    that: drill_mode in drill_what.modes | default([drill_mode])
+    fail_msg: >-
+      {{ drill_scenario }} is for {{ drill_what.modes | default([]) | join(' and ') }}, but {{ drill_address }} is served
+      with {{ drill_mode }}
+    quiet: true
+  run_once: true
+
+- name: Check that one of several serving directors can be selected
+  ansible.builtin.assert:
+    that: drill_target in drill_holders if drill_target else drill_probe_address | length > 0
+    fail_msg: >-
+      {{ drill_holders | join(', ') }} serve {{ drill_address }}: name one of them in drill_target, or set only
+      drill_probe_address, so that the drill finds the one that serves the probe
+    quiet: true
+  when: drill_mode != 'vrrp' and drill_what.where == 'master'
   run_once: true
 
 - name: Read the state of the engine on each director
@@ -62,16 +83,8 @@
     drill_master: "{{ drill_judged.holders[drill_address][0] }}"
   run_once: true
 
-- name: Select the hosts on which to cause the fault
-  ansible.builtin.set_fact:
-    drill_targets: "{{ [drill_target] if drill_target else drill_choice[drill_what.where] }}"
-  vars:
-    drill_choice:
-      master: ["{{ drill_master }}"]
-      backup: ["{{ (drill_directors | difference([drill_master]))[0] }}"]
-      real_server: "{{ drill_real_servers[:1] }}"
-      real_servers: "{{ drill_real_servers }}"
-  run_once: true
+- name: Select the hosts for the fault
+  ansible.builtin.import_tasks: select.yml
 
 - name: Lock the hosts against other drills
   block:

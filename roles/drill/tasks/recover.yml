@@ -11,5 +11,5 @@
 - name: Observe the segment again
   ansible.builtin.include_tasks: recover.yml
   when:
-    - drill_wrong | length > 0 or drill_judged.holders[drill_address] | length != 1
+    - drill_wrong | length > 0 or not drill_held_well | bool
     - drill_observations | int < 20

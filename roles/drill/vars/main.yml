@@ -3,12 +3,16 @@
 # drill_scenarios lists the scenarios. `where` is master, backup, real_server (the first one) or real_servers (all of them).
 # `do` and `undo` are shell commands that run on those hosts. `kind` is how the fault looks to the other director (see
 # lvs.cluster.drill_report). A scenario with `engines` works only with these engines. With `leaves`, the hosts cannot be
-# reached while the fault lasts. `drill_peers` are the addresses of the other directors.
+# reached while the fault lasts. `drill_peers` are the addresses of the other directors. A scenario with `modes` works only
+# where the address is served so (see lvs.cluster.cluster_findings).
 drill_units: {agent: lvs-agent, keepalived: keepalived}
 drill_unit: "{{ drill_units[drill_engine] }}"
 drill_what: "{{ (drill_scenarios | combine(drill_extra_scenarios))[drill_scenario] }}"
 drill_probe_place: "{{ '[' ~ drill_probe_address ~ ']' if ':' in drill_probe_address else drill_probe_address }}:{{ drill_mark_port }}"
 drill_wrong: "{{ drill_judged.findings | rejectattr('code', 'in', drill_allowed_findings) | list }}"
+drill_mode: "{{ drill_judged.modes[drill_address] }}"
+drill_holders: "{{ drill_judged.holders[drill_address] }}"
+drill_held_well: "{{ drill_holders | length == 1 if drill_mode == 'vrrp' else drill_holders | length > 1 }}"
 drill_peers: >-
   {{ drill_judged.names | default({}) | dict2items
      | selectattr('value', 'in', drill_directors | difference([inventory_hostname]))
@@ -45,6 +49,7 @@ drill_scenarios:
     kind: planned
     where: backup
     engines: [agent]
+    modes: [vrrp]
     do: ["/usr/local/sbin/lvs-agent takeover --for 3600"]
     undo: ["/usr/local/sbin/lvs-agent takeover --end"]
   standby:
@@ -52,8 +57,17 @@ drill_scenarios:
     kind: planned
     where: master
     engines: [agent]
+    modes: [vrrp, active_active]
     do: ["/usr/local/sbin/lvs-agent standby --for 3600"]
     undo: ["/usr/local/sbin/lvs-agent standby --end"]
+  withdraw:
+    title: A director is withdrawn from the routers, as asked
+    kind: planned
+    where: master
+    engines: [agent]
+    modes: [announce]
+    do: ["/usr/local/sbin/lvs-agent withdraw"]
+    undo: ["/usr/local/sbin/lvs-agent announce"]
   stop:
     title: The engine is stopped
     kind: graceful
@@ -83,6 +97,7 @@ drill_scenarios:
     title: Adverts are lost one way
     kind: none
     where: backup
+    modes: [vrrp, active_active]
     do: ["{{ drill_block_vrrp }}"]
     undo: ["{{ drill_unblock_vrrp }}"]
   partition:
