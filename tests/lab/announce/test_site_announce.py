@@ -2,47 +2,41 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """site.yml makes two bare hosts directors that announce their address to a router, which is the client's own machine.
 
+The description and the router's settings are those of the manual's page, but for the addresses, the second router, and
+timers that a busy machine can keep.
+
 The hosts reach no package server, so BIRD's files are there before, as its package leaves them.
 """
 
 from __future__ import annotations
 
+import json
 import re
 import subprocess
+import sys
 
+import pages
 import plays
 import pytest
+import yaml
 from netns import wait
 
 pytestmark = pytest.mark.hosts
 
 VIP = "198.51.100.80"
 DIRECTORS = ("d1", "d2")
-ROUTER = """\
-router id 10.9.0.10;
-protocol device { }
-protocol kernel { ipv4 { import none; export where source = RTS_BGP; }; merge paths on limit 16; }
-protocol bgp directors {
-  local as 65000;
-  neighbor range 10.9.0.0/24 as 65010;
-  hold time 9;
-  ipv4 { import where net ~ [ 198.51.100.0/24{32,32} ]; export none; };
-}
-"""
-SAID = {
-    "announce": {"as": 65010, "hold_time": 9, "routers": [{"address": "10.9.0.10", "as": 65000}]},
-    "virtual_servers": [
-        {
-            "address": VIP,
-            "port": 80,
-            "protocol": "TCP",
-            "lvs_method": "DR",
-            "delay_loop": 2,
-            "real_servers": "real_servers",
-            "TCP_CHECK": {"connect_timeout": 3},
-        }
-    ],
-}
+
+
+def pasted(start: str) -> str:
+    """The block of the manual's page that starts so, with the lab's addresses."""
+    (text,) = [each.text for each in pages.blocks(pages.SITE / "howto/routers.md") if each.text.startswith(start)]
+    return re.sub(r"192\.0\.2\.1\b", "10.9.0.10", text).replace("192.0.2.0/24", "10.9.0.0/24")
+
+
+ROUTER = pasted("# /etc/bird/bird.conf").replace("hold time 3", "hold time 9")
+ROUTER = ROUTER.replace("protocol bfd { }", 'protocol bfd { interface "*" { interval 2 s; }; }')
+SAID = yaml.safe_load(pasted("lvs_cluster:"))["lvs_cluster"]
+SAID["announce"].update(hold_time=9, routers=SAID["announce"]["routers"][:1])
 FILES = """\
 /usr/sbin/bird /usr/sbin/birdc /usr/lib/bird/prepare-environment /lib/systemd/system/bird.service /etc/bird/envvars
 /usr/share/bird2/bird.conf"""
@@ -69,6 +63,7 @@ def cluster(tmp_path_factory):
     paths = ("-c", f"{folder}/bird.conf", "-s", f"{folder}/ctl", "-P", f"{folder}/pid")
     with subprocess.Popen(made.inside(["bird", "-f", *paths])) as router:
         try:
+            made.run(pasted("$ sysctl").split()[1:])
             for name in DIRECTORS:
                 install_bird(made, name)
             yield made, plays.inventory(tmp_path_factory.mktemp("inventory"), SAID)
@@ -104,6 +99,39 @@ def test_both_directors_serve_one_address(cluster) -> None:
     assert answered(hosts) == {"r1", "r2"}
     again = plays.Play(hosts, path)
     assert set(again.changes.values()) == {0}, again.output
+
+
+def play(cluster, name: str, **variables) -> str:
+    """The output of a playbook that has to succeed. It runs on the client."""
+    hosts, path = cluster
+    words = [sys.executable, "-m", "ansible", "playbook", str(plays.ROOT / f"playbooks/{name}.yml")]
+    words += ["-i", f"{hosts.folder}/inventory.ini", "-i", str(path), "-e", json.dumps(variables)]
+    done = subprocess.run(hosts.inside(words), cwd=plays.ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def test_the_segment_has_no_fault(cluster) -> None:
+    assert f"nothing is wrong; {VIP} is at d1 and d2" in play(cluster, "segment", segment_address=VIP)
+
+
+@pytest.mark.parametrize(("scenario", "theory"), [("withdraw", 0), ("kill", 9)])
+def test_a_drill_takes_one_director_away(cluster, tmp_path, scenario, theory) -> None:
+    hosts, _path = cluster
+    asked = {"scenario": scenario, "confirm": scenario, "address": VIP, "dest": str(tmp_path)}
+    asked.update(probe_host="localhost", probe_address="10.9.0.10", interval=0.2, hold=6, after=3)
+    play(cluster, "drill", **{f"drill_{name}": value for name, value in asked.items()})
+    (report,) = [json.loads(path.read_text()) for path in tmp_path.glob("*/report.json")]
+    print(report["scenario"], report["verdict"], report["measured"])
+    assert report["theory"]["seconds"] == theory
+    assert set(report["servers"]) == {"r1", "r2"}
+    (done,) = json.loads(hosts.ssh(report["scenario"]["target"], f"cat /run/lvs-drill/{scenario}-*.done").stdout)[
+        "results"
+    ]
+    assert done["rc"] == 0, done
+    if scenario == "withdraw":
+        assert report["measured"]["broken"] == 0
+    use(hosts, "d1", "d2")
 
 
 def test_a_withdrawn_director_stays_so_until_it_is_announced_again(cluster) -> None:

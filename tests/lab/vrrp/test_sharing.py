@@ -9,10 +9,15 @@ from __future__ import annotations
 
 import subprocess
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Iterator
 
 import pytest
-from netns import wait
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import daemon, observe, proof, prover, records, watch
+from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
+from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import timeline
+from netns import Host, get, wait
 from sharing import NAMES, VIP, Segment
 
 pytestmark = pytest.mark.netns(limit=240)
@@ -72,3 +77,51 @@ def test_what_another_program_removes_comes_back(segment: Segment) -> None:
     assert wait(lambda: "jhash" in director.run(*tables, check=False) and director.has(VIP), 20) is not None
     segment.settle("d1", "d3")
     assert set(segment.ask(60)) == {"d1", "d3"}
+
+
+def view(host: Host) -> dict:
+    with host:
+        return observe.observe(
+            lambda words: (0, subprocess.check_output(words, text=True), ""), "eth0", [VIP], 1.5, 0.3
+        )
+
+
+def proves(host: Host) -> bool:
+    with host:
+        try:
+            prover.prove(VIP, ("10.0.0.9", 8749), "word", host.name, 2)
+        except prover.ProverError:
+            return False
+    return True
+
+
+def test_a_drill_kills_the_director_of_its_probe(segment: Segment) -> None:
+    """The steps of the role, which itself needs systemd."""
+    segment.settle("d1", "d3")
+    hosts, log = {**segment.directors, "client": segment.client}, Path("/run/probe.jsonl")
+    with ThreadPoolExecutor(len(hosts)) as pool:
+        views = dict(zip(hosts, pool.map(view, hosts.values())))
+    cluster = watch.Cluster((VIP,), dict.fromkeys(NAMES, watch.DIRECTOR), {})
+    assert watch.judge(cluster, views) == []
+    assert watch.mode(cluster, {name: views[name] for name in NAMES}, VIP) == watch.ACTIVE_ACTIVE
+    macs = [mac for name in NAMES for mac in proof.macs(VIP, views[name], shared=True)]
+    assert proof.refusal(VIP, {"via": "", "dev": "eth0"}, views["client"]["sightings"], macs) == ""
+
+    def answers() -> dict:
+        """When each director answered last."""
+        seen = timeline(records.parse(log.read_text().splitlines())[0])
+        return {each.server: each.answered for each in seen.new if each.answered}
+
+    with segment.client:
+        serving = get(VIP, timeout=5)
+        daemon.start(Settings(str(log), 60, VIP, interval=0.05, held=0, mark_port=8749, mark_token="word"))
+    try:
+        with ThreadPoolExecutor(len(NAMES)) as pool:
+            proved = list(pool.map(proves, [hosts[name] for name in NAMES]))
+        assert proved == [name == serving for name in NAMES]
+        assert set(answers()) == {serving}
+        segment.cut(serving)
+        assert wait(lambda: set(answers()) == {"d1", "d3"}, 30, 0.1) is not None
+        print("without an answer", max(answers().values()) - answers()[serving])
+    finally:
+        daemon.stop(str(log))
