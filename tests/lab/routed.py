@@ -26,6 +26,12 @@ from speaker import ENVIRONMENT
 
 ROOT = Path(__file__).parents[2]
 LOAD, HELD = str(ROOT / "tests/lab/hosts/load"), str(ROOT / "tests/lab/held.py")
+PYTHON = (sys.executable, "-I", "-S")
+"""Starts sooner, for programs that need only the standard library."""
+DIRECTORS, SERVERS, DOWNLOADS, RATE = map(int, os.environ.get("ROUTED", "2 3 200 40").split())
+"""How many there are, and how many new requests a second; another size: ROUTED="4 6 2000 500"."""
+EVERY = max(0.5, DOWNLOADS / 400)
+"""Seconds between two bytes of a download, so that all of them cost the guest 400 bytes a second at most."""
 MODULES = "bridge veth ip_vs ip_vs_mh ipip ip6_tunnel dummy"
 VIPS = {"10.99.0.1": "DR", "10.99.0.2": "TUN", "fd99::1": "DR", "fd99::2": "TUN"}
 """The virtual addresses and how they are forwarded."""
@@ -87,8 +93,11 @@ class Routed:
                 "net/ipv6/fib_multipath_hash_policy": 1,
             }
         )
-        self._bird(host, router_conf(number))
+        self._route_to_directors(host, number)
         return host
+
+    def _route_to_directors(self, router: Host, number: int) -> None:
+        self._bird(router, router_conf(number))
 
     def _client(self, number: int) -> Host:
         host = Host(f"c{number}")
@@ -123,8 +132,8 @@ class Routed:
             *(f"addr add {vip}/{128 if ':' in vip else 32} dev lo{' nodad' * (':' in vip)}" for vip in self.vips),
         )
         host.sysctl(**{"net/ipv4/conf/tunl0/rp_filter": 0})
-        host.start(LOAD, "serve", host.name, "::", "80", log=f"/run/{host.name}.log")
-        host.start(sys.executable, HELD, "serve", "::", "81", str(self.every), log=f"/run/{host.name}.log")
+        host.start(*PYTHON, LOAD, "serve", host.name, "::", "80", log=f"/run/{host.name}.log")
+        host.start(*PYTHON, HELD, "serve", "::", "81", str(self.every), log=f"/run/{host.name}.log")
         self.servers.append(host)
         return host
 
@@ -202,7 +211,7 @@ class Routed:
         found: Dict[Tuple[str, str], List[int]] = {}
         for router in self.routers:
             vip = ""
-            for line in (router.run("ip", "route") + router.run("ip", "-6", "route")).splitlines():
+            for line in router.run("ip", "route", "show", "table", "all", "protocol", "bird").splitlines():
                 words = line.split()
                 if words and words[0] != "nexthop":
                     vip = words[0]
@@ -242,8 +251,16 @@ class Traffic:
         places = [(client, vip) for client in net.clients for vip in net.vips]
         self.places, each = places, max(1, held // len(places))
         self.held = each * len(places)
-        for number, (client, vip) in enumerate(places):
-            words = (sys.executable, HELD, str(each), vip, "81", f"/run/held{number}")
+        self.renew()
+
+    def renew(self) -> None:
+        """Open all downloads anew, so that the next change can break as many as the first."""
+        net, each = self.net, self.held // len(self.places)
+        for client in net.clients:
+            client.kill()
+        for number, (client, vip) in enumerate(self.places):
+            Path(f"/run/held{number}").unlink(missing_ok=True)
+            words = (*PYTHON, HELD, str(each), vip, "81", f"/run/held{number}")
             client.start(*words, log=f"/run/{client.name}.log")
         assert wait(lambda: self.open() == self.held, 300, 0.5) is not None, (self.open(), self.held, net.logs())
 
@@ -265,7 +282,7 @@ class Traffic:
         for number, (client, vip) in enumerate(self.places):
             path = Path(f"/run/load{number}")
             path.unlink(missing_ok=True)
-            words = (LOAD, str(self.rate / len(self.places)), vip, "80", str(path))
+            words = (*PYTHON, LOAD, str(self.rate / len(self.places)), vip, "80", str(path))
             programs.append((client, client.start(*words, log=f"/run/{client.name}.log"), path))
         assert wait(lambda: all(path.exists() for _client, _program, path in programs), 30) is not None
         start = time.monotonic()

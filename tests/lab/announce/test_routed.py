@@ -7,15 +7,11 @@ The tests follow each other on the same connections. Only those of a real server
 
 from __future__ import annotations
 
-import os
-
 import pytest
-from routed import Routed, Traffic
+from routed import DIRECTORS, DOWNLOADS, EVERY, RATE, SERVERS, Routed, Traffic
 
 pytestmark = pytest.mark.uml(limit=1500, mem="1500M")
 
-DIRECTORS, SERVERS, HELD, RATE = map(int, os.environ.get("ROUTED", "2 3 200 40").split())
-"""How many there are, and how many new requests a second; another size: ROUTED="4 6 2000 500"."""
 ALL = range(1, DIRECTORS + 1)
 KEPT = (0, 0)
 """Broken connections and failed requests."""
@@ -23,7 +19,7 @@ KEPT = (0, 0)
 
 @pytest.fixture(scope="module")
 def net():
-    made = Routed(DIRECTORS, SERVERS, every=max(0.5, HELD / 400))
+    made = Routed(DIRECTORS, SERVERS, every=EVERY)
     try:
         yield made
     finally:
@@ -34,7 +30,7 @@ def net():
 @pytest.fixture(scope="module")
 def traffic(net):
     net.spread_over(ALL, 120)
-    return Traffic(net, HELD, RATE)
+    return Traffic(net, DOWNLOADS, RATE)
 
 
 def test_a_director_is_drained(net, traffic) -> None:
