@@ -159,5 +159,5 @@ class Load:
 
     def stop(self) -> dict:
         """Ask no more: how many were asked and failed, how many a second, the longest one took, and who answered."""
-        self.client.stop(self.program, limit=30)
+        assert self.client.stop(self.program, limit=30) == 0, self.file.with_suffix(".log").read_text()
         return json.loads(self.file.read_text())

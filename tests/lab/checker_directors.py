@@ -6,7 +6,6 @@ their own loopback, in a guest.
 
 from __future__ import annotations
 
-import json
 import signal
 import subprocess
 import sys
@@ -16,6 +15,8 @@ from typing import Iterator, Tuple
 
 from netns import Host, wait
 from speaker import ENVIRONMENT
+
+from lvs_agent.control import unix
 
 SCHEDULERS = ("rr", "wrr", "lc", "wlc", "sh", "mh", "sed", "nq", "dh", "lblc", "lblcr", "fo", "ovf")
 MODULES = ("ip_vs", *(f"ip_vs_{name}" for name in SCHEDULERS))
@@ -76,7 +77,10 @@ class Ours(Director):
         return 0
 
     def status(self) -> dict:
-        return json.loads(self.agent("status", "--json"))["checker"]
+        try:
+            return unix.ask({"command": "status"}, f"{self.folder}/control.sock", 30)["status"]["checker"]
+        except (OSError, KeyError) as error:
+            raise RuntimeError(f"no status: {error}") from error
 
     def agent(self, *words: str) -> str:
         """What a command of the agent says."""

@@ -325,7 +325,9 @@ def wait(condition: Callable[[], object], limit: float, every: float = 0.02) -> 
     """Seconds until the condition held, or None when it did not come. limit: the seconds that a quiet machine needs at most."""
     start = time.monotonic()
     while time.monotonic() - start < limit * SLOWER:
+        asked = time.monotonic()
         if condition():
             return time.monotonic() - start
-        time.sleep(every)
+        # A guest has one processor: asking must leave most of it to what is waited for.
+        time.sleep(max(every, min(0.5, 3 * (time.monotonic() - asked)) if os.environ.get("LAB") == "uml" else 0))
     return None

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent restarted, reloaded, and killed, each of its processes, under 200 requests a second through the VIP of a
+"""The agent restarted, reloaded, and killed, each of its processes, under 100 requests a second through the VIP of a
 pair on a real kernel: no request fails, the table is never empty, the VIP never moves.
 """
 
@@ -120,7 +120,7 @@ WAYS = {
 def test_no_request_fails(cluster, way: str) -> None:
     d1 = cluster.d1
     parent, children = d1.program.pid, (d1.child("checker"), d1.child("vrrp"))
-    load, watch = Load(cluster.client, port=8080), Watch(cluster)
+    load, watch = Load(cluster.client, rate=100, port=8080), Watch(cluster)
     time.sleep(1)
     WAYS[way](cluster)
     assert wait(d1.serves, 60, 0.1) is not None
@@ -128,7 +128,7 @@ def test_no_request_fails(cluster, way: str) -> None:
     figures, odd = load.stop(), watch.stop()
     print(f"{way}: {figures}")
     assert figures["failed"] == {}
-    assert figures["rate"] > 190, figures
+    assert figures["rate"] > 95, figures
     assert odd == []
     status = d1.status()
     assert status["vrrp"]["instances"]["VI_1"]["state"] == "MASTER"

@@ -91,8 +91,7 @@ def masters(agent):
 
 def processes(agent):
     """The agent's process ids: nobody was started anew while they are the same."""
-    found = subprocess.run(["pgrep", "-s", str(agent.program.pid)], capture_output=True, text=True, check=True)
-    return [pid for pid in found.stdout.split() if "lvs_agent" in Path(f"/proc/{pid}/cmdline").read_text()]
+    return set(agent.run("pgrep", "-s", str(agent.program.pid), "-f", "lvs_agent").split())
 
 
 def test_nobody_dies_of_a_name(agent) -> None:
@@ -105,7 +104,9 @@ def test_nobody_dies_of_a_name(agent) -> None:
     assert agent.run(*agent.agent("status")).replace("\n", "").isprintable()
     assert "M\\xfcnchen" in agent.run(*agent.agent("status"))
     agent.run(*agent.agent("reload"))
-    assert processes(agent) == before, agent.log()
+    # One more process writes the table for the next start, and ends.
+    assert wait(lambda: processes(agent) <= before, 20, 0.2) is not None, agent.log()
+    assert " died" not in agent.log()
     assert "Traceback" not in agent.log()
     assert "M\\xfcnchen" in agent.log()
 

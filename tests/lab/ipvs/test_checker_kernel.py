@@ -283,7 +283,7 @@ def test_who_runs_a_script(directors, tmp_path):
     loose.chmod(0o777)
     ran.touch()
     ran.chmod(0o666)
-    script = 'MISC_CHECK {{\n misc_path "{}"\n user {}\n}}'
+    script = 'MISC_CHECK {{\n misc_path "{}"\n misc_timeout 30\n user {}\n}}'
     checks = {
         "nobody": script.format("/bin/sh -c 'test $(id -un) = nobody'", "nobody"),
         "root": script.format("/bin/sh -c 'test $(id -u) = 0'", "root"),
