@@ -106,9 +106,14 @@ def both() -> Iterator[Tuple[Ours, Theirs]]:
 
 def equal(directors, limit: float = 15.0) -> str:
     """Wait until both tables are equal and not about to change; the table."""
-    ours, theirs = directors
-    wait(lambda: ours.saved() == theirs.saved() and (time.sleep(1.5), ours.saved() == theirs.saved())[1], limit, 0.3)
-    table, other = ours.saved(), theirs.saved()
+    tables = []
+
+    def same() -> bool:
+        tables[:] = (director.saved() for director in directors)
+        return tables[0] == tables[1]
+
+    wait(lambda: same() and (time.sleep(1.5), same())[1], limit, 0.3)
+    table, other = tables
     assert table == other, f"ours:\n{table}\nkeepalived's:\n{other}"
     return table
 

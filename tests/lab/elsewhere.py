@@ -154,12 +154,13 @@ class Elsewhere:
         self.runs: Dict[Tuple[Path, str], Run] = {}
 
     @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_protocol(self, item: pytest.Item) -> Optional[bool]:
+    def pytest_runtest_protocol(self, item: pytest.Item, nextitem: Optional[pytest.Item]) -> Optional[bool]:
         mark = place(item)
         if mark is None:
             return None
         if os.geteuid() != 0:
             raise pytest.UsageError("tests marked uml or netns make namespaces: run them as root")
+        item.session._setupstate.teardown_exact(nextitem)  # what the test before left set up for this one
         key = (item.path, mark.name)
         if key not in self.runs:
             near = [other for other in item.session.items if other.path == item.path]

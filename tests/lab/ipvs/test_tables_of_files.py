@@ -113,12 +113,14 @@ def test_same_table(directors, name: str) -> None:
         director.daemon.send_signal(signal.SIGHUP)
     place = f"192.0.2.{list(FILES).index(name) + 1}:9"
 
+    tables = []
+
     def same() -> bool:
-        ours, theirs = (director.saved() for director in directors)
-        return place in ours and ours == theirs
+        tables[:] = (director.saved() for director in directors)
+        return place in tables[0] and tables[0] == tables[1]
 
     wait(same, 10, 0.1)
-    ours, theirs = (director.saved().splitlines() for director in directors)
+    ours, theirs = (table.splitlines() for table in tables)  # a later look may fall between the checks of the two
     assert ours == theirs, Path(directors[0].log).read_text()[-1500:] + Path(directors[1].log).read_text()[-1500:]
     assert any(place in line for line in ours)
     assert len(ours) > 2
