@@ -11,6 +11,7 @@ from __future__ import annotations
 import errno
 import json
 import os
+import resource
 import select
 import socket
 import sys
@@ -85,6 +86,7 @@ def hold(count: int, address: str, port: int, path: str) -> None:
 
 
 if __name__ == "__main__":
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     if sys.argv[1] == "serve":
         serve(sys.argv[2], int(sys.argv[3]), *map(float, sys.argv[4:]))
     else:

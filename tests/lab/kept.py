@@ -227,11 +227,13 @@ def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int) -> list
         d1 = lab.boot("d1")
         assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 60) is not None
         found.append(steps.end("it returns and takes over"))
+        print(*(line for each in (d1, d2) for line in each.log().splitlines() if " -> " in line), sep="\n")
         time.sleep(FLUSH)
         steps.begin()
         lab.cut("d2")
         d2 = lab.boot("d2")
         assert wait(lambda: len(d2.real_servers()) == 4, 60) is not None
+        assert engine != "agent" or wait(lambda: "are here" in d2.log(), 60, 0.2) is not None
         time.sleep(FLUSH)
         found.append(steps.end("the other one is killed and returns"))
         steps.begin()

@@ -46,6 +46,10 @@ SLOW = 2.0
 """Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
 AFTER = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after the takeover at which to request connections that began on the old master in the meantime."""
+MASTERS = 4000
+"""The most virtual routers that one message names."""
+CROSSED = 0.5
+"""Seconds after allowing a takeover in which a `returning` message may be older than that."""
 HELD = 3.0
 """Seconds for which a `returning` message from the VRRP process is valid; it is repeated every second."""
 
@@ -95,7 +99,7 @@ class Directors:
         self._daemon: Optional[Daemon] = None
         self._since: Optional[float] = None
         """Since when the VRRP process delays its takeover; None if it does not."""
-        self._held_at = float("-inf")
+        self._held_at = self._allowed_at = float("-inf")
 
     # configuration
 
@@ -184,6 +188,8 @@ class Directors:
 
     def returning(self) -> None:
         """The VRRP process reports that it delays its takeover."""
+        if self.loop.now() - self._allowed_at < CROSSED:
+            return
         self._held_at = self.loop.now()
         self.sharing.ready = False
         if self._since is None:
@@ -215,14 +221,16 @@ class Directors:
         self._judge(now)
         self.loop.wake("turn", now + (SELDOM if self._since is None else OFTEN), self._turn)
 
-    def _state(self) -> Dict[str, Any]:
-        return {"said": self.here.told(), "masters": list(self._masters().values()), **self.sharing.told()}
+    def _send_state(self, stream: Stream) -> None:
+        """Two messages, because the first one of a connection has to be short."""
+        _send(stream, {"said": self.here.told(), **self.sharing.told()})
+        _send(stream, {"masters": list(self._masters().values())[:MASTERS]})
 
     def _tell_state(self) -> None:
         self.here = replace(self.here, master=self._serves())
         for caller in self.callers.values():
             if caller.stream is not None:
-                _send(caller.stream, self._state())
+                self._send_state(caller.stream)
 
     def _answering(self) -> FrozenSet[str]:
         now = self.loop.now()
@@ -298,6 +306,7 @@ class Directors:
         if serving:
             self._be_quiet()
         self.tell(("to", "vrrp", ("returned", bool(serving))))
+        self._allowed_at = self.loop.now()
         self._end_return()
         self._ask_later(serving)
 
@@ -396,7 +405,7 @@ class Directors:
         if name in self.taken:
             self.taken[name].asking = False
         stream.on_message = lambda _stream, body: self._message(name, stream, body, caller=True)
-        _send(stream, self._state())
+        self._send_state(stream)
 
     def _on_accepted(self, stream: Stream, name: str) -> None:
         stream.on_message = lambda _stream, body: self._message(name, stream, body, caller=False)
@@ -419,12 +428,13 @@ class Directors:
         try:
             told = json.loads(body)
             if "said" in told:
-                self._compare_masters(name, frozenset(told.get("masters", ())))
                 self._on_state(name, returning.said(told["said"]))
                 if "shares" in told:
                     self.sharing.hear(name, told)
                 if not caller:
-                    _send(stream, self._state())
+                    self._send_state(stream)
+            if "masters" in told:
+                self._compare_masters(name, frozenset(told["masters"]))
             if told.get("ask") == "connections" and not caller:
                 self._give(stream, told)
             if told.get("ask") == "sample" and not caller:
@@ -443,7 +453,7 @@ class Directors:
     def _compare_masters(self, name: str, identities: FrozenSet[str]) -> None:
         now, ours = self.loop.now(), self._masters()
         theirs = {router for router, identity in ours.items() if identity in identities}
-        silent = not returning.there(self.peers[name], now)
+        silent = name not in self.both_master
         found = two_masters.compare(self.both_master.get(name, {}), ours.keys(), theirs, now, was_silent=silent)
         self.both_master[name] = found.both
         for message, routers in (("advertise", found.advertise), ("announce", found.announce)):
@@ -454,6 +464,7 @@ class Directors:
         now, before = self.loop.now(), self.peers[name]
         if not returning.there(before, now):
             log.info("%s answers", name)
+            self.both_master.pop(name, None)
         self.peers[name] = replace(before, said=said, heard=now)
         if said != before.said:
             self._judge(now)

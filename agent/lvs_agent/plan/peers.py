@@ -79,7 +79,9 @@ def plan(document: model.Document) -> Plan:
 
 def _identity(instance: model.VrrpInstance) -> str:
     addresses = (item.address.partition("/")[0] for item in instance.virtual_ipaddress)
-    return f"{instance.virtual_router_id} {min(addresses, default=instance.name)}"
+    return hashlib.sha256(
+        ascii((instance.virtual_router_id, min(addresses, default=instance.name))).encode()
+    ).hexdigest()[:10]
 
 
 def _quiet(document: model.Document, services: Services) -> Quiet:

@@ -32,7 +32,7 @@ ENDLESS = ("recursive-variable.bad", "expansion-limit.bad")
 # kernel refuses, a truth value that is none; or only later releases than Debian's say something
 OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-truth-value", "strict-unicast"}
 # mistakes in lines that it does not see
-OTHER_MEANING |= {"bad-regex"}
+OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-with-nat", "shared-without-link"}
 EXAMPLES = [
     (f"{code}.{kind}", explain.full(getattr(one, kind)))
     for code in explain.codes()

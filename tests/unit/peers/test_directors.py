@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import io
 import socket
+from dataclasses import replace
 from socket import AF_INET
 from typing import Any, Callable, Iterator
 
@@ -179,3 +180,13 @@ def test_the_answers_of_two_directors_are_compared_at_the_same_time(monkeypatch:
         until(loop, lambda: sorted(done) == ["d2", "d3"])
         taker.close()
         kernel.sock.close()
+
+
+def test_the_masters_of_a_thousand_routers_are_compared(pair: Callable[..., Any]) -> None:
+    """Their list is longer than the first message of a connection may be."""
+    loop, *both = pair(0)
+    routers = tuple((f"V{number}", f"{number:08}") for number in range(1000))
+    for one, _told, _kernel, plan in both:
+        one.hear(dict.fromkeys(dict(routers), "MASTER"))
+        one.configure(replace(plan, routers=routers))
+    until(loop, lambda: all(("to", "vrrp", ("advertise", "V999")) in told for _one, told, *_rest in both))
