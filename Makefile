@@ -58,7 +58,7 @@ drills: setup          # every drill of playbooks/drill.yml on lab hosts, beside
 	@tools/run-tests drills
 
 monitoring: setup      # metrics and alert rules by Prometheus' own promtool, dumps beside keepalived's for every file of the ledger
-	@tools/setup promtool
+	@tools/setup promtool trixie
 	@python -m pytest -q tests/lab/monitoring
 
 connections: setup     # a thousand downloads while directors fail and return, by every method, beside keepalived (15 minutes)

@@ -36,6 +36,10 @@ sleep 0.2
 """
 FILES = {row.conf: row for row in ROWS.values() if not row.guest and not row.differs}
 """The first row with each file, but for those that the agent serves another way on purpose."""
+AS_NEWER = {"script-bare-command", "script-bare-command-secure", "unicast-source-missing"}
+"""The two releases of keepalived differ, and the agent does what the newer one does."""
+EXPECTED = {"script-without-shebang": "keepalived.data, scripts:\n  keepalived {'chk': 'GOOD'}\n  agent      {}"}
+"""The agent leaves out a script that it cannot run."""
 
 
 def parts(stage: Stage) -> Dict[str, Any]:
@@ -63,7 +67,7 @@ def parts(stage: Stage) -> Dict[str, Any]:
 def compared(row: Row) -> List[str]:
     """Start both with the row's file; list what stays different."""
     with ThreadPoolExecutor(2) as pool:
-        engines = ("debian12", AGENT)
+        engines = ("debian13" if row.name in AS_NEWER else "debian12", AGENT)
         stages = list(pool.map(lambda name: Stage(row, ENGINES[name]), engines))
         try:
             list(pool.map(lambda stage: stage.step(row.play[0]), stages))
@@ -80,12 +84,13 @@ def compared(row: Row) -> List[str]:
 
 
 @pytest.fixture(scope="module")
-def found():
+def found(request):
     """All of them at the same time: they mostly wait."""
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        yield {row.name: pool.submit(compared, row) for row in FILES.values()}
+        names = [item.callspec.params["name"] for item in request.session.items]
+        yield {name: pool.submit(compared, ROWS[name]) for name in names}
 
 
 @pytest.mark.parametrize("name", [row.name for row in FILES.values()])
 def test_exporters_read_the_same(found, name) -> None:
-    assert "\n".join(found[name].result()) == ""
+    assert "\n".join(found[name].result()) == EXPECTED.get(name, "")
