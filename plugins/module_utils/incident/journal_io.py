@@ -83,7 +83,7 @@ def read(
 def _limit_reached(bounds: Bounds, one_more: bool, late: bool) -> str:
     if one_more and bounds.lines <= 0:
         return "as there are more than are read"
-    if bounds.octets <= 0:
+    if bounds.octets < 0:
         return "as they are longer than what is read"
     return f"as reading took more than {PATIENCE:g} s" if late else ""
 

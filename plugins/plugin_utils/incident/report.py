@@ -93,6 +93,7 @@ def report(
     spans = sorted((one for one in past.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
     odd = holders.odd(spans, since, until, doubt, past.known)
     outages, missed = _outages(past.happened), _missed(past)
+    spells = [spell for one in captures for spell in one.spells]
     made = {
         "format": FORMAT,
         "version": VERSION,
@@ -105,8 +106,8 @@ def report(
         "masters": [_span(span, past) for span in spans[:MOST_SPANS]],
         "odd": [{**one._asdict(), "addresses": list(routers.addresses(one.router))} for one in odd[:MOST_SPANS]],
         "missed": missed[:MOST_SPANS],
-        "captures": captured,
-        "adverts": [spell._asdict() for one in captures for spell in one.spells][:MOST_SPANS],
+        "captures": captured[:MOST_SPANS],
+        "adverts": [spell._asdict() for spell in spells[:MOST_SPANS]],
         "outages": outages[:MOST_SPANS],
         "servers": _servers(outages, until)[:MOST_SPANS],
         "events": found,
@@ -116,6 +117,8 @@ def report(
             "missed": max(0, len(missed) - MOST_SPANS),
             "odd": max(0, len(odd) - MOST_SPANS),
             "outages": max(0, len(outages) - MOST_SPANS),
+            "adverts": max(0, len(spells) - MOST_SPANS),
+            "captures": max(0, len(captured) - MOST_SPANS),
         },
     }
     return {**made, "summary": summary(made)}
