@@ -8,6 +8,8 @@ import socket
 import threading
 from typing import Any, Callable, Iterator, List, Tuple
 
+from limit_trials import Row
+
 from lvs_agent.checks import ber, ldap, mysql, pgsql
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.ftp import FtpCheck
@@ -80,8 +82,8 @@ def lines(
     return lambda: chunks(head, 65000 * times, tail, filling)
 
 
-TEXT = "SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP"
-WIRE = "LDAP, PGSQL, MYSQL"
+TEXT = Row("health checks", "SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP")
+WIRE = Row("health checks", "LDAP, PGSQL, MYSQL")
 
 
 class Found:
@@ -132,9 +134,9 @@ def greeting(times: int) -> List[Callable[..., Any]]:
 
 # row, its check, what the server says, which verdict the edge has and which ten times as much
 CHECKS = {
-    "HTTP header": ("HTTP_GET, SSL_GET", lambda end: HttpCheck(end, (Url("/"),)), False,
+    "HTTP header": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/"),)), False,
                     lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\nX: ", 65500 * n, b"\r\n\r\n")], "200", "header without an end"),
-    "HTTP body": ("HTTP_GET, SSL_GET", lambda end: HttpCheck(end, (Url("/", match=Match(Found())),)), False,
+    "HTTP body": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/", match=Match(Found())),)), False,
                   lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\n\r\n", MOST_BODY * n, b"needle")], "200", "regex did not match"),
     "SMTP": (TEXT, SmtpCheck, True, lambda n: [lines(n), lambda: [b"250 x\r\n"], lambda: [b"221 x\r\n"]], "greets", "without an end"),
     "FTP": (TEXT, lambda end: FtpCheck(end, "a", "b", "f"), True, lambda n: [lines(n), lambda: [b"530 no\r\n"]], "530", "without an end"),
@@ -147,5 +149,5 @@ CHECKS = {
     "LDAP": (WIRE, ldap.LdapCheck, False, entries, "finds the entry", "an element of"),
     "PGSQL": (WIRE, lambda end: pgsql.PgsqlCheck(end, "a", "b", query="x"), False, rows, "gives a row", "not PostgreSQL's"),
     "MYSQL": (WIRE, lambda end: mysql.MysqlCheck(end, "a", "b"), True, greeting, "", "not MySQL's"),
-    "SCRAM": ("PGSQL with SCRAM", lambda end: pgsql.PgsqlCheck(end, "a", "b"), False, scrammed, "authentication failed", "iterations"),
+    "SCRAM": (Row("health checks", "PGSQL with SCRAM"), lambda end: pgsql.PgsqlCheck(end, "a", "b"), False, scrammed, "authentication failed", "iterations"),
 }  # fmt: skip

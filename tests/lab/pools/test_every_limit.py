@@ -1,15 +1,14 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each limit of docs/limits.md at its edge and ten times beyond, with the time that it takes and the memory that it costs.
+"""The agent's limits in docs/limits.md at their edge and ten times beyond, with the time and the memory that they cost.
 
-`make pools`. Prints a table: a row of the page, how many times the limit was brought, s, MB, what came of it.
-Long because the last test holds that no row of the page is left out.
+`make pools`. The start, the link, the load agent and the incident page are in test_limits_*.py.
+Long because each limit needs an input of its own.
 """
 
 from __future__ import annotations
 
 import grp
-import json
 import logging
 import os
 import pwd
@@ -20,68 +19,23 @@ import socket
 import threading
 import time
 from functools import partial
-from pathlib import Path
-from typing import Any, Callable, Iterator, List, NamedTuple, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Iterator, Tuple
 
 import pytest
+from limit_trials import Cost, Row, apart, resident, tried
 from long_answers import CHECKS, Server, outcome_of
 from netns import wait
-from speaker import ROOT, Speaker
+from speaker import Speaker
 
 from lvs_agent.control import client, exposition, logs, unix
 from lvs_agent.notify import mail as mails
 from lvs_agent.notify import scripts
 from lvs_agent.notify.fifo import Fifo
 
+if TYPE_CHECKING:
+    from pathlib import Path
+
 pytestmark = pytest.mark.netns(limit=1500)
-
-PAGE = (ROOT / "docs" / "limits.md").read_text()
-ROWS = [cells[1].strip() for cells in (line.split("|") for line in PAGE.splitlines()) if len(cells) == 5]
-ROWS = [row for row in ROWS if row not in ("what", "check", "---")]
-TRIED: List[Tuple[str, int, str, float, float]] = []
-KB = 1000
-
-
-class Cost(NamedTuple):
-    """What came of it, in how many seconds, for how many MB more than before."""
-
-    said: Any
-    seconds: float
-    memory: float
-
-
-def resident(pid: object = "self", field: str = "VmRSS") -> float:
-    """MB of a process."""
-    return int(re.search(rf"{field}:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) / KB
-
-
-def apart(call: Callable[[], Any]) -> Cost:
-    """The call in a process of its own; the memory is the most that it ever had."""
-    reader, writer = os.pipe()
-    pid = os.fork()
-    if pid == 0:
-        try:
-            os.close(reader)
-            before, begin = resident(), time.monotonic()
-            said = call()
-            told = (said, time.monotonic() - begin, resident(field="VmHWM") - before)
-        except BaseException as error:
-            told = (f"{type(error).__name__}: {error}", 0.0, 0.0)
-        os.write(writer, json.dumps(told).encode())
-        os._exit(0)
-    os.close(writer)
-    with open(reader) as answer:
-        told = json.load(answer)
-    os.waitpid(pid, 0)
-    return Cost(*told)
-
-
-def tried(row: str, times: int, cost: Cost) -> Any:
-    """Keep it for the table."""
-    assert row in ROWS, f"docs/limits.md has no row {row!r}"
-    TRIED.append((row, times, str(cost.said).replace("\n", " ")[:90], cost.seconds, cost.memory))
-    return cost.said
-
 
 # The configuration
 
@@ -122,19 +76,19 @@ def wrong(_folder: Path, times: int) -> str:
 
 
 FILES = {
-    ("all files together", "too-large"): sizes,
-    ("files that are included", "include-limit"): many,
-    ("files that are included", "include-limit "): nested,
-    ("lines that variables and sequences make", "expansion-limit"): expanded,
-    ("a line", "line-too-long"): longest,
-    ("blocks inside one another", "too-deep"): deep,
-    ("findings", ""): wrong,
+    (Row("configuration", "all files together"), "too-large"): sizes,
+    (Row("configuration", "included files"), "include-limit"): many,
+    (Row("configuration", "included files"), "include-limit "): nested,
+    (Row("configuration", "lines produced by variables and sequences"), "expansion-limit"): expanded,
+    (Row("configuration", "a line"), "line-too-long"): longest,
+    (Row("configuration", "nested blocks"), "too-deep"): deep,
+    (Row("configuration", "reported mistakes"), ""): wrong,
 }
 
 
 @pytest.mark.parametrize("times", [1, 10])
 @pytest.mark.parametrize("kind", FILES, ids=lambda kind: kind[1].strip() or "findings")
-def test_files(tmp_path: Path, kind: Tuple[str, str], times: int) -> None:
+def test_files(tmp_path: Path, kind: Tuple[Row, str], times: int) -> None:
     row, code = kind
     (tmp_path / "k.conf").write_text(FILES[kind](tmp_path, times))
 
@@ -327,26 +281,26 @@ def scrapes_at_once(director: Director, times: int) -> str:
 
 
 PARENT = {
-    "connections of root, and of the `socket_group`": crowd,
-    "a connection without a request, or without reading its answer": partial(idle, client.IDLE, b""),
-    "a request": request,
-    "requests of one connection": in_turn,
-    "lines that are no requests": chatter,
-    "answers that wait to be read, of all connections": unread,
-    "connections": scrapes,
-    "a connection": partial(idle, exposition.PATIENCE, b"GET", metrics=True),
-    "a request ": scrape,
-    "looks at the status at one time": scrapes_at_once,
+    Row("control socket", "connections of root, and of the `socket_group`"): crowd,
+    Row("control socket", "time without a request, or without reading the answer"): partial(idle, client.IDLE, b""),
+    Row("control socket", "a request"): request,
+    Row("control socket", "requests of one connection"): in_turn,
+    Row("control socket", "invalid requests"): chatter,
+    Row("control socket", "unread answers of all connections"): unread,
+    Row("metrics", "connections"): scrapes,
+    Row("metrics", "duration of a connection"): partial(idle, exposition.PATIENCE, b"GET", metrics=True),
+    Row("metrics", "a request"): scrape,
+    Row("metrics", "queries of the agent's status at one time"): scrapes_at_once,
 }
 
 
-@pytest.mark.parametrize("row", PARENT)
+@pytest.mark.parametrize("row", PARENT, ids=": ".join)
 @pytest.mark.parametrize("times", [1, 10])
-def test_the_parent(director: Director, row: str, times: int) -> None:
+def test_the_parent(director: Director, row: Row, times: int) -> None:
     before, begin = resident(director.program.pid), time.monotonic()
     said = PARENT[row](director, times)
     cost = Cost(said, time.monotonic() - begin, resident(director.program.pid) - before)
-    tried(row.strip(), times, cost)
+    tried(row, times, cost)
     peak = re.match(r"(\d+) MB at most", said)
     assert max(cost.memory, float(peak[1]) - before if peak else 0.0) < 100, cost
 
@@ -404,7 +358,7 @@ def test_notify_scripts(tmp_path: Path, times: int) -> None:
         go.touch()
 
     cost = apart(lambda: helped(tmp_path, jobs(), last.exists))
-    said = tried("notify scripts that wait for their start", times, cost)
+    said = tried(Row("Notifications", "notify scripts waiting to start"), times, cost)
     assert last.exists()
     assert ("dropped" in said) is (times > 1), said
     assert int(re.search(r"helper ([+-]\d+) MB", said)[1]) < 20, said
@@ -453,7 +407,11 @@ def test_mails(tmp_path: Path, times: int) -> None:
 
     threading.Thread(target=watch, daemon=True).start()
     cost = apart(lambda: helped(tmp_path, jobs, enough))
-    said = tried("mails that wait for a server", times, cost._replace(said=f"{postman.count} taken; {cost.said}"))
+    said = tried(
+        Row("Notifications", "mails waiting for the mail server"),
+        times,
+        cost._replace(said=f"{postman.count} taken; {cost.said}"),
+    )
     assert postman.count >= mails.MOST_WAITING, said
     assert (postman.count < mails.MOST_WAITING * times) is ("dropped" in said) is (times > 1), said
     assert int(re.search(r"helper ([+-]\d+) MB", said)[1]) < 20, said
@@ -468,7 +426,7 @@ def test_a_pipe_that_nobody_reads(tmp_path: Path, times: int) -> None:
         fifo.close()
         return f"{fifo.dropped} lines dropped"
 
-    said = tried("lines in a notify FIFO that nobody reads", times, apart(fill))
+    said = tried(Row("Notifications", "unread lines in a notify FIFO"), times, apart(fill))
     assert said == f"{1024 * (times - 1)} lines dropped"
 
 
@@ -484,7 +442,7 @@ def test_the_journal(tmp_path: Path, times: int) -> None:
                 handler.handle(logging.LogRecord("x", logging.INFO, "", 0, "%s", ("word",), None))
             return f"{handler.dropped} dropped"
 
-        said = tried("log records that nobody takes", times, apart(write))
+        said = tried(Row("Notifications", "log entries that the journal does not accept"), times, apart(write))
         assert int(said.split()[0]) > 900 * times
         journal.setblocking(False)
         try:
@@ -497,11 +455,4 @@ def test_the_journal(tmp_path: Path, times: int) -> None:
             handler.handle(logging.LogRecord("x", logging.INFO, "", 0, "%s", ("x" * logs.LONGEST * times,), None))
             return f"{len(re.search(rb'MESSAGE=(x*)', journal.recv(1 << 20))[1])} characters"
 
-        assert tried("a record in the journal", times, apart(long)) == f"{logs.LONGEST} characters"
-
-
-def test_no_row_of_the_page_is_left_out() -> None:
-    print()
-    for row, times, said, seconds, memory in sorted(TRIED, key=lambda each: (ROWS.index(each[0]), each[1])):
-        print(f"{row[:48]:48} {times:2} x  {seconds:7.2f} s {memory:6.1f} MB  {said}")
-    assert [row for row in ROWS if row not in {each[0] for each in TRIED}] == []
+        assert tried(Row("Notifications", "a journal entry"), times, apart(long)) == f"{logs.LONGEST} characters"

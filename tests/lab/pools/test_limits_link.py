@@ -1,0 +1,120 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The limits of the link between directors (docs/limits.md) at their edge and ten times beyond, on its listener."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import select
+import socket
+import time
+from unittest import mock
+
+import pytest
+from limit_trials import Row, edge_and_beyond, rest, trying
+from netns import wait
+
+from lvs_agent.loop import Loop
+from lvs_agent.peers import session, stream_io
+
+pytestmark = pytest.mark.netns(limit=120)
+
+KEY, PORT, PEER = b"k" * 32, 4000, "127.0.0.2"
+
+
+class Link:
+    """A listener that knows PEER. It runs while the test waits."""
+
+    def __init__(self, stack):
+        self.stack, self.heard = stack, []
+        self.loop = stack.enter_context(contextlib.closing(Loop()))
+        self.listener = stream_io.Listener(self.loop, PORT, KEY, b"a" * session.NAME, self.begun)
+        self.listener.known[PEER] = []
+        stack.callback(self.listener.close)
+
+    def begun(self, stream, _address):
+        stream.on_message = lambda _stream, body: self.heard.append(len(body))
+
+    def until(self, condition):
+        def holds():
+            self.loop.turn(0.01)
+            return condition()
+
+        assert wait(holds, 5, 0) is not None
+
+    def connect(self, source=PEER):
+        """A connection that the listener has greeted or closed."""
+        sock = self.stack.enter_context(socket.create_connection(("127.0.0.1", PORT), 20, (source, 0)))
+        self.until(lambda: has(sock, select.POLLIN))
+        return sock
+
+    def director(self, *sizes):
+        """A connection that has the key, and has sent messages of these sizes."""
+        sock, ours = self.connect(), session.opening(b"b" * session.NAME, os.urandom(session.NUMBER))
+        side = session.Session(KEY, ours, caller=True)
+        side.receive(sock.recv(session.OPENING))
+        with mock.patch.object(session, "LONGEST", max(sizes)):  # only the sender is without the limit
+            data = ours + b"".join(side.seal(bytes(size)) for size in sizes)
+        count = len(self.heard) + len(sizes)
+        with contextlib.suppress(ConnectionError):
+            for place in range(0, len(data), 4096):
+                sock.sendall(data[place : place + 4096])
+                self.loop.turn(0)
+        self.until(lambda: len(self.heard) == count or closed(sock))
+        return sock
+
+
+def has(sock, event):
+    poll = select.poll()
+    poll.register(sock, event)
+    return bool(poll.poll(0))
+
+
+def closed(sock):
+    return has(sock, select.POLLRDHUP)
+
+
+@pytest.fixture
+def link():
+    with contextlib.ExitStack() as stack:
+        yield Link(stack)
+
+
+@edge_and_beyond
+def test_strangers(link, times):
+    with trying(Row("link", "who may connect"), times):
+        for number in range(times):
+            assert rest(link.connect(f"127.0.0.{3 + number}")) == b""
+        assert link.listener.refused == times
+        assert not closed(link.director(1))
+
+
+@edge_and_beyond
+def test_connections(link, times):
+    with trying(Row("link", "connections from one director"), times):
+        held = [link.director(1) for _one in range(4 * times)]
+        assert [closed(sock) for sock in held] == [True] * 4 * (times - 1) + [False] * 4
+
+
+@edge_and_beyond
+def test_directors_that_prove_nothing(link, times):
+    """One, and ten at a time. A director that has proved the key outlasts them."""
+    sources = [f"127.0.1.{1 + number}" for number in range(times)]
+    link.listener.known.update({source: [] for source in sources})
+    with trying(Row("link", "time to prove the key"), times):
+        proved, begin = link.director(1), time.monotonic()
+        held = [link.connect(source) for source in sources]
+        link.until(lambda: any(map(closed, held)))
+        assert time.monotonic() - begin >= 3
+        link.until(lambda: all(map(closed, held)))
+        assert not closed(proved)
+
+
+@pytest.mark.parametrize(("times", "more"), [(1, 0), (1, 1), (10, 0)])
+@pytest.mark.parametrize(("before", "limit"), [((), 4096), ((1,), 65536)], ids=["first", "later"])
+def test_messages(link, before, limit, times, more):
+    size = limit * times + more
+    with trying(Row("link", "a message, and the first message"), times):
+        assert closed(link.director(*before, size)) is (size > limit)
+        assert (size in link.heard) is (size == limit)
