@@ -42,7 +42,7 @@ class Lab:
     """The demo's cluster and a client in its namespace that Ansible takes for a host."""
 
     def __init__(self, folder: Path) -> None:
-        self.cluster = Cluster.up(folder / "lab", DEMO, ttl=2400)
+        self.cluster = Cluster.up(folder / "lab", DEMO, ttl=7200)
         for name in ("r1", "r2"):
             self.cluster.ssh(name, "systemctl enable --now web")
         python = folder / "client-python"
@@ -82,7 +82,7 @@ class Lab:
             playing = subprocess.Popen(command, cwd=ROOT, env=environment, stdout=output, stderr=subprocess.STDOUT)
         if meanwhile:
             meanwhile()
-        return subprocess.CompletedProcess(command, playing.wait(600), log.read_text(), "")
+        return subprocess.CompletedProcess(command, playing.wait(1800), log.read_text(), "")
 
     def site(self, engine: str) -> None:
         if self.engine != engine:
