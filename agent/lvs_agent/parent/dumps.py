@@ -67,6 +67,11 @@ class Running(NamedTuple):
         return dumps_addresses.addresses(self.own, self.block, there=there, excluded=excluded)
 
 
+def wanted_state(one: Mapping[str, Any]) -> str:
+    """The state that an instance would be in, if the other members of its sync group agreed."""
+    return "MASTER" if one.get("wants_master") else str(one["state"])
+
+
 def instances(document: model.Document, status: Mapping[str, Any]) -> List[Running]:
     """The running virtual routers in the file's order."""
     running = (status.get("vrrp") or {}).get("instances") or {}
@@ -181,7 +186,7 @@ def _instance(document: model.Document, running: Running, group: object) -> List
         f"   VRRP Version = {version}",
         *([f"   Sync group = {group}"] if group else []),
         f"   State = {one['state']}",
-        f"   Wantstate = {one['state']}",
+        f"   Wantstate = {wanted_state(one)}",
         f"   Number of interface and track script faults = {len(one['faults'])}",
         f"   Last transition = {one['since']:.6f} ({moment})",
         f"   Interface = {_interface(running)}",

@@ -50,7 +50,7 @@ def as_json(document: model.Document, status: Mapping[str, Any], cleared: dumps.
             "nopreempt": effective.nopreempt(block),
             "preempt_delay": _integral(effective.preempt_delay(document, block)),
             "state": dumps.STATES.get(one["state"], 0),
-            "wantstate": dumps.STATES.get(one["state"], 0),
+            "wantstate": dumps.STATES.get(dumps.wanted_state(one), 0),
             "version": one["version"],
             "smtp_alert": bool(effective.vrrp_smtp_alert(document, block)),
             "notify_deleted": bool(block.notify_deleted),

@@ -41,6 +41,7 @@ def instance(one: VirtualRouter, now: float) -> Dict[str, Any]:
     router, settings = one.router, one.plan.settings
     return {
         "state": router.state.value,
+        "wants_master": router.wants_master,
         "since": round(one.since, 3),
         "since_seconds": round(now - router.since, 3),
         "reason": router.reason,
