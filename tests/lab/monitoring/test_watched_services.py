@@ -49,6 +49,8 @@ def test_the_same_notifications_for_the_same_events(both) -> None:
         time.sleep(2)
         return counts == [len(each.traps) for each in both]
 
+    became_master = ".9586.100.5.2.3.1.4 = INTEGER: 2"
+    assert wait(lambda: all(became_master in str(each.traps) for each in both), 30, 0.5) is not None
     wait(quiet, 60)
     before = [len(each.traps) for each in both]
 

@@ -54,13 +54,13 @@ def many(folder: Path, times: int) -> str:
 
 
 def nested(folder: Path, times: int) -> str:
-    for number in range(50 * times):
-        (folder / f"{number}.inc").write_text(f"include {number + 1}.inc\n" if number < 50 * times - 1 else "")
+    for number in range(50 * times - 1):  # the main file counts too
+        (folder / f"{number}.inc").write_text(f"include {number + 1}.inc\n" if number < 50 * times - 2 else "")
     return "include 0.inc\n"
 
 
 def expanded(_folder: Path, times: int) -> str:
-    return f"~SEQ(A, 1, 1, {500_000 * times - 1}) ! $A\n"
+    return "global_defs {\n" + "~SEQ(A, 1, 1, 499990) @other router_id x\n" * times + "}\n"
 
 
 def longest(_folder: Path, times: int) -> str:
