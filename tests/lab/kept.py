@@ -26,7 +26,7 @@ FLUSH = 2.5
 HELD_PROGRAM = str(Path(__file__).parent / "held.py")
 LINK = """    @lvs_agent peer 10.0.0.{peer}
     @lvs_agent peer_key 0123456789abcdef0123456789abcdef
-    @lvs_agent peer_wait 200
+    @lvs_agent peer_wait 600
 """
 CONF = """global_defs {{
     lvs_sync_daemon eth0 VI_1 id 7

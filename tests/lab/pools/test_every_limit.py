@@ -326,7 +326,8 @@ def test_what_servers_answer(name: str, times: int) -> None:
 def helped(folder: Path, jobs: Iterator[scripts.Job], until: Callable[[], bool]) -> str:
     """Have these run; the helper's memory is counted as ours."""
     said = folder / "said"
-    logging.basicConfig(filename=said, format="%(message)s", force=True)
+    said.touch()
+    logging.basicConfig(handlers=[logs.File(str(said))], format="%(message)s", force=True)
     owner = scripts.Scripts(lambda _path: None)
     before = resident(owner.pid)
     slowest = 0.0
