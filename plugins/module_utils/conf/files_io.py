@@ -101,9 +101,15 @@ class Opener:
             if missing and variant and (not wild or variant in ("w", "b", "a")):
                 raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
             found += matches
-        texts = [(path, _text(path) if os.path.lexists(path) else None) for path in found]
-        for path, text in texts:
+        texts: list[tuple[str, Optional[str]]] = []
+        size = 0
+        for path in found:
+            text = _text(path) if os.path.lexists(path) else None
             self._noted("file", path, text)
+            texts.append((path, text))
+            size += len(text or "")
+            if size > _MOST:  # these are refused as too large; further ones would only fill the memory
+                break
         return texts
 
 

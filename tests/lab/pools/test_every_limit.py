@@ -98,7 +98,9 @@ def test_files(tmp_path: Path, kind: Tuple[Row, str], times: int) -> None:
         codes = [finding.code for finding in read_file(str(tmp_path / "k.conf")).findings]
         return len(codes), sorted(set(codes))
 
-    count, codes = tried(row, times, apart(check))
+    cost = apart(check)
+    count, codes = tried(row, times, cost)
+    assert cost.memory < 150, cost
     assert count <= 1001, count
     if code:
         assert (code.strip() in codes) is (times > 1), codes
