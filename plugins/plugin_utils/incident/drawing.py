@@ -182,13 +182,16 @@ def _ticks(scale: Scale) -> list[dict[str, t.Any]]:
 
 
 def _bands(report: t.Mapping[str, t.Any], scale: Scale) -> list[dict[str, t.Any]]:
-    """Shaded areas for the times without a master or with more than one."""
+    """Shaded areas for the times without a master or with more than one. Those that overlap are joined."""
     rows: list[dict[str, t.Any]] = []
-    for one in report["odd"][:100]:
+    for one in sorted(report["odd"], key=lambda each: each["begin"]):
         if scale.shows(one["begin"], one["end"]):
             x = scale(one["begin"])
             width = max(round(scale(one["end"]) - x, 2), 2)
             words = " and ".join(one["hosts"]) if one["hosts"] else "nobody"
+            if rows and x < rows[-1]["x"] + rows[-1]["w"]:
+                rows[-1]["w"] = round(max(rows[-1]["w"], x + width - rows[-1]["x"]), 2)
+                continue
             rows.append({"x": x, "w": width, "label": words if width > 10 * len(words) and len(rows) < 3 else ""})
     return rows
 

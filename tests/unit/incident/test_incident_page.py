@@ -89,3 +89,14 @@ def test_a_hundred_thousand_events():
     assert len(text.encode()) < 5e6
     assert told["left_out"]["less important"] + sum(one.get("count", 1) for one in told["events"]) == 100_000
     assert "less important ones" in text
+
+
+def test_times_with_two_masters_that_overlap_are_shaded_once():
+    """Many shades above one another would hide the rows."""
+    odd = [{"begin": begin, "end": end, "hosts": ["d1", "d2"]} for begin, end in ((20, 30), (10, 40), (60, 70))]
+    scale = drawing.Scale(0.0, 0.0, 100.0)
+    bands = drawing._bands({"odd": odd}, scale)
+    assert [(one["x"], round(one["x"] + one["w"], 2)) for one in bands] == [
+        (scale(10), scale(40)),
+        (scale(60), scale(70)),
+    ]
