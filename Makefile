@@ -11,7 +11,7 @@ SCRIPTS = tools/run-tests tools/reference tools/monitoring tests/lab/hosts/lab t
 demo: setup            # the classic LVS-DR example on lab hosts, with figures
 	@python tests/lab/demo.py
 
-test: setup            # every test; the last line is `N passed, 0 failed, 0 skipped`
+test: setup            # all but the long tests below; the last line is `N passed, 0 failed, 0 skipped`
 	@tools/run-tests
 
 unit:                  # the pure tests, in seconds
