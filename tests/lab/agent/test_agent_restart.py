@@ -6,6 +6,7 @@ pair on a real kernel: no request fails, the table is never empty, the VIP never
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import threading
@@ -14,6 +15,8 @@ import time
 import pytest
 from agent_cluster import VIP, Cluster, Load
 from netns import wait
+
+from lvs_agent.control import handover
 
 pytestmark = pytest.mark.uml(limit=400)
 
@@ -146,6 +149,9 @@ def test_what_the_old_file_had_goes_with_a_restart_under_a_new_file(cluster) -> 
     d1.write(after=LOADED + extra)
     d1.program.send_signal(signal.SIGHUP)
     assert wait(lambda: len(d1.ipvs()) == 3, 60) is not None
+    # The parent records a service after the kernel has it. One that is not recorded counts as somebody else's.
+    record = handover.path_of(d1.socket)
+    assert wait(lambda: len(json.loads(handover.told("checker", record)["services"])) == 3, 15) is not None
     d1.write(after=LOADED)
     watch = Watch(cluster)
     d1.killed()
