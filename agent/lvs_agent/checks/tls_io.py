@@ -28,7 +28,7 @@ class TlsConversation(Conversation):
     sni: the server name to send, or None. tls: the settings for the expiry warning and the TLS shutdown.
     """
 
-    __slots__ = ("_incoming", "_inner", "_object", "_open", "_outgoing", "_tls")
+    __slots__ = ("_expires", "_incoming", "_inner", "_object", "_open", "_outgoing", "_tls")
 
     def __init__(self, context: ssl.SSLContext, sni: Optional[str], inner: Conversation, tls: Tls) -> None:
         self._tls = tls
@@ -37,6 +37,7 @@ class TlsConversation(Conversation):
         self._object = context.wrap_bio(self._incoming, self._outgoing, server_hostname=sni)
         self._inner = inner
         self._open = False
+        self._expires: object = None
 
     def opened(self) -> Step:
         """Send the client hello."""
@@ -66,8 +67,7 @@ class TlsConversation(Conversation):
 
     def _check_expiry(self, outcome: Outcome) -> Outcome:
         """Add a warning to a good outcome if the certificate expires soon."""
-        certificate = self._object.getpeercert() or {}
-        end = certificate.get("notAfter")
+        end = self._expires
         if not isinstance(end, str):
             return outcome
         days = (ssl.cert_time_to_seconds(end) - time.time()) / _DAY
@@ -101,6 +101,8 @@ class TlsConversation(Conversation):
     def _handshake(self) -> Optional[Outcome]:
         self._object.do_handshake()
         self._open = True
+        if self._tls.expiry:  # now, because OpenSSL refuses it after an end without close_notify
+            self._expires = (self._object.getpeercert() or {}).get("notAfter")
         return self._write(self._inner.opened())
 
     def _take(self, data: bytes) -> Optional[Outcome]:
