@@ -140,10 +140,10 @@ CASES = {
 FAMILIES = {"v4": "127.0.0.{}", "v6": "fd00::{}"}
 ABSENT = {"v4": "192.0.2.77", "v6": "2001:db8::77"}
 # Everything to these hosts takes so long, the first packet of a connection too: there and back, seconds.
-FAR = {"slow": ("198.18.0", "fd18:0:0:1:", 0.4), "late": ("198.18.1", "fd18:0:0:2:", 7.0)}
+FAR = {"slow": ("198.18.0", "fd18:0:0:1:", 0.4), "late": ("198.18.1", "fd18:0:0:2:", 12.0)}
 # In front of these servers' ports something takes so long for each answer: more than connect_timeout in all, where
 # there are several, less for each.
-DELAYS = {1000: 0.5, 2000: 7.0}
+DELAYS = {1000: 0.5, 2000: 12.0}
 DELAYED = {25: False, 443: False, 53: True, 7: True}  # whether it is UDP
 
 
@@ -224,7 +224,7 @@ def configuration(expected=None) -> str:
     return text
 
 
-PATIENCE = 20.0  # seconds: a check that the machine delayed beyond its limit is put right by its next one
+PATIENCE = 90.0  # seconds: a check that the machine delayed beyond its limit is put right by its next one
 
 
 def ours(text: str, seconds: float, expected):
