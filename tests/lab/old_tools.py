@@ -146,7 +146,8 @@ def adopt(cluster, folder):
 
 def site(cluster, folder, *arguments):
     """(what the site play printed with the adopted inventory alone, whether it succeeded)."""
-    return _play(cluster, "site.yml", f"{folder}/inventory.yml", "--diff", *arguments)
+    told, good = _play(cluster, "site.yml", f"{folder}/inventory.yml", "--diff", *arguments)
+    return told if good else told + cluster.ssh("d1", "journalctl -n 150", check=False).stdout, good
 
 
 GET_DR = ["curl", "-s", "-m", "2", "http://10.9.0.80/"]
