@@ -9,6 +9,7 @@ is a director that reaches the most ping nodes. `LVS_HOURS=2` makes the twelve s
 
 from __future__ import annotations
 
+import json
 import os
 import random
 from types import SimpleNamespace
@@ -89,7 +90,7 @@ class Director:
                 back = other.stream(self.name, answers=True)
                 other.peers.loop.soon(lambda: other.peers._message(self.name, back, body, caller=answers))
 
-        return SimpleNamespace(send=send)
+        return SimpleNamespace(send_json=lambda document: send(json.dumps(document).encode()))
 
     def tell(self, message):
         kind, *rest = message[2]
@@ -153,7 +154,7 @@ class Linked(Faulty):
 def no_kernel(monkeypatch):
     monkeypatch.setattr(directors, "Listener", mock.Mock())
     monkeypatch.setattr(directors, "Rules", mock.Mock())
-    monkeypatch.setattr(directors.Directors, "_look_for_daemon", lambda _self: None)
+    monkeypatch.setattr(directors.Exchange, "find_daemon", lambda _self: -1)
 
 
 def cluster(seed, count, *, preempt=True):
@@ -161,7 +162,7 @@ def cluster(seed, count, *, preempt=True):
     world = Linked(seed)
     for number in range(1, count + 1):
         name = f"d{number}"
-        own = {"name": name, "priority": 200 - 40 * number, "source": packed(f"192.0.2.{number}")}
+        own = {"name": name, "priority": 200 - 40 * number, "source": packed(f"192.0.2.{number}"), "linked": True}
         world.add(name, Settings(version=3, vrid=51, advert_int=1.0, addresses=("192.0.2.80",), preempt=preempt, **own))
         world.reached[name] = 2
     for name in world.pool_entries:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import json
 import logging
 import os
 import select
@@ -63,6 +64,10 @@ class Stream:
     def full(self) -> bool:
         """Whether more than FULL bytes wait to be sent."""
         return len(self._outbox) > FULL
+
+    def send_json(self, document: object) -> None:
+        """Send a document as one message."""
+        self.send(json.dumps(document, separators=(",", ":")).encode())
 
     def send(self, body: bytes) -> None:
         """Queue one message."""

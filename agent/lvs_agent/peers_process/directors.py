@@ -1,9 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Exchanges states and connections with the other directors in the file.
+"""Exchanges states with the other directors in the file.
 
 While the VRRP process delays its takeover (`returning`), this tells it when it may continue; peers/returning.py has the
-conditions. Long because all that the directors tell one another meets here.
+conditions. exchange.py transfers the connections.
 """
 
 from __future__ import annotations
@@ -12,12 +12,9 @@ import functools
 import json
 import logging
 import os
-from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, TextIO, Tuple
+from dataclasses import replace
+from typing import TYPE_CHECKING, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, Tuple
 
-from ..ipvs.netlink_io import CONNECTIONS, Ipvs
-from ..ipvs.stats import STATE_BACKUP
-from ..parent.life_io import inside
 from ..peers import reach, returning, two_masters
 from ..peers.quiet import Quiet
 from ..peers.quiet_io import Rules
@@ -25,12 +22,11 @@ from ..peers.returning import Peer, Said
 from ..peers.session import NAME
 from ..peers.stream_io import Caller, Listener, Stream
 from . import samples
-from .handing_io import Giver, Taker
+from .exchange import Exchange, Taken
 from .nodes_io import Nodes
 from .sharing import Sharing
 
 if TYPE_CHECKING:
-    from ..ipvs.stats import Daemon
     from ..loop import Loop
     from ..plan.peers import Plan
 
@@ -38,12 +34,6 @@ log = logging.getLogger("peers")
 
 OFTEN, SELDOM = 0.1, 1.0
 """Seconds between two status messages, while this director is returning and otherwise."""
-FEW = 50
-"""If a request gives no more than so many new connections, all count as transferred."""
-ROUNDS = 10
-"""The most requests to a director while each gives more than FEW new connections."""
-SLOW = 2.0
-"""Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
 AFTER = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after the takeover at which to request connections that began on the old master in the meantime."""
 MASTERS = 4000
@@ -54,21 +44,6 @@ HELD = 3.0
 """Seconds for which a `returning` message from the VRRP process is valid; it is repeated every second."""
 
 
-@dataclass
-class Taken:
-    """The connections received from one director during this return."""
-
-    datagrams: List[bytes] = field(default_factory=list)
-    """Those received since the last complete answer."""
-    rounds: int = 0
-    connections: int = 0
-    lacking: int = 0
-    asking: bool = False
-    asked_at: float = 0.0
-    last: bool = False
-    """Whether the present request is the last one before the takeover."""
-
-
 class Directors:
     """The link to all other directors. `tell` sends to the parent process."""
 
@@ -77,12 +52,12 @@ class Directors:
         self.plan: Optional[Plan] = None
         self.here = Said()
         self.peers: Dict[str, Peer] = {}
-        self.taken: Dict[str, Taken] = {}
+        self.exchange = Exchange(loop, self._answered)
         self.waits: tuple[str, ...] = ()
         self.trouble = ""
         """Why the port cannot be opened; '' if it is open."""
         self.nodes = Nodes(loop)
-        self.missing = samples.Missing(loop, self._connections)
+        self.missing = samples.Missing(loop, self.exchange.connections)
         self._sampled = float("-inf")
         self.reach = reach.Reach()
         self.both_master: Dict[str, Mapping[str, float]] = {}
@@ -94,9 +69,6 @@ class Directors:
         self.sharing = Sharing(loop, self._answering, self._tell_state, self._fetch)
         self.callers: Dict[str, Caller] = {}
         self.listener: Optional[Listener] = None
-        self._givers: Dict[Stream, Giver] = {}
-        self.taker: Optional[Taker] = None
-        self._daemon: Optional[Daemon] = None
         self._since: Optional[float] = None
         """Since when the VRRP process delays its takeover; None if it does not."""
         self._held_at = self._allowed_at = float("-inf")
@@ -106,6 +78,7 @@ class Directors:
     def configure(self, plan: Plan) -> None:
         """Use this plan, and reconnect if the directors, port or key changed."""
         before, self.plan = self.plan, plan
+        self.exchange.namespace = plan.namespace
         self.here = replace(self.here, services=plan.services, settled=self.here.settled or not plan.checked)
         if before is None or (before.peers, before.port, before.key) != (plan.peers, plan.port, plan.key):
             self._disconnect()
@@ -124,8 +97,7 @@ class Directors:
         self._disconnect()
         self._quiet.remove()
         self.nodes.close()
-        if self.taker is not None:
-            self.taker.close()
+        self.exchange.close()
 
     def _disconnect(self) -> None:
         for caller in self.callers.values():
@@ -134,7 +106,7 @@ class Directors:
         if self.listener is not None:
             self.listener.close()
         self.listener = None
-        self._givers = {}
+        self.exchange.givers = {}
 
     def _listen(self, _now: float = 0.0) -> None:
         """Open the port; retry if it fails, because the previous process may still have it."""
@@ -194,7 +166,7 @@ class Directors:
         self.sharing.ready = False
         if self._since is None:
             self._since = self._held_at
-            self.taken = {}
+            self.exchange.taken = {}
             self.peers = {name: replace(peer, given=False, refused="") for name, peer in self.peers.items()}
             self.here = replace(self.here, returning=True)
             for name, caller in self.callers.items():
@@ -216,15 +188,15 @@ class Directors:
             self._look_for_daemon()
             for name, caller in self.callers.items():
                 if caller.stream is not None and self.peers[name].said.master and self.here.syncid >= 0:
-                    _send(caller.stream, {"ask": "sample"})
+                    caller.stream.send_json({"ask": "sample"})
         self._tell_state()
         self._judge(now)
         self.loop.wake("turn", now + (SELDOM if self._since is None else OFTEN), self._turn)
 
     def _send_state(self, stream: Stream) -> None:
         """Two messages, because the first one of a connection has to be short."""
-        _send(stream, {"said": self.here.told(), **self.sharing.told()})
-        _send(stream, {"masters": list(self._masters().values())[:MASTERS]})
+        stream.send_json({"said": self.here.told(), **self.sharing.told()})
+        stream.send_json({"masters": list(self._masters().values())[:MASTERS]})
 
     def _tell_state(self) -> None:
         self.here = replace(self.here, master=self._serves())
@@ -274,7 +246,7 @@ class Directors:
         pings = now < self.nodes.since or self.reach.since is not None
         self.waits = returning.waits(self.here, self.peers, self._since, now, syncs=syncs, pings=pings)
         if self.waits:
-            for taken in self.taken.values():
+            for taken in self.exchange.taken.values():
                 taken.last = False
             if self.waits != before:
                 log.info("before it takes over, this director waits for %s", ", ".join(self.waits))
@@ -288,13 +260,13 @@ class Directors:
 
     def _last_answered(self, name: str) -> bool:
         """Whether the last request before the takeover is answered."""
-        taken = self.taken[name]
+        taken = self.exchange.taken[name]
         return taken.last and not taken.asking
 
     def _allow_takeover(self, serving: List[str]) -> None:
         """Let the VRRP process continue: with a planned switch if another director serves, else as without the link."""
         for name in serving:
-            taken = self.taken.get(name, Taken())
+            taken = self.exchange.taken.get(name, Taken())
             why = self.peers[name].refused
             log.info(
                 "%d connections of %s are here%s%s",
@@ -321,7 +293,7 @@ class Directors:
         now = self.loop.now()
         for name in names:
             for seconds in AFTER:
-                self.loop.wake(("after", name, seconds), now + seconds, functools.partial(self._ask_again, name))
+                self.loop.wake(("after", name, seconds), now + seconds, functools.partial(self._ask, name))
 
     def _end_return(self) -> None:
         self._since, self.waits = None, ()
@@ -331,79 +303,22 @@ class Directors:
     # receiving connections
 
     def _look_for_daemon(self) -> None:
-        """Find this kernel's backup sync daemon, which accepts connections."""
-        daemon = None
-        try:
-            with self._inside(), Ipvs() as ipvs:
-                daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP), None)
-                if daemon != self._daemon and daemon is not None:
-                    if self.taker is not None:
-                        self.taker.close()
-                    self.taker = Taker(self.loop, daemon, self._connections)
-        except OSError as error:
-            log.debug("no sync daemon to be seen: %s", error)
-            daemon = None
-        self._daemon = daemon
-        self.here = replace(self.here, syncid=-1 if daemon is None else daemon.syncid)
+        self.here = replace(self.here, syncid=self.exchange.find_daemon())
 
-    def _ask(self, name: str, *, last: bool = False) -> None:
-        caller, taken = self.callers.get(name), self.taken.setdefault(name, Taken())
-        if taken.asking or caller is None or caller.stream is None or self._daemon is None:
-            return
-        taken.asking, taken.last, taken.asked_at = True, last, self.loop.now()
-        _send(caller.stream, {"ask": "connections", "syncid": self._daemon.syncid})
+    def _ask(self, name: str, _now: float = 0.0, *, last: bool = False) -> None:
+        self.exchange.ask(name, self.callers[name].stream if name in self.callers else None, last=last)
 
-    def _ask_again(self, name: str, _now: float) -> None:
-        self._ask(name)
-
-    def _answer_complete(self, name: str, count: int) -> None:
-        """Handle the end of an answer: compare the kernel's table with the connections received."""
-        taken, taker = self.taken.setdefault(name, Taken()), self.taker
-        datagrams, taken.datagrams = taken.datagrams, []
-        taken.rounds, taken.connections = taken.rounds + 1, taken.connections + count
-
-        def compared(lacking: int) -> None:
-            taken.lacking, taken.asking = lacking, False
-            slow = self.loop.now() - taken.asked_at > SLOW
-            taken.last = taken.last or slow
-            if count <= FEW or taken.rounds >= ROUNDS or slow:
-                self.peers[name] = replace(self.peers[name], given=True)
-            self._judge(self.loop.now())
-
-        if taker is None:
-            taken.asking = False
-        elif self._since is not None and taken.last:  # no time to compare: new ones are requested again soon
-            taker.when_in(functools.partial(compared, taken.lacking))
-        else:
-            taker.when_in(lambda: taker.compare(iter(datagrams), compared))
-
-    # sending connections
-
-    def _give(self, stream: Stream, request: Dict[str, Any]) -> None:
-        giver = self._givers.setdefault(stream, Giver(self.loop, stream))
-        syncid = request.get("syncid")
-        if not isinstance(syncid, int) or not 0 <= syncid <= 255:
-            raise ValueError("no syncid")
-        try:
-            with self._inside(), Ipvs() as ipvs:
-                table = ipvs.dump()
-            giver.give(syncid, table, self._connections(), lambda count: _send(stream, {"given": count}))
-        except OSError as error:
-            _send(stream, {"refused": f"its table is out of reach: {error}"})
-
-    def _connections(self) -> TextIO:
-        with self._inside():
-            return open(CONNECTIONS, encoding="ascii")
-
-    def _inside(self) -> Any:
-        return inside(self.plan.namespace if self.plan is not None else None)
+    def _answered(self, name: str, all_here: bool) -> None:
+        if all_here and name in self.peers:
+            self.peers[name] = replace(self.peers[name], given=True)
+        self._judge(self.loop.now())
 
     # the link
 
     def _on_connected(self, name: str, stream: Stream) -> None:
         """Set up a stream that this director opened."""
-        if name in self.taken:
-            self.taken[name].asking = False
+        if name in self.exchange.taken:
+            self.exchange.taken[name].asking = False
         stream.on_message = lambda _stream, body: self._message(name, stream, body, caller=True)
         self._send_state(stream)
 
@@ -412,7 +327,7 @@ class Directors:
         gone = stream.on_gone
 
         def forget(ended: Stream, why: str) -> None:
-            self._givers.pop(ended, None)
+            self.exchange.givers.pop(ended, None)
             gone(ended, why)
 
         stream.on_gone = forget
@@ -420,10 +335,8 @@ class Directors:
     def _message(self, name: str, stream: Stream, body: bytes, *, caller: bool) -> None:
         """Handle an authenticated message. Unknown ones come from a newer version and are ignored."""
         if body[:1] == b"D":
-            if caller and self.taker is not None:
-                self.taken.setdefault(name, Taken()).datagrams.append(body[1:])
-                if self._since is not None:
-                    self.taker.take(body[1:])
+            if caller:
+                self.exchange.receive(name, body[1:], returning=self._since is not None)
             return
         try:
             told = json.loads(body)
@@ -436,13 +349,13 @@ class Directors:
             if "masters" in told:
                 self._compare_masters(name, frozenset(told["masters"]))
             if told.get("ask") == "connections" and not caller:
-                self._give(stream, told)
+                self.exchange.give(stream, told.get("syncid"))
             if told.get("ask") == "sample" and not caller:
-                _send(stream, {"sample": samples.sample(self._connections())})
+                stream.send_json({"sample": samples.sample(self.exchange.connections())})
             if caller and "sample" in told:
                 self.missing.look(told["sample"])
             if caller and "given" in told:
-                self._answer_complete(name, int(told["given"]))
+                self.exchange.complete(name, int(told["given"]), returning=self._since is not None)
             if caller and "refused" in told:
                 self.peers[name] = replace(self.peers[name], refused=str(told["refused"]))
         except OSError as error:
@@ -468,7 +381,3 @@ class Directors:
         self.peers[name] = replace(before, said=said, heard=now)
         if said != before.said:
             self._judge(now)
-
-
-def _send(stream: Stream, document: Dict[str, Any]) -> None:
-    stream.send(json.dumps(document, separators=(",", ":")).encode())

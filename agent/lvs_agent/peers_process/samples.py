@@ -20,6 +20,8 @@ MOST = 500
 """The size of a sample. The kernel lists connections in hash order, so the first ones are a random sample."""
 LATER = 5.0
 """Seconds to wait before the comparison, because the sync daemon sends connections in batches."""
+REST = 20
+"""After a comparison, samples are ignored for so many times its duration: a large table takes long to read."""
 _STEP = 50
 
 
@@ -36,6 +38,7 @@ class Missing:
     def __init__(self, loop: Loop, table: Callable[[], TextIO]) -> None:
         self._loop, self._table = loop, table
         self.share: Optional[float] = None
+        self._next = float("-inf")
 
     def look(self, told: List[List[Any]]) -> None:
         """Compare with a sample from the serving director. Raises ValueError if it has another form."""
@@ -43,11 +46,12 @@ class Missing:
         for row in told[:MOST]:
             protocol, client, client_port, virtual, virtual_port = row
             wanted.add((int(protocol), str(client), int(client_port), str(virtual), int(virtual_port)))
-        if wanted:
+        if wanted and self._loop.now() >= self._next:
+            self._next = float("inf")
             self._loop.wake(self, self._loop.now() + LATER, lambda _now: self._compare(wanted))
 
     def _compare(self, wanted: Set[transfer.Key]) -> None:
-        count = len(wanted)
+        count, begun = len(wanted), self._loop.now()
 
         def steps() -> Iterator[bool]:
             for number, one in enumerate(listed(self._table)):
@@ -57,5 +61,6 @@ class Missing:
 
         def done() -> None:
             self.share = len(wanted) / count
+            self._next = self._loop.now() + REST * (self._loop.now() - begun)
 
         slices.work(self._loop, self, steps(), done)

@@ -21,7 +21,7 @@ def report(here: Directors) -> Dict[str, Any]:
         "ping_nodes": len(here.plan.nodes) if here.plan is not None else 0,
         "reached": here.here.reached,
         "gives_way": here.reach.gives_way,
-        "handed_over_again": here.taker.again if here.taker is not None else 0,
+        "handed_over_again": here.exchange.taker.again if here.exchange.taker is not None else 0,
         "shown_out": here.listener.refused if here.listener is not None else 0,
         "port": here.trouble or "ok",
         "shares": here.sharing.status(),
@@ -29,7 +29,7 @@ def report(here: Directors) -> Dict[str, Any]:
 
 
 def _director(here: Directors, name: str) -> Dict[str, Any]:
-    peer, caller, taken = here.peers[name], here.callers.get(name), here.taken.get(name)
+    peer, caller, taken = here.peers[name], here.callers.get(name), here.exchange.taken.get(name)
     answers = returning.there(peer, here.loop.now())
     why = (caller.trouble if caller is not None else "") or "no answer yet"
     return {

@@ -330,7 +330,8 @@ def _settings(
         effective.priority(block),
         effective.strict(document, block),
     )
-    extra = block.garp_extra_if or effective.global_defs(document).vrrp_garp_extra_if
+    glob = effective.global_defs(document)
+    extra = block.garp_extra_if or glob.vrrp_garp_extra_if
     return Settings(
         name=block.name,
         version=effective.version(document, block),
@@ -356,6 +357,7 @@ def _settings(
         garp_extra=float(extra.interval or 0) if extra is not None else 0.0,
         garp_extra_addresses=_extra_garp_addresses(block, addresses, own, extra) if extra is not None else (),
         late_stands_by=_late_stands_by(block, priority),
+        linked=bool(glob.peers and glob.peer_key),
     )
 
 

@@ -10,6 +10,7 @@ functions are read together.
 
 from __future__ import annotations
 
+import math
 from typing import Any, Callable, Mapping, Optional, Tuple, Type
 
 from . import planned
@@ -62,6 +63,8 @@ def _ignore(router: Router, _event: Event, _now: float) -> Step:
 
 
 def _take_over(router: Router, now: float, reason: str) -> Step:
+    if now < router.lower_until:
+        return planned.become_master(router, now, reason, None)
     # RFC 9568 6.4.1 and 6.4.2: ADVERTISEMENT, then gratuitous ARP or NA per address, Adver_Timer, {Active}
     settings = router.settings
     return _master(router, now, reason), (
@@ -141,12 +144,12 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
     if now < router.not_before:
         return router, ()
     if event.priority == 0:
-        return replace(router, deadline=now + skew_time(router)), ()
+        return replace(router, deadline=now + skew_time(router), lower_until=-math.inf), ()
     lower = event.priority < router.priority
     delayed = settings.preempt_delay > 0 and (router.preempt_at is None or now < router.preempt_at)
     # RFC 9568 6.1 Preempt_Mode: the owner always preempts
     if lower and not delayed and (settings.preempt or router.priority == OWNER):
-        return router, ()
+        return (replace(router, lower_until=now + 2 * event.interval) if settings.linked else router), ()
     if not lower or settings.preempt_delay <= 0:
         preempt_at = None
     else:

@@ -76,10 +76,10 @@ def _resting_take_over(router: Router, _event: PlannedTakeOver, _now: float) -> 
 
 def _backup_take_over(router: Router, _event: PlannedTakeOver, now: float) -> Step:
     heard = _last_advert(router) if router.master is not None else None
-    return _become_master(replace(router, planned=TAKEOVER, priority=TAKEOVER), now, "takeover", heard)
+    return become_master(replace(router, planned=TAKEOVER, priority=TAKEOVER), now, "takeover", heard)
 
 
-def _become_master(router: Router, now: float, reason: str, taken_from: Optional[Tuple[int, bytes]]) -> Step:
+def become_master(router: Router, now: float, reason: str, taken_from: Optional[Tuple[int, bytes]]) -> Step:
     """Become MASTER while the old master still serves."""
     settings = router.settings
     made = transitions.master(router, now, reason)
@@ -180,7 +180,7 @@ def _backup_end(router: Router, event: PlannedEnd, now: float) -> Step:
     ours = (after.priority, after.settings.source)
     # take over again without waiting for a down interval, but only if the configuration would preempt
     if not event.waiting and router.master is not None and after.settings.preempt and ours > _last_advert(router):
-        return _become_master(after, now, "the standby is over", None)
+        return become_master(after, now, "the standby is over", None)
     return after, ()
 
 

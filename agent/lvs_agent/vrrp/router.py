@@ -43,7 +43,7 @@ class Settings:
     and returned in effects. `start_master` is keepalived's `state MASTER`: the first wait is one interval, not three.
     `sync`: a sync group decides when this router may become MASTER. `garp_extra_addresses` are announced every
     `garp_extra` seconds. `late_stands_by`: a MASTER that was blocked so long that another may have taken over becomes
-    BACKUP.
+    BACKUP. `linked`: the file names other directors that run the agent, so a preemption is make before break.
     """
 
     name: str
@@ -69,6 +69,7 @@ class Settings:
     garp_extra: float = 0.0
     garp_extra_addresses: Tuple[Hashable, ...] = ()
     late_stands_by: bool = False
+    linked: bool = False
 
 
 @dataclass(frozen=True)
@@ -82,7 +83,7 @@ class Router:
     one by that request. The others are for planned.py: `taken_from` is the priority and address of the master that a
     planned takeover replaced, `farewells` how often a yielding master has sent priority 0 (None: it does not yield),
     `let_go_at` when it removes its addresses because the new master has them, `settle_at` when the new master repeats
-    its announcements.
+    its announcements. `lower_until`: until then a master with a lower priority counts as serving (only if `linked`).
     """
 
     settings: Settings
@@ -109,6 +110,7 @@ class Router:
     farewells: Optional[int] = None
     let_go_at: Optional[float] = None
     settle_at: Optional[float] = None
+    lower_until: float = -math.inf
 
     @property
     def undecided(self) -> bool:

@@ -9,6 +9,7 @@ import io
 import socket
 from dataclasses import replace
 from socket import AF_INET
+from types import SimpleNamespace
 from typing import Any, Callable, Iterator
 
 import pytest
@@ -18,7 +19,7 @@ from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 from lvs_agent.loop import Loop
 from lvs_agent.peers.quiet import Quiet
-from lvs_agent.peers_process import directors, handing_io
+from lvs_agent.peers_process import exchange, handing_io, samples
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.status import report
 from lvs_agent.plan.peers import Plan
@@ -83,7 +84,7 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
         for number, lines in enumerate(([line(n) for n in range(connections)], [])):
             told: list[object] = []
             one = Directors(loop, told.append)
-            kernels[id(one)] = kernel = Kernel(lines, loses if number else 0)
+            kernels[id(one.exchange)] = kernel = Kernel(lines, loses if number else 0)
             plan = Plan(
                 (("127.0.0.1", ports[1 - number]),), ports[number], keys[number], "same", checked=False, quiet=Quiet()
             )
@@ -95,13 +96,13 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
 
     current: list[Any] = []
 
-    def inside(one: Directors) -> Any:
+    def inside(one: exchange.Exchange) -> Any:
         current[:] = [kernels[id(one)]]
         return kernels[id(one)]
 
-    monkeypatch.setattr(Directors, "_inside", inside)
-    monkeypatch.setattr(Directors, "_connections", lambda one: kernels[id(one)].connections())
-    monkeypatch.setattr(directors, "Ipvs", ipvs)
+    monkeypatch.setattr(exchange.Exchange, "_inside", inside)
+    monkeypatch.setattr(exchange.Exchange, "connections", lambda one: kernels[id(one)].connections())
+    monkeypatch.setattr(exchange, "Ipvs", ipvs)
     monkeypatch.setattr(
         handing_io,
         "_to_ourselves",
@@ -166,6 +167,22 @@ def test_what_a_failure_would_cost_now(pair: Callable[..., Any], monkeypatch: py
     until(loop, lambda: waits.here.syncid == 7 and not waits.here.returning)
     kernel.lines[:] = [line(number) for number in range(80)]
     until(loop, lambda: report(waits)["missing_share"] == pytest.approx(0.2))
+
+
+def test_a_table_that_is_slow_to_read_is_sampled_seldom() -> None:
+    now, read = 0.0, []
+
+    def slow() -> io.StringIO:
+        nonlocal now
+        read.append(now)
+        now += 30
+        return io.StringIO(HEAD)
+
+    missing = samples.Missing(SimpleNamespace(now=lambda: now, wake=lambda _key, _when, call: call(now)), slow)
+    while now < 1800:
+        missing.look([[6, "10.0.0.1", 1, "10.0.0.100", 80]])
+        now += samples.EVERY
+    assert read == [0, 630, 1260]
 
 
 def test_the_answers_of_two_directors_are_compared_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,7 +9,7 @@ from typing import Any, Callable, Hashable
 
 import pytest
 
-from lvs_agent.vrrp import machine
+from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import (
     AdvertReceived,
     Event,
@@ -201,3 +201,21 @@ def test_the_peers_process_hears_of_a_preemption_before_it(preempt: bool) -> Non
     host.returning.heard_lower("V")
     assert host.run(3 if preempt else 10) is State.BACKUP
     assert host.told == [("to", "peers", ("taking_over",))] * preempt
+
+
+@pytest.mark.parametrize(
+    ("linked", "priorities", "first"),
+    [
+        (True, (100, 100, 100), "SetAddresses"),
+        (False, (100, 100, 100), "SendAdvert"),
+        (True, (100,), "SendAdvert"),  # the master has died
+        (True, (100, 100, 0), "SendAdvert"),  # or has stopped
+    ],
+)
+@pytest.mark.parametrize("sync", [False, True])
+def test_a_linked_director_preempts_make_before_break(linked, priorities, first, sync) -> None:
+    router, _effects = machine.step(Host(linked=linked, sync=sync).one.router, Startup(), 0)
+    for now, priority in enumerate(priorities, 1):
+        router, _effects = machine.step(router, AdvertReceived(priority, 1.0, OTHER), now)
+    router, effects = group.alone(router, TimerExpired(), router.deadline)
+    assert (router.state, type(effects[0]).__name__) == (State.MASTER, first)

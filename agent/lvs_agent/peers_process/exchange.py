@@ -1,0 +1,131 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Requests connections from other directors until this kernel has all, and answers their requests."""
+
+from __future__ import annotations
+
+import functools
+import logging
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, TextIO
+
+from ..ipvs.netlink_io import CONNECTIONS, Ipvs
+from ..ipvs.stats import STATE_BACKUP
+from ..parent.life_io import inside
+from .handing_io import Giver, Taker
+
+if TYPE_CHECKING:
+    from ..ipvs.stats import Daemon
+    from ..loop import Loop
+    from ..peers.stream_io import Stream
+
+log = logging.getLogger("peers")
+
+FEW = 50
+"""If a request gives no more than so many new connections, all count as transferred."""
+ROUNDS = 10
+"""The most requests to a director while each gives more than FEW new connections."""
+SLOW = 2.0
+"""Seconds. If an answer takes longer, the kernel's sync daemon tells of new connections sooner than another request."""
+
+
+@dataclass
+class Taken:
+    """The connections received from one director during this return."""
+
+    datagrams: List[bytes] = field(default_factory=list)
+    """Those received since the last complete answer."""
+    rounds: int = 0
+    connections: int = 0
+    lacking: int = 0
+    asking: bool = False
+    asked_at: float = 0.0
+    last: bool = False
+    """Whether the present request is the last one before the takeover."""
+
+
+class Exchange:
+    """`answered` is called after each answer, with the director's name and whether all its connections are here."""
+
+    def __init__(self, loop: Loop, answered: Callable[[str, bool], None]) -> None:
+        self._loop, self._answered = loop, answered
+        self.namespace: Optional[str] = None
+        """The network namespace of the IPVS table."""
+        self.taken: Dict[str, Taken] = {}
+        self.taker: Optional[Taker] = None
+        self.givers: Dict[Stream, Giver] = {}
+        self._daemon: Optional[Daemon] = None
+
+    def close(self) -> None:
+        """Pass no more connections to the kernel."""
+        if self.taker is not None:
+            self.taker.close()
+
+    def find_daemon(self) -> int:
+        """Find this kernel's backup sync daemon, which accepts connections. Returns its syncid, or -1."""
+        daemon = None
+        try:
+            with self._inside(), Ipvs() as ipvs:
+                daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP), None)
+                if daemon != self._daemon and daemon is not None:
+                    self.close()
+                    self.taker = Taker(self._loop, daemon, self.connections)
+        except OSError as error:
+            log.debug("no sync daemon to be seen: %s", error)
+            daemon = None
+        self._daemon = daemon
+        return -1 if daemon is None else daemon.syncid
+
+    def ask(self, name: str, stream: Optional[Stream], *, last: bool) -> None:
+        """Request the connections that a director has not sent yet, unless a request is under way."""
+        taken = self.taken.setdefault(name, Taken())
+        if taken.asking or stream is None or self._daemon is None:
+            return
+        taken.asking, taken.last, taken.asked_at = True, last, self._loop.now()
+        stream.send_json({"ask": "connections", "syncid": self._daemon.syncid})
+
+    def receive(self, name: str, datagram: bytes, *, returning: bool) -> None:
+        """Take a part of an answer. Only the kernel of a returning director gets it before the comparison."""
+        if self.taker is not None:
+            self.taken.setdefault(name, Taken()).datagrams.append(datagram)
+            if returning:
+                self.taker.take(datagram)
+
+    def complete(self, name: str, count: int, *, returning: bool) -> None:
+        """Handle the end of an answer: compare the kernel's table with the connections received."""
+        taken, taker = self.taken.setdefault(name, Taken()), self.taker
+        datagrams, taken.datagrams = taken.datagrams, []
+        taken.rounds, taken.connections = taken.rounds + 1, taken.connections + count
+
+        def compared(lacking: int) -> None:
+            taken.lacking, taken.asking = lacking, False
+            slow = self._loop.now() - taken.asked_at > SLOW
+            taken.last = taken.last or slow
+            self._answered(name, count <= FEW or taken.rounds >= ROUNDS or slow)
+
+        if taker is None:
+            taken.asking = False
+        elif returning and taken.last:  # no time to compare: new ones are requested again soon
+            taker.when_in(functools.partial(compared, taken.lacking))
+        else:
+            taker.when_in(lambda: taker.compare(iter(datagrams), compared))
+
+    def give(self, stream: Stream, syncid: object) -> None:
+        """Answer a request. Raises ValueError."""
+        giver = self.givers.setdefault(stream, Giver(self._loop, stream))
+        if not isinstance(syncid, int) or not 0 <= syncid <= 255:
+            raise ValueError("no syncid")
+        try:
+            with self._inside(), Ipvs() as ipvs:
+                table = ipvs.dump()
+            giver.give(syncid, table, self.connections(), lambda count: stream.send_json({"given": count}))
+        except OSError as error:
+            stream.send_json({"refused": f"its table is out of reach: {error}"})
+
+    def connections(self) -> TextIO:
+        """Open the kernel's list of connections. Raises OSError."""
+        with self._inside():
+            return open(CONNECTIONS, encoding="ascii")
+
+    def _inside(self) -> Any:
+        return inside(self.namespace)
