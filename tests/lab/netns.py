@@ -188,6 +188,9 @@ def plug(host: Host, device: str, switch: str, *addresses: str) -> None:
     cable = f"{host.name}-{device}"
     host.cables.append(cable)
     _ip([f"link add {cable} type veth peer name {device} netns {host.name}", f"link set {cable} master {switch} up"])
+    if any(address.startswith("fe80:") for address in addresses):
+        # keepalived would send from the kernel's own link-local address, which is unusable for its first two seconds
+        host.batch(f"link set {device} addrgenmode none")
     if addresses:
         host.batch(*(f"addr add {address} dev {device}" for address in addresses), f"link set {device} up")
 

@@ -62,6 +62,7 @@ class Segment:
         up = wait(lambda: self["dir1"].has(VIP) and self["dir1"].has(VIP6), 20)
         assert up is not None, self.log("dir1")
         assert wait(lambda: not self["dir2"].has(VIP) and not self["dir2"].has(VIP6), 10) is not None
+        self._hurry()
         # The elections of the start are over.
         quiet = lambda: not any(row["sent"] for row in self.views("dir2", seconds=0.8)["dir2"]["adverts"])  # noqa: E731
         assert wait(quiet, 20) is not None
@@ -75,11 +76,12 @@ class Segment:
         command = ["keepalived", "-n", "-l", "-P", "-f", str(path), "-p", f"/run/{name}.pid", "-r", f"/run/{name}.vrrp"]
         return self[name].start(*command, log=f"/run/{name}.log")
 
-    def hurry(self) -> None:
+    def _hurry(self) -> None:
         """The directors go before all else on the machine: a late advert is a failover, and its traces are findings."""
         for name in ("dir1", "dir2"):
-            pid = Path(f"/run/{name}.vrrp").read_text().strip()
-            subprocess.run(["chrt", "--rr", "--pid", "10", pid], check=True)
+            children = Path("/proc/{0}/task/{0}/children".format(self.daemons[name].pid))
+            assert wait(children.read_text, 20) is not None
+            subprocess.run(["chrt", "--rr", "--pid", "10", children.read_text().split()[0]], check=True)
 
     def views(self, *names: str, seconds: float = 1.2, ask: float = 0.2, route_to: str = ""):
         """Look from several hosts at once, each from its own namespace."""

@@ -13,7 +13,6 @@ RUNS = 100
 
 def test_healthy_a_hundred_times():
     segment = Segment()
-    segment.hurry()
     found = [finding for _run in range(RUNS) for finding in segment.healthy()]
     segment.close()
     print(f"{len(found)} findings in {RUNS} looks of four hosts together and of two directors alone")

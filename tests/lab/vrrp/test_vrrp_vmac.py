@@ -75,6 +75,8 @@ class Segment:
         self.client = Host("client")
         for segment in (0, 1):
             plug(self.client, f"eth{segment}", f"br{segment}", f"10.{segment}.0.9/24", f"fd0{segment}::9/64")
+        hosts = (self.ours, self.theirs, self.client)
+        assert wait(lambda: not any("tentative" in host.run("ip", "-6", "address") for host in hosts), 10) is not None
         with self.client:
             self.wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3))
         self.wire.bind(("eth0", 3))

@@ -33,7 +33,6 @@ def codes(found):
 
 
 def test_healthy(segment):
-    segment.hurry()
     for _run in range(5):  # a hundred of them: test_healthy.py, in make drills
         assert segment.healthy() == [], segment.log("dir2")
 
