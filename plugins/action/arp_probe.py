@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_routers, inventory, segment_place
+from ansible_collections.lvs.cluster.plugins.plugin_utils import inventory, segment_place
 
 
 class ActionModule(ActionBase):
@@ -21,22 +21,9 @@ class ActionModule(ActionBase):
         args, variables = dict(self._task.args), task_vars or {}
         if not args.get("interface"):
             try:
-                args = _completed(args, str(variables["inventory_hostname"]), inventory.of_task(variables))
+                args = segment_place.completed(args, str(variables["inventory_hostname"]), inventory.of_task(variables))
             except ValueError as error:
                 result.update(failed=True, msg=str(error))
                 return result
         result.update(self._execute_module(module_args=args, task_vars=task_vars))
         return result
-
-
-def _completed(args: dict[str, t.Any], host: str, known: inventory.Inventory) -> dict[str, t.Any]:
-    try:
-        return segment_place.completed(args, host, known)
-    except ValueError:  # an announced address is on no interface
-        said = args.get("address") or []
-        near = drill_routers.near(
-            host, [str(one) for one in (said if isinstance(said, (list, tuple)) else [said])], known
-        )
-        if not near:
-            raise
-        return {**args, "interface": "", "near": near}

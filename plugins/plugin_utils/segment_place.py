@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils import cluster_view
+from ansible_collections.lvs.cluster.plugins.plugin_utils import cluster_view, drill_routers
 
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -35,6 +35,9 @@ def place(host: str, addresses: t.Collection[str], inventory: Inventory) -> Plac
             return Place(found.pop(), [])
         if len(found) == 1:
             return Place("", [*(address for one in directors for address in inventory.addresses(one)), *addresses])
+    near = drill_routers.near(host, list(addresses), inventory)  # an announced address is on no interface
+    if near:
+        return Place("", near)
     raise ValueError(
         f"interface is not set, and no description of a cluster has {' and '.join(addresses)} on one interface: nothing"
         " was asked"

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import bounds, observe, proof, watch
-from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_routers, drill_theory
+from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_routers, drill_theory, segment_place
 from ansible_collections.lvs.cluster.plugins.plugin_utils.inventory import Inventory
 
 from lvs_agent.peers.returning import SILENCE
@@ -62,3 +62,5 @@ def test_the_segment_is_that_of_the_routers(host, address, near):
     hosts = {"d1": {"lvs_address": "10.2.0.2", "lvs_cluster": said}, "r1": {"lvs_address": "10.2.0.3"}}
     known = Inventory({"all": list(hosts), "directors": ["d1"], "real_servers": ["r1"]}, hosts.__getitem__)
     assert drill_routers.near(host, [address], known) == near
+    if near:
+        assert segment_place.place(host, [address], known) == ("", near)
