@@ -18,7 +18,7 @@ from .report import Names, moments
 if TYPE_CHECKING:
     from .timeline import Attempt, Connection, Timeline
 
-WIDTH, LEFT, RIGHT, TOP, GAP = 1200.0, 170.0, 24.0, 30.0, 10.0
+WIDTH, LEFT, RIGHT, TOP, GAP = 1200.0, 210.0, 24.0, 30.0, 10.0
 LEVEL = 15.0
 """The height of a line of text above the diagram."""
 COLUMN = 2.5

@@ -107,7 +107,7 @@ def _said_outages(report: t.Mapping[str, t.Any], scale: Scale) -> list[str]:
 
 def _label(what: str, name: str) -> str:
     """A label that fits. If it is too long, `what` is left out first, then the beginning of the name."""
-    text = f"{what} {name}" if len(what) + len(name) < ROOM else name
+    text = f"{what} {name}".strip() if len(what) + len(name) < ROOM else name
     return text if len(text) <= ROOM else f"…{text[1 - ROOM :]}"
 
 
@@ -138,7 +138,7 @@ def _masters(report: t.Mapping[str, t.Any], colours: t.Mapping[str, str], scale:
     # addresses with the most changes come first
     for router, by_host in sorted(spans.items(), key=lambda each: -sum(map(len, each[1].values())))[:ADDRESSES]:
         for host in sorted(by_host):
-            label = _label(router, f"at {host}")
+            label = _label("", f"{router} at {host}")
             lanes.append(_lane(label, by_host[host], colours[host], scale, last=host == max(by_host)))
     return lanes
 
