@@ -70,9 +70,19 @@ def install(cluster, *names):
         cluster.ssh(name, ACCOUNTS)
 
 
+def quick_servers(cluster):
+    """Web servers that keep up with RATE while a play works on their hosts; the usual one starts a thread for each."""
+    unit = "[Service]\nNice=-15\nExecStart=/usr/local/sbin/load serve %H 0.0.0.0 80\n"
+    for name in plays.SERVERS:
+        write(cluster, name, "/usr/local/sbin/load", LOAD.read_text(), "755")
+        write(cluster, name, "/etc/systemd/system/lab-web.service", unit)
+        cluster.ssh(name, "systemctl daemon-reload; systemctl restart lab-web")
+
+
 def heartbeat_pair(cluster):
     """heartbeat with ipfail on both, which starts ldirectord by NAT where it puts the addresses."""
     install(cluster, "d1", "d2")
+    quick_servers(cluster)
     for name in ("r1", "r2"):
         cluster.ssh(name, "ip route replace default via 10.9.1.254")
     for name in ("d1", "d2"):
@@ -101,6 +111,7 @@ TABLE = """\
 
 def direct_routing(cluster):
     """One director with a table of ipvsadm, and real servers with a script for lo:0."""
+    quick_servers(cluster)
     for name in ("r1", "r2"):
         write(cluster, name, "/etc/rc.local", LO_SCRIPT, "755")
         cluster.ssh(name, "/etc/rc.local")

@@ -1,11 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every file of the parity ledger that a director can run without ip_vs: exporters read the same in the dumps of Debian's
-keepalived and of the agent.
-"""
+"""Every file of the parity ledger: exporters read the same in the dumps of Debian's keepalived and of the agent."""
 
 from __future__ import annotations
 
+import os
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +16,7 @@ import pytest
 
 sys.path.append(str(Path(__file__).parents[2]))
 
+from parity import guest
 from parity.engine import AGENT, ENGINES
 from parity.rows import ROWS
 from parity.stage import Stage
@@ -24,18 +24,19 @@ from parity.stage import Stage
 if TYPE_CHECKING:
     from parity.row import Row
 
-pytestmark = pytest.mark.netns(limit=1500)
-
-AT_ONCE = 6
+PLACES = {False: pytest.mark.netns(limit=1500), True: pytest.mark.uml(limit=1500, mem="1500M")}
+"""By whether the row needs a guest."""
+AT_ONCE = 2 if os.environ.get("LAB") == "uml" else 6
 PATIENCE = 30.0
 """Seconds in which both have to show the same."""
 DUMP = """
 for name in DATA STATS JSON; do kill -$(keepalived --signum=$name) "$(cat /run/engine.pid)"; done
-patiently test -s /tmp/keepalived.json
+if grep -q '^ *virtual_server ' $conf && ! grep -q vrrp_instance $conf; then last=_check.data; else last=.json; fi
+patiently test -s /tmp/keepalived$last
 sleep 0.2
 """
-FILES = {row.conf: row for row in ROWS.values() if not row.guest and not row.differs}
-"""The first row with each file, but for those that the agent serves another way on purpose."""
+FILES = {row.conf: row for row in sorted(ROWS.values(), key=lambda row: not row.differs)}
+"""One row with each file; if there is a choice, one in which the agent does not differ on purpose."""
 AS_NEWER = {"script-bare-command", "script-bare-command-secure", "unicast-source-missing"}
 """The two releases of keepalived differ, and the agent does what the newer one does."""
 EXPECTED = {"script-without-shebang": "keepalived.data, scripts:\n  keepalived {'chk': 'GOOD'}\n  agent      {}"}
@@ -86,11 +87,12 @@ def compared(row: Row) -> List[str]:
 @pytest.fixture(scope="module")
 def found(request):
     """All of them at the same time: they mostly wait."""
+    guest.prepare()
     with ThreadPoolExecutor(AT_ONCE) as pool:
         names = [item.callspec.params["name"] for item in request.session.items]
         yield {name: pool.submit(compared, ROWS[name]) for name in names}
 
 
-@pytest.mark.parametrize("name", [row.name for row in FILES.values()])
+@pytest.mark.parametrize("name", [pytest.param(row.name, marks=PLACES[row.guest]) for row in FILES.values()])
 def test_exporters_read_the_same(found, name) -> None:
     assert "\n".join(found[name].result()) == EXPECTED.get(name, "")
