@@ -112,6 +112,6 @@ def verdict(row: Row, played: Played) -> str:
             for name in (played.reference, AGENT):
                 shown = played.seen[name][step].get(aspect, ["nothing"])
                 lines.append(f"    {ENGINES[name].title}: " + "; ".join(shown))
-    if row.differs and not found and AGENT in played.seen:
+    if row.differs and row.differs.always and not found and AGENT in played.seen:
         lines.append(f"the agent does what keepalived does, yet the row says that it differs: {row.differs.why}")
     return "\n".join(lines)

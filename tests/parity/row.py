@@ -14,6 +14,8 @@ class OnPurpose:
 
     why: str
     aspects: Tuple[str, ...]
+    always: bool = True
+    """False where it depends on which of two things happens first."""
 
 
 @dataclass(frozen=True)

@@ -34,7 +34,9 @@ ROWS = (
         "With weight 30 the priority rises when it is fine",
         ROOT + PRIORITIES + script(FILE, "weight 30") + TRACK,
         (f"{GOOD}; start", BAD, GOOD),
-        differs=OnPurpose("what scripts say first is counted before the first state is told", ("states",)),
+        differs=OnPurpose(
+            "what scripts say first is counted before the first state is told", ("states",), always=False
+        ),
     ),
     Row(
         "script-rise-fall",
@@ -204,6 +206,8 @@ ROWS = (
         + script("/usr/bin/test -e /run/two", name="two")
         + vrrp(tracked("script", "one", "two")),
         ("touch /run/one /run/two; start", "rm /run/one", "rm /run/two", "touch /run/one /run/two"),
-        differs=OnPurpose("what scripts say first is counted before the first state is told", ("states",)),
+        differs=OnPurpose(
+            "what scripts say first is counted before the first state is told", ("states",), always=False
+        ),
     ),
 )

@@ -15,7 +15,7 @@ import sys
 import time
 import traceback
 from dataclasses import is_dataclass, replace
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -40,7 +40,7 @@ else:
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-SHARE = 25_000
+SHARE = 100_000
 POOL = 30
 """Values of each keyword in one share."""
 NAMES = ("A", "B", "C")
@@ -106,8 +106,10 @@ class Maker:
         nested, plain = _keywords(of)
         if of is model.Document:  # small ones, for there are a million
             nested = chance.sample(nested, 3)
-        chosen = chance.sample(plain, min(len(plain), chance.randrange(9)))
-        for each in [each for each in plain if each.required or each in chosen or each.word == "virtual_ipaddress"]:
+        chosen = {each.word for each in chance.sample(plain, min(len(plain), chance.randrange(9)))}
+        for each in [
+            each for each in plain if each.required or each.word in chosen or each.word == "virtual_ipaddress"
+        ]:
             key, one = (of, each.word), partial(strategies.value_of, each.kind)
             if each.kind.names:
                 value: Any = tuple(chance.sample(NAMES, chance.randrange(1, 4)))
@@ -129,11 +131,17 @@ class Maker:
         return of(**values)
 
 
+@lru_cache(maxsize=1)
+def _read(text: str) -> Any:
+    return read(text, "made.conf")
+
+
 def accepted(document: model.Document) -> str:
     """The text of what the rules accept of it: lines with errors are left out, with their blocks. '' for nothing."""
     lines = write(document).split("\n")
     for _turn in range(_TURNS):
-        found = read("\n".join(lines), "made.conf")
+        lines = [line for line in lines if line]
+        found = _read("\n".join(lines))
         wrong = [one.line for one in found.errors]
         if not wrong:
             undone = any(one.level == "error" for one in reading.undone(found.served, "made.conf"))
@@ -141,7 +149,7 @@ def accepted(document: model.Document) -> str:
             if undone and not wrong:
                 return ""
         if not wrong:
-            return "\n".join(line for line in lines if line)
+            return "\n".join(lines)
         for number in wrong:
             _leave_out(lines, number - 1)
     return ""
@@ -158,7 +166,7 @@ def _leave_out(lines: list[str], at: int) -> None:
 
 def serve(text: str) -> None:
     """All that is made of an accepted file before anything is sent. Raises what would end a process."""
-    document = read(text, "made.conf").served
+    document = _read(text).served
     planning.plans(document)
     if not document.vrrp_instances:
         return
@@ -191,14 +199,14 @@ def some(count: int, number: int, pool: int = POOL) -> tuple[int, int]:
 def main(count: int, number: int) -> int:
     """Plan so many; 1 when one failed."""
     good = failed = 0
-    while count > 0:
-        share = min(count, SHARE)
+    while good < count:
+        share = min(count - good, SHARE)
         start = time.process_time()
         more = some(share, number)
         good, failed = good + more[0], failed + more[1]
         took = time.process_time() - start
         print(f"seed {number}: {share} made, {more[0]} accepted, {more[1]} failed, {took:.0f} s of CPU", flush=True)
-        count, number = count - share, number + 1
+        number += 1
     print(f"{good} accepted, {failed} failed")
     return int(failed > 0)
 
