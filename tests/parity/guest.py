@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from .play import Played
     from .row import Row
 
-AT_ONCE = 4
+AT_ONCE = 2
 """Rows at the same time in one guest, which has one processor."""
 LIMIT = 900
 

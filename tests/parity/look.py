@@ -27,12 +27,18 @@ ASPECTS: Dict[str, str] = {
     "said": "what the step's own commands print",
 }
 KERNEL = {
-    "addresses": "ip -o addr | sed 's/ *valid_lft.*//; s/^[0-9]*: *//'",
-    "routes": "{ ip route show table all; ip -6 route show table all; } | grep -v 'proto kernel'",
+    "addresses": "ip -o addr",
+    "routes": "ip route show table all; ip -6 route show table all",
     "rules": "ip rule; ip -6 rule",
-    "links": "ip -br link | awk '{print $1, $2, $3 ~ /^00:00:5e/ ? $3 : \"\"}'",
+    "links": "ip -br link",
     "ipvs": "[ ! -e /proc/net/ip_vs ] || ipvsadm -Sn",
 }
+LEFT_OUT = {
+    "addresses": r"^\d+: *| *valid_lft.*",
+    "routes": r".*proto kernel.*",
+    "links": r" (?!00:00:5e)(\w\w:){5}\w\w| (0\.0\.0\.0|::) |<.*",
+}
+"""The parts of these lines that are not compared."""
 ASK = "; ".join(f"echo '== {aspect}'; {{ {command}; }}" for aspect, command in KERNEL.items())
 NOISE = re.compile(
     r"\\|(?: (?:proto \S+|linkdown|pref medium|metric \d+ pref medium|error -\d+|expires \d+sec)(?= |$))"
@@ -46,12 +52,12 @@ DELETED = re.compile(r"^Deleted \d+: (\S+) +inet6? (\S+)", re.MULTILINE)
 def kernel(place: Place) -> Look:
     """What the kernel of this host has now."""
     found: Look = {aspect: [] for aspect in KERNEL}
-    lines = found["addresses"]
+    aspect = "addresses"
     for line in place.sh(ASK).splitlines():
         if line.startswith("== "):
-            lines = found[line[3:]]
-        else:
-            lines.append(" ".join(NOISE.sub("", line).split()))
+            aspect = line[3:]
+        elif kept := re.sub(LEFT_OUT.get(aspect, "$^"), "", line):
+            found[aspect].append(" ".join(NOISE.sub("", kept).split()))
     return found
 
 

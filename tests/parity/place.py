@@ -21,10 +21,12 @@ mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/changed,workdir=/mnt/work /
 cd /mnt/root
 mount -t proc proc proc; mount -t sysfs sysfs sys; mount --rbind /dev dev
 mount -t tmpfs -o mode=755 tmpfs run; mount -t tmpfs -o mode=1777 tmpfs tmp
-hostname "$0"; ip link set lo up; sysctl -qw net.ipv6.conf.default.addr_gen_mode=1
+echo "$0" >proc/sys/kernel/hostname; ip link set lo up; echo 1 >proc/sys/net/ipv6/conf/default/addr_gen_mode
 exec chroot . sh -c ': >/run/here; sleep infinity & wait'
 """
 LIMIT = 120  # s for one step
+PAUSE = 1.5 if os.environ.get("LAB") == "uml" else 0.2
+"""Seconds between two looks while a step waits. Each starts programs, which is slow in a guest."""
 WORDS = ROOT / "tests" / "parity" / "words.sh"
 
 
@@ -38,14 +40,16 @@ class Place:
         command += ["--propagation", "private", "sh", "-c", HOST, name]
         self._maker = subprocess.Popen(command, stderr=subprocess.DEVNULL)  # it complains when its child is killed
         self._environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LAB": str(ROOT / "tests" / "lab"), **environment}
+        self._environment["PAUSE"] = str(PAUSE)
         self.pid = 0
         end = time.monotonic() + 60
         while not (self.pid and (self.root / "run" / "here").exists()):
             if time.monotonic() > end or self._maker.poll() is not None:
                 raise RuntimeError(f"{name}: no such host could be made")
             time.sleep(0.05)
-            found = subprocess.run(["pgrep", "-P", str(self._maker.pid)], stdout=subprocess.PIPE, check=False).stdout
-            self.pid = int(found or 0)
+            if not self.pid:
+                found = subprocess.run(["pgrep", "-P", str(self._maker.pid)], stdout=subprocess.PIPE, check=False)
+                self.pid = int(found.stdout or 0)
 
     @property
     def root(self) -> Path:

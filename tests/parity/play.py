@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Dict, List, Mapping, Tuple
 
 from .engine import AGENT, ENGINES
+from .place import PAUSE
 from .stage import Stage
 
 if TYPE_CHECKING:
@@ -71,7 +72,7 @@ def _settle(stages: Dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> Dic
         if fresh != pulses:
             pulses, changed = fresh, now
         over = now - begin > LIMIT
-        if not over and (now - changed < row.quiet or now - looked < 1):
+        if not over and (now - changed < row.quiet or now - looked < max(1, 3 * PAUSE)):
             continue
         looks = dict(zip(stages, pool.map(Stage.look, stages.values())))
         looked = time.monotonic()

@@ -12,7 +12,7 @@ patiently() {
   until "$@"; do
     patience=$((patience - 1))
     [ $patience -gt 0 ] || return 1
-    sleep 0.2
+    sleep "$PAUSE"
   done
 }
 

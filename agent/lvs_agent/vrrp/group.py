@@ -31,7 +31,7 @@ from .events import (
     TimerExpired,
     WantMaster,
 )
-from .router import UNKNOWN, Router, State
+from .router import UNKNOWN, Router, State, replace
 
 WANTS_MASTER = WantMaster()
 CAUSE = "sync group"
@@ -105,11 +105,13 @@ class _Progress:
         self.done: List[Tuple[str, Effect]] = []
 
     def give(self, name: str, event: Event, now: float, *, silent: bool = False) -> Tuple[Effect, ...]:
-        """Apply an event to one member. `silent`: without notifications; as in keepalived only the member with the
-        first fault notifies.
+        """Apply an event to one member. `silent`: without notifications; as in keepalived only members with a
+        fault of their own notify at the start.
         """
         self.members[name], effects = machine.step(self.members[name], event, now)
-        effects = tuple(effect for effect in effects if not (silent and isinstance(effect, Notify)))
+        if silent:
+            effects = tuple(effect for effect in effects if not isinstance(effect, Notify))
+            self.members[name] = replace(self.members[name], silent_fault=True)
         self.done += [(name, effect) for effect in effects if not isinstance(effect, WantMaster)]
         return effects
 

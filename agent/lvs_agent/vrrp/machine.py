@@ -37,7 +37,7 @@ from .events import (
     TimerExpired,
     WantMaster,
 )
-from .router import OWNER, Router, State, active_down_interval, replace, skew_time
+from .router import OWNER, UNKNOWN, Router, State, active_down_interval, replace, skew_time
 from .transitions import backup as _backup
 from .transitions import fault as _fault
 from .transitions import left as _left
@@ -348,8 +348,9 @@ def _fault_raised(router: Router, event: FaultRaised, _now: float) -> Step:
     faults = router.faults | {event.cause}
     after = replace(router, faults=faults, reason=", ".join(sorted(faults)))
     # as in keepalived: a failed first run is notified, the unknown state before it is not
-    told = router.undecided and not after.undecided
-    return after, (Notify(Notice.FAULT, router.priority),) if told else ()
+    if (router.undecided or router.silent_fault) and not event.cause.endswith(UNKNOWN):
+        return replace(after, silent_fault=False), (Notify(Notice.FAULT, router.priority),)
+    return after, ()
 
 
 # Shutdown in any state

@@ -84,6 +84,7 @@ class Router:
     planned takeover replaced, `farewells` how often a yielding master has sent priority 0 (None: it does not yield),
     `let_go_at` when it removes its addresses because the new master has them, `settle_at` when the new master repeats
     its announcements. `lower_until`: until then a master with a lower priority counts as serving (only if `linked`).
+    `silent_fault`: it started in FAULT because of its sync group, and that was not notified.
     """
 
     settings: Settings
@@ -111,6 +112,7 @@ class Router:
     let_go_at: Optional[float] = None
     settle_at: Optional[float] = None
     lower_until: float = -math.inf
+    silent_fault: bool = False
 
     @property
     def undecided(self) -> bool:

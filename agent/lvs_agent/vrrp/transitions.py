@@ -25,6 +25,7 @@ def resting(router: Router, state: State, now: float, reason: str) -> Router:
         farewells=None,
         let_go_at=None,
         settle_at=None,
+        silent_fault=False,
         since=now,
         reason=reason,
     )

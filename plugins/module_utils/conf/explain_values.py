@@ -224,8 +224,8 @@ it, or are ignored. Put the command with its arguments in quotes.
 + }
 
 @ duplicate-keyword
-The block contains the same keyword twice. The last one applies, or the first one for scripts. keepalived usually
-reports nothing.
+The block contains the same keyword twice. Usually the last one applies; for scripts, `version` and a few others the
+first one, as the message says. keepalived usually reports nothing.
 - vrrp_instance VI_1 {
 -     priority 100
 -     priority 150

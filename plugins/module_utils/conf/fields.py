@@ -93,7 +93,7 @@ class Keyword:
     the attribute is a tuple. required: the block has no effect without it. secret: its value must not be shown. agent:
     only lvs-agent has it, so it is written with the prefix `@lvs_agent`. guard: it protects something, so a mistake in
     it is an error, although keepalived would continue without it. ignored: why lvs-agent ignores it, or what it does
-    instead.
+    instead. first: if its line is repeated, the first one applies.
     """
 
     word: str
@@ -109,6 +109,7 @@ class Keyword:
     agent: bool
     guard: bool
     ignored: str
+    first: bool
 
 
 def key(
@@ -125,10 +126,25 @@ def key(
     agent: bool = False,
     guard: bool = False,
     ignored: str = "",
+    first: bool = False,
 ) -> Any:
     """Declare a keyword as a dataclass field. If it is missing, its value is None, or an empty tuple if it can be
     repeated."""
-    declared = (kind, help, default, since, legacy, word, many, required, secret, agent, guard, ignored)
+    declared = (
+        kind,
+        help,
+        default,
+        since,
+        legacy,
+        word,
+        many,
+        required,
+        secret,
+        agent,
+        guard,
+        ignored,
+        first or kind.first,
+    )
     # pylint does not see that the caller uses this in a dataclass.
     default_value = () if many or kind.listed else None
     return field(default=default_value, metadata={_KEY: declared})  # pylint: disable=invalid-field-call

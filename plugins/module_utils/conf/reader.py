@@ -297,7 +297,7 @@ class Reader:
         if not earlier:
             other = next(one for one in nodes if one[2] is None and sets(of, one[0], attribute, mistyped=False))
             earlier = self._first[id(nodes), attribute] = self.places.line(other[1])[1]
-        if entry.kind.first:
+        if entry.first:
             what = "the first counts"
         else:
             values[attribute], what = value, "the last counts"

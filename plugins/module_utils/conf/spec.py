@@ -32,13 +32,15 @@ class Entry:
     """One name of a keyword in a block.
 
     many: the keyword can be repeated. legacy: an old name. agent: only lvs-agent has it. guard: it protects something.
+    first: of two such lines the first one applies.
     """
 
-    __slots__ = ("agent", "attribute", "guard", "kind", "legacy", "many", "mode", "word")
+    __slots__ = ("agent", "attribute", "first", "guard", "kind", "legacy", "many", "mode", "word")
 
     def __init__(self, word: str, keyword: Keyword, kind: Any, *, agent: bool) -> None:
         self.word, self.attribute, self.kind = word, keyword.attribute, kind
         self.many, self.agent, self.guard = keyword.many, agent, keyword.guard
+        self.first = keyword.first
         self.legacy: Optional[str] = keyword.word if word != keyword.word and not isinstance(kind, Block) else None
         if isinstance(kind, GroupBlocks):
             self.mode = MEMBERS

@@ -39,7 +39,8 @@ def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
         print(f"ipvsadm by DR: {asked.figures}")
         assert asked.figures["failed"] == {}
         assert lines(cluster) == before
-        assert "lvs-agent" in cluster.ssh("d1", "systemctl is-active lvs-agent; pgrep -a python3").stdout
+        assert cluster.ssh("d1", "systemctl is-active lvs-agent").stdout == "active\n"
+        assert "10.9.0.80" in cluster.ssh("d1", "lvs-agent status --json").stdout
     finally:
         cluster.down()
 

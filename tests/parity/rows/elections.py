@@ -12,7 +12,8 @@ from ..row import ROOT, Row, block, script, tracked, vrrp
 
 def router(lines: str = "", **more: object) -> str:
     """An instance with an advert a second: on a busy machine shorter intervals would decide elections."""
-    return vrrp(lines, **more).replace("advert_int 0.2", "advert_int 1", 1)  # type: ignore[arg-type]
+    text = vrrp(lines, **more).replace("advert_int 0.2", "advert_int 1", 1)  # type: ignore[arg-type]
+    return text.replace("version 3", "", 1) if "version" in lines else text
 
 
 HIGH, LOW = {"rival.conf": router("priority 200")}, {"rival.conf": router("priority 50")}
@@ -66,6 +67,13 @@ _ROWS: Tuple[Row, ...] = (
         router("version 2\nauthentication {\nauth_type PASS\nauth_pass one\n}"),
         ("start", RIVAL),
         files={"rival.conf": router("priority 200\nversion 2\nauthentication {\nauth_type PASS\nauth_pass two\n}")},
+    ),
+    Row(
+        "version-twice",
+        "The file says version 3, then version 2; the other router speaks version 3",
+        router("version 3\nversion 2"),
+        ("start", RIVAL),
+        files=HIGH,
     ),
     Row(
         "other-version",

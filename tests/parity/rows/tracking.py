@@ -82,6 +82,10 @@ ROWS = (
         block("vrrp_track_process p", "process sleep 98765") + vrrp(PROCESS),
         ("sleep 98765 & echo $! >/run/sleeper; start", "kill $(cat /run/sleeper)", "sleep 98765 &"),
         guest=True,
+        differs=OnPurpose(
+            "processes are tracked in a network namespace too, where the kernel sends keepalived no process events",
+            ("states", "addresses", "lost"),
+        ),
     ),
     Row(
         "process-gone",

@@ -53,6 +53,12 @@ BOTH = (("a", Startup()), ("b", Startup()))
         pytest.param(
             [SCRIPT + UNKNOWN, ""], [*BOTH, SUCCESS], (["a BACKUP", "b BACKUP"], ["BACKUP"]), id="a group's clean start"
         ),
+        pytest.param(
+            [SCRIPT + UNKNOWN] * 2,
+            [*BOTH, *FAILURE, ("b", FaultRaised(SCRIPT)), ("b", FaultRaised("link"))],
+            (["a FAULT", "b FAULT"], ["FAULT"]),
+            id="the script of a whole group",
+        ),
         pytest.param(["", "link"], [*BOTH], (["a FAULT", "b FAULT"], ["FAULT"]), id="a group without a link"),
     ],
 )

@@ -95,7 +95,7 @@ class DnsCheck(NetworkCheck):
         "record type",
         default="SOA",
     )
-    name: Optional[str] = key(Word(), "name to ask for", default=".")
+    name: Optional[str] = key(Word(), "name to ask for", default=".", first=True)
 
 
 @declared
@@ -130,7 +130,7 @@ class HttpUrl(Declared):
     """url { ... } in HTTP_GET."""
 
     path: Optional[str] = key(Word(), "path to request, with its query", default="/", required=True)
-    digest: Optional[str] = key(Word(), "MD5 checksum of the body in hexadecimal, as genhash prints it")
+    digest: Optional[str] = key(Word(), "MD5 checksum of the body in hexadecimal, as genhash prints it", first=True)
     status_code: Optional[tuple[tuple[int, int], ...]] = key(
         StatusCodes(), "accepted codes or ranges (default: 200-299)"
     )
@@ -216,7 +216,7 @@ class BfdCheck(Declared):
     keyword: ClassVar[str] = "BFD_CHECK"
     agent: ClassVar[bool] = False
 
-    name: Optional[str] = key(Word(), "name of the bfd_instance", required=True)
+    name: Optional[str] = key(Word(), "name of the bfd_instance", required=True, first=True)
     alpha: Optional[bool] = key(OnOff(), "down until the session is up")
 
 

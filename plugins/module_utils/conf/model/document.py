@@ -32,16 +32,18 @@ class Document(Declared):
     net_namespace: Optional[str] = key(
         Word(),
         "network namespace to run in",
+        first=True,
     )
     net_namespace_ipvs: Optional[str] = key(
         OptionalWord(),
         "network namespace of IPVS (bare: the default one)",
+        first=True,
     )
     namespace_with_ipsets: Optional[bool] = key(
         Flag(), "use ipsets even in a network namespace", ignored="nftables is used, which works in every namespace"
     )
     use_pid_dir: Optional[bool] = key(Flag(), "process ID files in /run/keepalived")
-    instance: Optional[str] = key(Word(), "name of this keepalived, if several run on the host")
+    instance: Optional[str] = key(Word(), "name of this keepalived, if several run on the host", first=True)
     child_wait_time: Optional[int] = key(
         Int(0, 0xFFFFFFFF),
         "seconds to wait for children at stop",

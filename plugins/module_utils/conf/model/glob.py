@@ -207,12 +207,17 @@ class GlobalDefs(Declared):
     vrrp_higher_prio_send_advert: Optional[bool] = key(OnOff(), "a MASTER sends one more advert before it steps down")
     vrrp_version: Optional[int] = key(Int(2, 3), "VRRP version of IPv4 instances", default=2)
     vrrp_iptables: Optional[tuple[str, ...]] = key(
-        Words(0, 2, 28), "iptables chains (in, out) for no_accept", ignored="nftables is used, in a table of its own"
+        Words(0, 2, 28),
+        "iptables chains (in, out) for no_accept",
+        ignored="nftables is used, in a table of its own",
+        first=True,
     )
     vrrp_ipsets: Optional[tuple[str, ...]] = key(
         Words(0, 6, 31), "names of the ipsets used with iptables", ignored="nftables is used, in a table of its own"
     )
-    nftables: Optional[str] = key(OptionalWord(31), "nftables table for VMACs and no_accept", default="keepalived")
+    nftables: Optional[str] = key(
+        OptionalWord(31), "nftables table for VMACs and no_accept", default="keepalived", first=True
+    )
     nftables_priority: Optional[int] = key(Int(-0x80000000, 0x7FFFFFFF), "priority of the nftables chains", default=-1)
     nftables_ifindex: Optional[bool] = key(
         Flag(), "use interface indexes, not names, in nftables", ignored="the rules name interfaces"
@@ -234,6 +239,7 @@ class GlobalDefs(Declared):
         "nftables table that marks packets of virtual server groups",
         default="keepalived_ipvs",
         ignored=_NO_MARKS,
+        first=True,
     )
     nftables_ipvs_priority: Optional[int] = key(Int(-0x80000000, 0x7FFFFFFF), "its priority", ignored=_NO_MARKS)
     nftables_ipvs_start_fwmark: Optional[int] = key(
@@ -264,7 +270,7 @@ class GlobalDefs(Declared):
     bfd_rlimit_rttime: Optional[int] = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("bfd_rlimit_rtime",)
     )
-    snmp_socket: Optional[str] = key(OptionalWord(4095), "socket of the SNMP master agent")
+    snmp_socket: Optional[str] = key(OptionalWord(4095), "socket of the SNMP master agent", first=True)
     enable_traps: Optional[bool] = key(Flag(), "send SNMP traps")
     enable_snmp_vrrp: Optional[bool] = key(
         Flag(), "VRRP part of the KEEPALIVED-MIB", legacy=("enable_snmp_keepalived",)
@@ -335,8 +341,10 @@ class GlobalDefs(Declared):
     vrrp_owner_ignore_adverts: Optional[bool] = key(
         OnOff(), "an address owner ignores adverts, as in the RFC", since="2.3.3"
     )
-    vmac_prefix: Optional[str] = key(Word(), "start of the names of VMAC interfaces", default="vrrp")
-    vmac_addr_prefix: Optional[str] = key(Word(), "start of the names of VMAC interfaces of single addresses")
+    vmac_prefix: Optional[str] = key(Word(), "start of the names of VMAC interfaces", default="vrrp", first=True)
+    vmac_addr_prefix: Optional[str] = key(
+        Word(), "start of the names of VMAC interfaces of single addresses", first=True
+    )
     umask: Optional[tuple[str, ...]] = key(Words(1, 16), "umask of new files: octal, or S_IRUSR | S_IWUSR ...")
     random_seed: Optional[int] = key(
         _COUNT, "seed of ${_RANDOM}", ignored="${_RANDOM} gives the same numbers at each reading"

@@ -39,8 +39,8 @@ class TrackFile(Declared):
     """track_file NAME { ... }: a file with a number that is added to the priority."""
 
     name: str
-    file: Optional[str] = key(Word(), "path of the file", required=True)
-    weight: Optional[TrackWeight] = key(WeightLine(254), "factor of the number", default=1)
+    file: Optional[str] = key(Word(), "path of the file", required=True, first=True)
+    weight: Optional[TrackWeight] = key(WeightLine(254), "factor of the number", default=1, first=True)
     init_file: Optional[tuple[str, ...]] = key(InitFileLine(), "create the file at start: [VALUE] [overwrite]")
 
 
@@ -49,9 +49,11 @@ class VrrpTrackProcess(Declared):
     """vrrp_track_process NAME { ... }: a process that must run."""
 
     name: str
-    process: Optional[tuple[str, ...]] = key(Words(1, 64), "program and arguments to look for", required=True)
+    process: Optional[tuple[str, ...]] = key(
+        Words(1, 64), "program and arguments to look for", required=True, first=True
+    )
     param_match: Optional[str] = key(Choice(("initial", "partial"), bare="exact"), "how the arguments must match")
-    weight: Optional[TrackWeight] = key(WeightLine(254), "added to the priority while it runs")
+    weight: Optional[TrackWeight] = key(WeightLine(254), "added to the priority while it runs", first=True)
     quorum: Optional[int] = key(Int(1, 65535), "least number of processes", default=1)
     quorum_max: Optional[int] = key(Int(0, 65535), "greatest number of processes")
     delay: Optional[float] = key(Seconds(0.000001, 3600), "seconds before a change counts")

@@ -121,7 +121,7 @@ class VrrpInstance(Declared):
         Choice(("MASTER", "BACKUP"), other=(("SLAVE", "BACKUP"),)), "state wanted at start", default="BACKUP"
     )
     interface: Optional[str] = key(Word(15), "interface for VRRP")
-    vrf: Optional[str] = key(Word(15), "VRF instead of an interface (unicast only)")
+    vrf: Optional[str] = key(Word(15), "VRF instead of an interface (unicast only)", first=True)
     dont_track_primary: Optional[bool] = key(Flag(), "no FAULT when the interface is down")
     track_interface: tuple[Track, ...] = key(
         TrackLines("interface"), "interfaces that must be up, or that change the priority"
@@ -140,7 +140,7 @@ class VrrpInstance(Declared):
     track_src_ip: Optional[bool] = key(Flag(), "enter FAULT if the source address is missing")
     virtual_router_id: Optional[int] = key(Int(1, 255), "VRID", required=True)
     unicast_ttl: Optional[int] = key(Int(0, 255), "TTL of unicast adverts", default=255)
-    version: Optional[int] = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)")
+    version: Optional[int] = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)", first=True)
     priority: Optional[int] = key(Int(1, 255), "priority; 255 is the owner of the addresses", default=100)
     advert_int: Optional[float] = key(Seconds(0.01, 255), "seconds between adverts", default=1.0)
     virtual_ipaddress: tuple[VirtualAddress, ...] = key(AddressLines("virtual"), "virtual addresses in the adverts")
@@ -185,6 +185,7 @@ class VrrpInstance(Declared):
         Word(15),
         "old form of the global lvs_sync_daemon",
         ignored="no sync daemon is started: write lvs_sync_daemon in global_defs",
+        first=True,
     )
     garp_master_delay: Optional[int] = key(
         _GARP_SECONDS, "seconds after becoming MASTER until the second set of gratuitous ARPs"

@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - agent - if C(version), C(digest), C(net_namespace) or one of some other keywords stands twice, the first one applies, as in
+    keepalived. With two different C(version) lines, the agent and keepalived were both master.
+  - agent - if the tracked script of a sync group fails at the start, C(notify_fault) runs for every member.
