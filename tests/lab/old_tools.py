@@ -25,7 +25,8 @@ deadtime 20
 warntime 10
 initdead 40
 auto_failback off
-bcast eth0
+ucast eth0 10.9.0.1
+ucast eth0 10.9.0.2
 node d1
 node d2
 ping 10.9.0.10
