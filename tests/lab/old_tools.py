@@ -53,7 +53,7 @@ virtual=10.9.0.81:80
 """
 ACCOUNTS = """
 groupadd -r haclient; useradd -r -M -g haclient -d /var/lib/heartbeat hacluster; systemd-tmpfiles --create heartbeat.conf
-chown -R hacluster:haclient /var/lib/heartbeat; ldconfig
+chown -R hacluster:haclient /var/lib/heartbeat; ldconfig; mkdir -p /run/resource-agents
 printf 'auth 1\\n1 sha1 lab\\n' >/etc/ha.d/authkeys; chmod 600 /etc/ha.d/authkeys; systemctl daemon-reload
 """
 
