@@ -7,8 +7,10 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
+import statistics
 import subprocess
 import sys
 import time
@@ -213,7 +215,21 @@ class Steps:
         return {**row, "lost": self.before - held["open"]}
 
 
-def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int) -> list:
+@contextlib.contextmanager
+def switch_measured(lab: Lab):
+    """Print for how long the address did not answer. Kernels answer pings, so busy programs do not count."""
+    log = Path("/run/ping.log")
+    log.write_text("")
+    ping = lab.client.start("chrt", "20", "ping", "-n", "-D", "-i", "0.01", VIP, log=str(log))
+    yield
+    lab.client.stop(ping, signal.SIGINT)
+    answers = [(float(at), int(number)) for at, number in re.findall(r"\[([\d.]+)\] 64 .*seq=(\d+)", log.read_text())]
+    steps = [(later[0] - one[0], later[1] - one[1] - 1) for one, later in zip(answers, answers[1:])]
+    usual, lost = statistics.median(gap for gap, _lost in steps), sum(lost for _gap, lost in steps)
+    print(f"switch: {len(answers)} pings answered, one every {usual * 1000:.0f} ms; {lost} lost")
+
+
+def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int, *, pings: bool = False) -> list:
     """The master is killed, returns and takes over, the other one is killed and returns, and so on: what it cost."""
     with lab.pair(method, engine) as booted:
         d1, d2 = booted
@@ -225,7 +241,8 @@ def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int) -> list
         found.append(steps.end("the master is killed"))
         steps.begin()
         d1 = lab.boot("d1")
-        assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 60) is not None
+        with switch_measured(lab) if pings else contextlib.nullcontext():
+            assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 60) is not None
         found.append(steps.end("it returns and takes over"))
         print(*(line for each in (d1, d2) for line in each.log().splitlines() if " -> " in line), sep="\n")
         time.sleep(FLUSH)

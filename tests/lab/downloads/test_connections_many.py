@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
-from kept import FLUSH, VIP, Lab, Steps, take_turns
+from kept import VIP, Lab, Steps, take_turns
 from netns import wait
 
 from lvs_agent.ipvs import sync
@@ -30,13 +30,13 @@ def lab():
 
 @pytest.mark.parametrize("method", ["DR", "NAT", "TUN"])
 def test_with_the_agent_nobody_is_lost(lab, method):
-    found = take_turns(lab, method, "agent", HELD, RATE)
+    found = take_turns(lab, method, "agent", HELD, RATE, pings=True)
     assert [row["lost"] for row in found] == [0] * len(found)
     assert found[1]["failed"] == {}
 
 
 def test_with_keepalived_those_who_are_idle_are_lost(lab):
-    found = take_turns(lab, "DR", "keepalived", HELD, RATE)
+    found = take_turns(lab, "DR", "keepalived", HELD, RATE, pings=True)
     assert found[0]["lost"] == 0
     assert sum(row["lost"] for row in found) > 0
 
@@ -89,8 +89,8 @@ def processor_time(director) -> float:
 
 def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
     with lab.pair("DR", "agent") as (_d1, d2):
-        steps = Steps(lab, HELD // 10, RATE // 10)  # the guest's processor is needed for reading the tables
-        time.sleep(FLUSH)
+        steps = Steps(lab, HELD, RATE)
+        assert wait(lambda: established(d2) >= HELD, 30, 0.5) is not None
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
         add_idle_connections(lab, d2)
@@ -107,5 +107,5 @@ def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
         print(f"the latest timers of VRRP, s: {late}")
         assert "-> MASTER: the standby is over" in d1.log()
         assert "waited long enough" not in d1.log()
-        assert established(d1) >= IDLE + HELD // 10
+        assert established(d1) >= IDLE + HELD
         assert (row["lost"], row["failed"]) == (0, {})
