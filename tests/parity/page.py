@@ -41,6 +41,8 @@ if it does what one of the two does.{missing}
 |---|---|---|---|---|
 {differences}
 
+Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived).
+
 ## Every row
 
 In the last two columns *same* means: as in the column `keepalived`, which is Debian 12's."""

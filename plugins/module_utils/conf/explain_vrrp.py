@@ -528,8 +528,8 @@ priority of 100 for the backup, this weight is too small, and the script has no 
 + }
 
 @ strict-unicast
-vrrp_strict allows only what the RFCs define, and they do not define unicast. keepalived does not start the
-instance.
+vrrp_strict allows only what the RFCs define, and they do not define unicast. lvs-agent and keepalived 2.2.7 serve the
+instance; some other releases of keepalived do not start it.
 - global_defs {
 -     vrrp_strict
 - }

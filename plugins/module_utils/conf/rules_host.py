@@ -41,6 +41,8 @@ def interfaces_are_here(context: RuleContext) -> None:
 def _interfaces(instance: model.VrrpInstance) -> Iterator[tuple[str, str, Any]]:
     if instance.interface:
         yield instance.interface, "interface", None
+    if instance.vrf:
+        yield instance.vrf, "vrf", None
     for position, track in enumerate(instance.track_interface):
         yield track.name, "track_interface", position
     for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):

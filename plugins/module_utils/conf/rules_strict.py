@@ -22,8 +22,8 @@ def strict_mode_takes_no_extras(context: RuleContext) -> None:
         if not effective.strict(document, instance):
             continue
         if instance.unicast_peer and instance.interface is not None and instance.auth_hmac is None:
-            message = "strict mode has no unicast: keepalived does not start the instance"
-            context.tolerated("strict-unicast", message, instance, "unicast_peer", word=0, whole=True)
+            message = "strict mode has no unicast: some releases of keepalived do not start the instance"
+            context.warning("strict-unicast", message, instance, "unicast_peer", word=0)
         if instance.preempt_delay and not instance.nopreempt and effective.state(instance) != "MASTER":
             context.warning("strict-reset", "strict mode has no preempt_delay", instance, "preempt_delay", word=0)
         if (instance.down_timer_adverts or 3) != 3:

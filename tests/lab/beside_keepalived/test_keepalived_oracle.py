@@ -29,8 +29,8 @@ NOT_FILES = ("include", "too-large", "nul-character", "line-too-long")
 # keepalived does not come back from these
 ENDLESS = ("recursive-variable.bad", "expansion-limit.bad")
 # it takes these silently and means something else: a netmask of 0.0.0.64, a group that is not there, a server the
-# kernel refuses, a truth value that is none; or only later releases than Debian's say something
-OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-truth-value", "strict-unicast"}
+# kernel refuses, a truth value that is none
+OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-truth-value"}
 # mistakes in lines that it does not see
 OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-with-nat", "shared-without-link"}
 EXAMPLES = [

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Dict, Tuple
 
-from . import elections, files, groups, interfaces, notices, reloads, scripts, servers, starting, tracking
+from . import elections, files, groups, interfaces, notices, refusals, reloads, scripts, servers, starting, tracking
 
 if TYPE_CHECKING:
     from ..row import Row
@@ -14,6 +14,7 @@ if TYPE_CHECKING:
 SUBJECTS: Dict[str, Tuple[Row, ...]] = {
     "Starting and stopping": starting.ROWS,
     "What the file says": files.ROWS,
+    "Mistakes that public files have": refusals.ROWS,
     "Interfaces, addresses, routes": interfaces.ROWS,
     "Tracked scripts": scripts.ROWS,
     "Other things that are tracked": tracking.ROWS,
@@ -24,7 +25,7 @@ SUBJECTS: Dict[str, Tuple[Row, ...]] = {
     "Virtual and real servers": servers.ROWS,
 }
 ROWS: Dict[str, Row] = {row.name: row for rows in SUBJECTS.values() for row in rows}
-_MODULES = (starting, files, interfaces, scripts, tracking, groups, elections, notices, reloads, servers)
+_MODULES = (starting, files, refusals, interfaces, scripts, tracking, groups, elections, notices, reloads, servers)
 FILES: Dict[str, Tuple[str, ...]] = {
     module.__name__.rpartition(".")[2]: tuple(row.name for row in module.ROWS) for module in _MODULES
 }

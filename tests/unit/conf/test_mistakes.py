@@ -383,7 +383,7 @@ MISTAKES = [
         W,
         script("  weight 2").replace("priority 99", "priority 150\n  state MASTER").replace("    s\n", "    ¶s\n"),
     ),
-    ("strict-unicast", T, "global_defs {\n  vrrp_strict\n}\n" + instance("  ¶unicast_peer {\n    10.9.0.1\n  }")),
+    ("strict-unicast", W, "global_defs {\n  vrrp_strict\n}\n" + instance("  ¶unicast_peer {\n    10.9.0.1\n  }")),
     ("strict-reset", W, instance("  strict_mode\n  state BACKUP\n  ¶preempt_delay 3")),
     ("strict-state", W, instance("  strict_mode\n  state ¶MASTER")),
     # virtual servers

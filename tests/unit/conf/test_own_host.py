@@ -63,6 +63,11 @@ def test_what_is_said_of_its_file(host: OwnHost, lines: str, codes: list[str]) -
     assert [one.code for one in read(text, "k.conf", exists=host).findings] == codes
 
 
+def test_a_vrf_that_it_does_not_have(host: OwnHost) -> None:
+    found = read("vrrp_instance V {\n  virtual_router_id 1\n  vrf blue\n}\n", "k.conf", exists=host).findings
+    assert [one.line for one in found if one.code == "no-such-interface"] == [3]
+
+
 def test_settings_of_interfaces_that_it_does_not_have(host: OwnHost) -> None:
     text = (
         "interface_up_down_delays {\n  eth0 3\n  eth5 3\n}\nlinkbeat_interfaces {\n  eth6\n}\n"
