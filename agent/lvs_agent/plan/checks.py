@@ -111,17 +111,22 @@ def plan(
     checks: Checks = {}
     taken: Set[ipvs.ServiceKey] = set()
     marks: Set[int] = set()
+    named: Dict[str, List[model.VirtualServer]] = {}
     for number, block in zip(_numbers(document), document.virtual_servers):
-        found = known.get(service_name(block, number))
+        if block.real_servers:
+            named.setdefault(service_name(block, number), []).append(block)
+    for name, blocks in named.items():
+        found = known.get(name) if len(blocks) == 1 else None
         # with private services it is made again, because their marks depend on those already taken
-        if found is None or found.service.block is not block or found.service.paths:
+        if found is None or found.service.block is not blocks[0] or found.service.paths:
             own_checks: Checks = {}
-            service = _service(document, block, number, own_checks, script_user, marks)
+            service = _service(document, blocks, name, own_checks, script_user, marks)
             found = Made(service, own_checks) if service is not None else None
-        if found is None or found.service.name in services:
+        if found is None:
             continue
         service = found.service
-        made[service.name] = found
+        if len(blocks) == 1:
+            made[name] = found
         # After the test above: a virtual server that is left out must not have checks.
         checks.update(found.checks)
         # A kernel service belongs to the first virtual_server that names it.
@@ -251,25 +256,26 @@ def _destination(service: Service, key: ipvs.ServiceKey, seat: pool_state.PoolEn
 
 def _service(
     document: model.Document,
-    block: model.VirtualServer,
-    number: int,
+    blocks: List[model.VirtualServer],
+    name: str,
     checks: Checks,
     script_user: Optional[model.UserGroup],
     marks: Set[int],
 ) -> Optional[Service]:
+    """Of several blocks for one service the first gives its settings, and all give their real servers."""
+    block = blocks[0]
     services = tuple(kernel_services(document, block))
-    name = service_name(block, number)
     destinations: Dict[str, ipvs.Destination] = {}
     real_servers: Dict[str, model.RealServer] = {}
     servers: List[pool_state.Server] = []
     paths: List[ipvs.Entry] = []
-    for real_server in block.real_servers:
+    for outer, real_server in ((outer, real) for outer in blocks for real in outer.real_servers):
         port = effective.real_server_port(block, real_server)
         key = server_name(block, real_server.address, port)
         if key in real_servers:
             continue
         real_servers[key] = real_server
-        weight = effective.weight(block, real_server)
+        weight = effective.weight(outer, real_server)
         destinations[key] = ipvs.Destination(
             real_server.address,
             port,
@@ -277,16 +283,16 @@ def _service(
             upper=real_server.uthreshold or 0,
             # without uthreshold it has no effect, and the kernel would refuse the server
             lower=(real_server.lthreshold or 0) if real_server.uthreshold else 0,
-            **forwarding(effective.forwarding(block, real_server)),
+            **forwarding(effective.forwarding(outer, real_server)),
         )
         mark = plan_paths.mark(name, key, marks)
-        own = dict(checks_of(Real(document, block, real_server, script_user, mark), name, key))
+        own = dict(checks_of(Real(document, outer, real_server, script_user, mark), name, key))
         checks.update(own)
         private = plan_paths.entries((check for _schedule, check in own.values()), mark, destinations[key])
         paths += private
         marks.update(entry.service.key.fwmark for entry in private)
         alpha = frozenset(key for key, (schedule, _check) in own.items() if schedule.alpha) or pool_state.NONE
-        inhibit = effective.inhibit_on_failure(block, real_server)
+        inhibit = effective.inhibit_on_failure(outer, real_server)
         servers.append(pool_state.Server(key, weight, inhibit, frozenset(own), alpha))
     if not servers or not services:
         return None
@@ -302,7 +308,7 @@ def _service(
         bool(effective.global_defs(document).rs_init_notifies),
         block.floor or 0,
         block.slow_start or 0.0,
-        _following(block),
+        next(filter(None, map(_following, blocks)), None),
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 

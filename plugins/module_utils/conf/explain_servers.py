@@ -149,7 +149,7 @@ The same real server is listed twice. keepalived removes the second one.
 + }
 
 @ duplicate-service
-The same virtual server is defined twice. keepalived uses the first one and reports nothing.
+The same virtual server is defined twice. The first block gives its settings; the real servers of both are served.
 - virtual_server 10.0.0.1 80 {
 -     lvs_sched rr
 -     lvs_method NAT

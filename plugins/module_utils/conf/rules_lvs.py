@@ -96,7 +96,7 @@ def _tried_servers(context: RuleContext, server: model.VirtualServer) -> bool:
 
 
 def services_are_distinct(context: RuleContext) -> None:
-    """If a service is defined twice, keepalived uses the first one without a message."""
+    """If a service is defined twice, keepalived joins their real servers without a message."""
     seen: dict[Any, model.VirtualServer] = {}
     for server in context.document.virtual_servers:
         identity = (server.address, server.port or 0, server.fwmark, server.group, server.protocol, server.ip_family)

@@ -203,11 +203,16 @@ _ROWS: Tuple[Row, ...] = (
         "lower-threshold",
         "lthreshold without uthreshold",
         virtual(servers=real(21, "lthreshold 50", check="") + real(22, check="")),
+        differs=OnPurpose("the server is served, with a warning; under keepalived the kernel refuses it", ("ipvs",)),
     ),
     Row(
         "scheduler-unknown",
         "A scheduler that nobody knows",
         virtual(servers=real(21, check="")).replace("lvs_sched rr", "lvs_sched none"),
+        differs=OnPurpose(
+            "refused unless the kernel has it: keepalived uses wlc, which moves the clients of a hashing scheduler",
+            ("states", "ipvs", "status"),
+        ),
     ),
     Row("scheduler-missing", "No scheduler, method or protocol", block(f"virtual_server {VIP} 80", real(21, check=""))),
     Row(
@@ -219,6 +224,7 @@ _ROWS: Tuple[Row, ...] = (
         "virtual-twice",
         "The same virtual server twice",
         virtual(servers=real(21, check="")) + virtual(servers=real(22, check="")),
+        differs=OnPurpose("the real servers of both blocks are one pool, with one quorum", ("states",)),
     ),
     Row(
         "address-prefix",

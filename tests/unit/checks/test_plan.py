@@ -264,11 +264,14 @@ def test_adopted_servers_without_checks_are_up():
     assert entry == Entry(service.services[0], (there("10.0.0.1", 1),))
 
 
-def test_a_virtual_server_said_twice_has_the_checks_of_the_first_only():
+def test_a_virtual_server_said_twice_has_the_servers_of_both_blocks():
     first = virtual(real_servers=(real(checks=(model.TcpCheck(),)),))
-    again = virtual(real_servers=(real("10.0.0.2", checks=(model.TcpCheck(),)),))
+    again = virtual(real_servers=(real("10.0.0.2", checks=(model.TcpCheck(),)),), weight=7)
     planned = plan_checks.plan(model.Document(virtual_servers=(first, again)))
-    assert [(key.service, key.server) for key in planned.checks] == [("[192.0.2.1]:tcp:80", "[10.0.0.1]:tcp:80")]
+    assert [key.server for key in planned.checks] == ["[10.0.0.1]:tcp:80", "[10.0.0.2]:tcp:80"]
+    assert [one.weight for one in planned.services["[192.0.2.1]:tcp:80"].destinations.values()] == [1, 7]
+    reloaded = plan_checks.plan(model.Document(virtual_servers=(first,)), before=planned)
+    assert [key.server for key in reloaded.checks] == ["[10.0.0.1]:tcp:80"]
 
 
 @pytest.mark.parametrize("name", [".example.com", "a..b", "x" * 64 + ".example", "b\udcff"])
