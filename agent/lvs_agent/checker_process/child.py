@@ -419,9 +419,9 @@ class Checker:
     def drain(self, words: Tuple[Any, ...]) -> Dict[str, Any]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
         answer = self.drains.ask(words, self.plan.services, self.states)
-        reach = self._ipvs is not None and not self.away
-        left = self._ipvs.connections() if reach and self._ipvs is not None else ()
-        return {**answer, "drains": self.drains.status(left)}
+        if self._ipvs is None or self.away:
+            return {**answer, "drains": self.drains.status()}
+        return {**answer, "drains": self.drains.status(self._ipvs.connections(), self._ipvs.stats)}
 
     def _drained(self, back: Back) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""

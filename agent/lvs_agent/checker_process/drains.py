@@ -13,11 +13,13 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, Iterator, List, Mapping, Optional, Tuple
 
 from ..control import events, journal
+from ..ipvs.connections import QUICK
 from ..ipvs.table import F_SCHED1
 from ..pool import drain, pool_state
 
 if TYPE_CHECKING:
     from ..ipvs.connections import Connection
+    from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Destination, Entry
     from ..loop import Loop
     from ..plan.checks import Service
@@ -26,8 +28,6 @@ log = logging.getLogger("checker")
 
 LOOK = 1.0
 """Seconds between two checks of the maintenance directory."""
-MOST = 200_000
-"""The most connections that are searched to count those left on drained servers."""
 FALLBACK = ("sh", "mh")
 """Schedulers whose first flag (sh-fallback, mh-fallback) sends clients of a server with weight 0 to another one."""
 
@@ -189,24 +189,35 @@ class Drains:
                 bound = any(each.scheduler == "dh" for each in service.services)
                 yield drain.PoolEntry(name, place.address, place.port, takes, bound)
 
-    def status(self, connections: Iterable[Connection] = ()) -> List[Dict[str, Any]]:
-        """All drains; given the kernel's connections, also how many are left and from how many clients."""
+    def status(
+        self, connections: Iterable[Connection] = (), stats: Callable[[], Iterable[ServiceStats]] = tuple
+    ) -> List[Dict[str, Any]]:
+        """All drains; given the kernel's connections, also how many are left and from how many clients.
+
+        With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
+        """
         now = self.clock()
-        left: Dict[drain.Drain, List[str]] = {each: [] for each in self.drains}
-        counted = False
-        for one in itertools.islice(connections, MOST):
-            counted = True
-            for each in self.drains:
-                if one.client_port and each.names(one.destination, one.destination_port):
-                    left[each].append(one.client)
+        listed = list(itertools.islice(connections, QUICK + 1)) if self.drains else []
+        servers = [one for service in stats() for one in service.destinations] if len(listed) > QUICK else []
+
+        def left(each: drain.Drain) -> Dict[str, Optional[int]]:
+            if servers:
+                count = sum(one.active + one.inactive for one in servers if each.names(*one.destination.key))
+                return {"connections": count, "clients": None}
+            if not listed:
+                return {"connections": None, "clients": None}
+            own = [
+                one.client for one in listed if one.client_port and each.names(one.destination, one.destination_port)
+            ]
+            return {"connections": len(own), "clients": len(set(own))}
+
         return [
             {
                 "server": each.text,
                 "since": each.since,
                 "deadline": each.deadline,
                 "seconds_left": None if each.deadline is None else round(max(0.0, each.deadline - now), 3),
-                "connections": len(left[each]) if counted else None,
-                "clients": len(set(left[each])) if counted else None,
+                **left(each),
             }
             for each in self.drains
         ] + [{"server": name, "maintenance": self.folder} for name in sorted(self.files)]

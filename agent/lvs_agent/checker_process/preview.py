@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import astuple, dataclass
-from typing import TYPE_CHECKING, Any, Dict, FrozenSet, List, Tuple
+from typing import TYPE_CHECKING, Any, Dict, FrozenSet, List, Optional, Tuple
 
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs
@@ -48,11 +48,12 @@ class Running:
         return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in found if server))
 
 
-def changes(document: Any, have: Table, running: Running) -> List[str]:
+def changes(document: Any, have: Table, running: Running, planned: Optional[plan_checks.Plan] = None) -> List[str]:
     """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
-    (as at a reload), those the document no longer names are removed. Services of other programs stay.
+    (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
+    plan of the document, if it is made already.
     """
-    planned = plan_checks.plan(document)
+    planned = planned or plan_checks.plan(document)
     states: Dict[str, pool_state.State] = {}
     for name, service in planned.services.items():
         known = plan_checks.known_up(service, have)

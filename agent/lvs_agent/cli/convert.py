@@ -81,8 +81,9 @@ def _prove(found: Conversion, node: str) -> int:
     except OSError as error:
         print(f"lvs-agent: the kernel's table cannot be read: {error.strerror or error}", file=sys.stderr)
         return UNREADABLE
-    named = {key for service in plan_checks.plan(document).services.values() for key in service.keys}
-    lines = changes(document, have, Running())
+    planned = plan_checks.plan(document)
+    named = {key for service in planned.services.values() for key in service.keys}
+    lines = changes(document, have, Running(), planned)
     lines += [
         f"stays, {'though no file names it' if entry.destinations else 'without servers'}: {service_name(key)}"
         for key, entry in have.items()

@@ -247,7 +247,8 @@ def _row(row: Mapping[str, Any]) -> str:
         return f"{row['server']}  a file in {row['maintenance']}"
     words = [row["server"]]
     if row["connections"] is not None:
-        words.append(f"{row['connections']} connections of {row['clients']} clients left")
+        clients = "" if row["clients"] is None else f" of {row['clients']} clients"
+        words.append(f"{row['connections']} connections{clients} left")
     if row["seconds_left"] is not None:
         words.append(f"cut off in {row['seconds_left']:.0f} s" if row["seconds_left"] else "cut off")
     return "  ".join(words)

@@ -13,6 +13,10 @@ from typing import TYPE_CHECKING, NamedTuple
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+QUICK = 10_000
+"""The lines that a process can read without a pause. The time grows with their square: for each 4 KiB the kernel walks
+its table from the beginning."""
+
 
 class Connection(NamedTuple):
     """One entry. ``protocol``: TCP, UDP, SCTP, or IP for a template of a mark. ``expires``: seconds from now.

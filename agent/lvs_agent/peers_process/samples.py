@@ -28,7 +28,7 @@ _STEP = 50
 def sample(file: TextIO) -> List[List[Any]]:
     """The keys of some established connections, for JSON."""
     with file:
-        found = (one for one in connections.read(file) if one.state == "ESTABLISHED")
+        found = (one for one in connections.read(islice(file, connections.QUICK)) if one.state == "ESTABLISHED")
         return [list(transfer.key(one)) for one in islice(found, MOST)]
 
 

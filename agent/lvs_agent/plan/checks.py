@@ -269,7 +269,7 @@ def _service(
     real_servers: Dict[str, model.RealServer] = {}
     servers: List[pool_state.Server] = []
     paths: List[ipvs.Entry] = []
-    for outer, real_server in ((outer, real) for outer in blocks for real in outer.real_servers):
+    for outer, real_server in ((each, real) for each in blocks for real in each.real_servers):
         port = effective.real_server_port(block, real_server)
         key = server_name(block, real_server.address, port)
         if key in real_servers:

@@ -51,8 +51,6 @@ def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator
             yield ERROR, f"auth_hmac: {error}"
     family, version = effective.family(block), effective.version(document, block)
     yield from _own_interfaces(block, family)
-    if effective.strict(document, block):
-        yield from _strict(block)
     if family == 6 and version == 2:
         yield ERROR, "VRRP version 2 is for IPv4 only"
     for route in block.virtual_routes:
@@ -95,12 +93,6 @@ def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[Tuple[st
         block.use_ipvlan is not None and block.use_ipvlan.address and (":" in block.use_ipvlan.address) != (family == 6)
     ):
         yield ERROR, f"use_ipvlan {block.use_ipvlan.address} is of another family than the virtual addresses"
-
-
-def _strict(block: model.VrrpInstance) -> Iterator[Tuple[str, str]]:
-    """Restrictions of strict mode that the language does not check."""
-    if block.unicast_peer and not block.auth_hmac:
-        yield ERROR, "strict mode has no unicast"
 
 
 def _static(document: model.Document) -> Iterator[Tuple[str, str]]:

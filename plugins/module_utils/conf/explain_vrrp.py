@@ -528,8 +528,8 @@ priority of 100 for the backup, this weight is too small, and the script has no 
 + }
 
 @ strict-unicast
-vrrp_strict allows only what the RFCs define, and they do not define unicast. lvs-agent and keepalived 2.2.7 serve the
-instance; some other releases of keepalived do not start it.
+vrrp_strict allows only what the RFCs define, and they do not define unicast. keepalived's manual forbids it, but
+keepalived 2.2.7 and 2.3.3 serve the instance, and so does lvs-agent.
 - global_defs {
 -     vrrp_strict
 - }

@@ -22,7 +22,7 @@ def strict_mode_takes_no_extras(context: RuleContext) -> None:
         if not effective.strict(document, instance):
             continue
         if instance.unicast_peer and instance.interface is not None and instance.auth_hmac is None:
-            message = "strict mode has no unicast: some releases of keepalived do not start the instance"
+            message = "strict mode has no unicast; the instance is served all the same"
             context.warning("strict-unicast", message, instance, "unicast_peer", word=0)
         if instance.preempt_delay and not instance.nopreempt and effective.state(instance) != "MASTER":
             context.warning("strict-reset", "strict mode has no preempt_delay", instance, "preempt_delay", word=0)

@@ -45,7 +45,7 @@ def saved_and_proven(host, table, folder):
     """The processor seconds and seconds of a proof that finds no difference but services without servers."""
     with host:
         subprocess.run(["ipvsadm", "-R"], input=table, text=True, check=True)
-    status, text, *_ = agent(host, "ipvs", "save")
+    status, text, *saving = agent(host, "ipvs", "save")
     assert status == 0
     file = folder / "saved"
     file.write_text(text)
@@ -59,7 +59,7 @@ def saved_and_proven(host, table, folder):
     status, told, *_ = agent(host, "convert", "--prove", str(file))
     assert status == 1
     assert told != SAME
-    return took
+    return [one + other for one, other in zip(saving, took)]
 
 
 def test_every_kind_of_entry(host, tmp_path):
@@ -72,4 +72,4 @@ def test_ten_thousand_servers(host, tmp_path):
         lines.append(f"-A -t 10.1.{service}.1:80 -s wlc -p 3600")
         lines += [f"-a -t 10.1.{service}.1:80 -r 10.2.{service}.{n + 1}:80 -g -w {n % 3 + 1}" for n in range(SERVERS)]
     used, took = saved_and_proven(host, "\n".join(lines) + "\n", tmp_path)
-    print(f"{SERVICES * SERVERS} servers read, converted and compared: {used:.1f} s of processor, {took:.1f} s")
+    print(f"{SERVICES * SERVERS} servers saved, converted and compared: {used:.1f} s of processor, {took:.1f} s")

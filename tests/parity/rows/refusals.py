@@ -54,5 +54,6 @@ ROWS = (
         "The included file with all real servers is missing",
         virtual(servers="include /run/none"),
         guest=True,
+        differs=OnPurpose("refused, as nothing is left to serve; keepalived runs with an empty table", ("status",)),
     ),
 )
