@@ -125,7 +125,7 @@ _ROWS: Tuple[Row, ...] = (
     Row(
         "http-check",
         "HTTP_GET: the page is another one, then the right one",
-        virtual(servers=real(21, check="HTTP_GET {\nconnect_timeout 1\nurl {\npath /\nregex one$\n}\n}")),
+        virtual(servers=real(21, check="HTTP_GET {\nconnect_timeout 1\nurl {\npath /\nregex one\n}\n}")),
         (
             f"ip addr add {VIP}/32 dev lo\n{ONE}\nstart",
             "lan: kill $(cat /run/web-one); sleep 0.2; web three 10.1.0.21 80",
@@ -138,7 +138,8 @@ _ROWS: Tuple[Row, ...] = (
         virtual(servers=real(21, check="HTTP_GET {\nconnect_timeout 1\nurl {\npath /\nregex ^one\n}\n}")),
         (f"{ONE}\nstart",),
         differs=OnPurpose(
-            "the body is searched; keepalived includes the header if both arrive together", ("states", "ipvs")
+            "the body is searched; keepalived includes the header if both arrive together, and `$` never matches there",
+            ("states", "ipvs"),
         ),
     ),
     Row(

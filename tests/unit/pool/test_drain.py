@@ -184,7 +184,10 @@ def test_a_long_list_of_connections_is_not_read_to_its_end() -> None:
     drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
     drains.drains = (ONE,)
     listed = iter([SimpleNamespace(client="c", client_port=1, destination="192.0.2.2", destination_port=80)] * 50_000)
-    servers = [SimpleNamespace(destination=Destination(f"192.0.2.{n}", 80), active=3, inactive=4) for n in (1, 2)]
+    servers = [
+        SimpleNamespace(destination=Destination(f"192.0.2.{n}", 80, Forward.DR, 0), active=3, inactive=4)
+        for n in (1, 2)
+    ]
     (row,) = drains.status(listed, lambda: [SimpleNamespace(destinations=servers)])
     assert (row["connections"], row["clients"]) == (7, None)
     assert len(list(listed)) == 39_999
