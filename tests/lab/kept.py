@@ -182,6 +182,12 @@ class Lab:
             host.close()
 
 
+def established(director) -> int:
+    """The connections to the port of the downloads, as the schedulers count them."""
+    rows = director.run("ipvsadm", "-Ln", "-t", f"{VIP}:80").splitlines()[3:]
+    return sum(int(row.split()[4]) for row in rows)
+
+
 class Steps:
     """What happens to the downloads and to new requests, step by step."""
 
@@ -234,7 +240,7 @@ def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int, *, ping
     with lab.pair(method, engine) as booted:
         d1, d2 = booted
         steps, found = Steps(lab, held, rate), []
-        time.sleep(FLUSH)
+        assert wait(lambda: established(d2) >= held, 30, 0.5) is not None  # the sync daemon has told of all
         steps.begin()
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None

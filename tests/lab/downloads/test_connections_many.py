@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
-from kept import VIP, Lab, Steps, take_turns
+from kept import VIP, Lab, Steps, established, take_turns
 from netns import wait
 
 from lvs_agent.ipvs import sync
@@ -53,12 +53,6 @@ def test_the_newest_connections_survive_a_preemption(lab):
             with one:
                 one.sendall(b".")
                 assert all(one.recv(1) for _byte in range(16))
-
-
-def established(director) -> int:
-    """The connections to the port of the downloads, as the schedulers count them."""
-    rows = director.run("ipvsadm", "-Ln", "-t", f"{VIP}:80").splitlines()[3:]
-    return sum(int(row.split()[4]) for row in rows)
 
 
 def add_idle_connections(lab, director) -> None:
