@@ -268,7 +268,7 @@ class KeepOpen(threading.Thread):
         self.host, self.address, self.port, self.every, self.timeout = host, address, port, every, timeout
         self.names: Set[str] = set()
         self.dead: Optional[str] = None
-        self.count = 0
+        self.count = self.source_port = 0
         self.longest = 0.0
         self._stopping = threading.Event()
         self.start()
@@ -278,6 +278,7 @@ class KeepOpen(threading.Thread):
         _setns(self.host.fd)
         try:
             with socket.create_connection((self.address, self.port), self.timeout) as connection:
+                self.source_port = connection.getsockname()[1]
                 while not self._stopping.is_set():
                     start = time.monotonic()
                     connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\n\r\n")

@@ -14,14 +14,13 @@ from pathlib import Path
 from typing import Dict, Iterator, List
 
 import pytest
-from netns import Host, plug
+from kept import established
+from netns import Host, plug, wait
 from sharing import CLIENTS, NAMES, VIP, Segment
 
 pytestmark = pytest.mark.uml(limit=500)
 
 HELD = 60
-FLUSH = 2.5
-"""Seconds after which the kernel's master daemon has told the others of a connection."""
 SILENT = 20.0
 """Seconds without a byte after which a connection counts as broken; the servers send one every half second."""
 SERVICES = """virtual_server 10.0.0.100 80 {
@@ -105,7 +104,7 @@ def test_no_connection_breaks(segment: Segment) -> None:
     connections = Connections(segment.client, HELD)
     for name, director in segment.directors.items():
         print(name, director.run("ipvsadm", "-Ln", "--stats"), director.run("ipvsadm", "-ln", "--daemon"))
-    time.sleep(FLUSH)
+        assert wait(lambda director=director: established(director) >= HELD, 30, 0.5) is not None
     assert connections.broken() == {}
 
     segment.cut("d1")

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import os
 import signal
-import time
 from pathlib import Path
 
 import pytest
@@ -63,7 +62,8 @@ def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) 
     assert [len(lines) for lines in said] == [1, 1]
     stays = KeepOpen(cluster.client, VIP)
     assert wait(lambda: stays.count > 20, 20) is not None
-    time.sleep(3)  # the kernel keeps news back for up to 2 s
+    port = f" {stays.source_port:04X} "  # the kernel keeps news back for some seconds
+    assert wait(lambda: port in d2.read("/proc/thread-self/net/ip_vs_conn"), 20, 0.2) is not None
     assert d1.stop(d1.program) == 0
     assert daemons(d1) == []
     assert wait(lambda: d2.has(VIP), 6) is not None
