@@ -300,6 +300,6 @@ class Traffic:
         broken = self.broken() - before
         print(
             f"{what:<28} {broken:5} of {self.held} connections broken, {failed:4} of {asked} requests failed"
-            f" ({slow} over 0.5 s), {took:.1f} s"
+            f" ({slow} over 0.5 s), {took:.1f} s {sorted({why for each in told for why in each['failed']})}"
         )
         return broken, failed, asked

@@ -48,7 +48,6 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     plan = plan_vrrp.plan(runnable.here(document, log.warning))
     loop = Loop()
     scripts = Scripts(insecure)
-    scheduling = real_time(plan.process)
     if plan.process.name:
         rename(plan.process.name)
     routers = Routers(loop, channel.send, scripts, time.time)
@@ -58,7 +57,6 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     def begin(handed: bool) -> None:
         routers.begin(handed=handed)
         channel.send(("ready",))
-        keep_what_is_made()
 
     follow_parent(
         channel,
@@ -79,6 +77,9 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
         without_parent=handover.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
+    keep_what_is_made()
+    # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.
+    scheduling = real_time(plan.process)
     channel.send(("prepared",))  # "begin" follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     routers.stop(keep=stays[-1])
