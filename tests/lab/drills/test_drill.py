@@ -245,6 +245,7 @@ def test_a_dead_controller_leaves_nothing(lab):
     controller.stdout.close()
     assert wait(lambda: "T (stopped)" not in lab.cluster.ssh("d1", frozen, check=False).stdout, 30, 0.5) is not None
     assert wait(lab.rests, 60, 0.5) is not None
+    assert wait(lambda: ".armed" not in lab.state()["d1"], 30, 0.5) is not None  # the repair's last command has ended
     # The lock is void after its time and the next drill replaces it; everything else is as it was.
     after = {name: text.replace("lock\n", "") for name, text in lab.state().items()}
     assert after == before

@@ -107,6 +107,7 @@ def test_the_controller_is_killed_in_the_third_drill(lab):
     assert (set(played) <= PLAYED, third, fourth) == (True, "unfinished", "not played")
     assert wait(lambda: "T (stopped)" not in lab.cluster.ssh("d1", frozen, check=False).stdout, 90, 0.5) is not None
     assert wait(lab.rests, 60, 0.5) is not None
+    assert wait(lambda: ".armed" not in lab.state()["d1"], 30, 0.5) is not None  # the repair's last command has ended
     # The lock is void after its time and the next drill replaces it; everything else is as it was.
     after = {name: text.replace("lock\n", "") for name, text in lab.state().items()}
     assert after == before
