@@ -32,7 +32,7 @@ DIRECTORS, SERVERS, DOWNLOADS, RATE = map(int, os.environ.get("ROUTED", "2 3 200
 """How many there are, and how many new requests a second; another size: ROUTED="4 6 2000 500"."""
 EVERY = max(0.5, DOWNLOADS / 400)
 """Seconds between two bytes of a download, so that all of them cost the guest 400 bytes a second at most."""
-MODULES = "bridge veth ip_vs ip_vs_mh ipip ip6_tunnel dummy"
+MODULES = "bridge veth ip_vs ip_vs_mh ip_vs_wlc ipip ip6_tunnel dummy"
 VIPS = {"10.99.0.1": "DR", "10.99.0.2": "TUN", "fd99::1": "DR", "fd99::2": "TUN"}
 """The virtual addresses and how they are forwarded."""
 HOLD_TIME = 6
@@ -64,7 +64,8 @@ class Routed:
     def __init__(
         self, directors: int, servers: int, vips: Sequence[str] = tuple(VIPS), *, bfd: bool = False, every: float = 0.5
     ) -> None:
-        assert not os.system(f"modprobe -a {MODULES}")
+        # all directors share one hash table of connections, and each packet searches it
+        assert not os.system(f"modprobe ip_vs conn_tab_bits=17 && modprobe -a {MODULES}")
         self.vips, self.bfd, self.every = tuple(vips), bfd, every
         for name in ("lan", "net1", "net2"):
             bridge(name)

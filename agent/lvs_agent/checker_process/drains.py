@@ -197,11 +197,12 @@ class Drains:
         With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
         """
         now = self.clock()
-        listed = list(itertools.islice(connections, QUICK + 1)) if self.drains else []
-        servers = [one for service in stats() for one in service.destinations] if len(listed) > QUICK else []
+        servers = [one for service in stats() for one in service.destinations] if self.drains else []
+        many = sum(one.active + one.inactive + one.persistent for one in servers) > QUICK
+        listed = list(itertools.islice(connections, QUICK + 1)) if self.drains and not many else []
 
         def left(each: drain.Drain) -> Dict[str, Optional[int]]:
-            if servers:
+            if many or len(listed) > QUICK:
                 count = sum(one.active + one.inactive for one in servers if each.names(*one.destination.key))
                 return {"connections": count, "clients": None}
             if not listed:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import re
 import signal
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -107,8 +106,8 @@ class Pair(Routed):
 
     def synced(self, count: int) -> bool:
         """Whether the sync daemons have told the second director of so many downloads."""
-        table = self.directors[1].read("/proc/thread-self/net/ip_vs_conn")
-        return table.count("0051 ESTABLISHED") >= count
+        table = self.directors[1].read("/proc/thread-self/net/ip_vs")
+        return sum(map(int, re.findall(r"-> \S+:0051 +\w+ +\d+ +(\d+)", table))) >= count
 
     def answers(self) -> bool:
         with self.clients[0]:
@@ -136,7 +135,6 @@ STEPS = {
 
 @pytest.fixture(scope="module")
 def traffic():
-    subprocess.run(["modprobe", "ip_vs_wlc"], check=True)
     net = Pair(2, SERVERS, every=EVERY)
     try:
         net.master(1)

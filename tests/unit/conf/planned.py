@@ -10,6 +10,7 @@ SEED+1, and so on.
 
 from __future__ import annotations
 
+import gc
 import random
 import sys
 import time
@@ -198,9 +199,10 @@ def some(count: int, number: int, pool: int = POOL) -> tuple[int, int]:
 
 def main(count: int, number: int) -> int:
     """Plan so many; 1 when one failed."""
+    gc.set_threshold(50_000)
     good = failed = 0
     while good < count:
-        share = min(count - good, SHARE)
+        share = min(count - good, SHARE) * 102 // 100  # the rules accept nothing of a few
         start = time.process_time()
         more = some(share, number)
         good, failed = good + more[0], failed + more[1]

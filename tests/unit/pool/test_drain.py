@@ -180,17 +180,20 @@ def pool():
     return {"VS": service}, {"VS": pool_state.begin(service.pool, {})[0]}
 
 
-def test_a_long_list_of_connections_is_not_read_to_its_end() -> None:
+@pytest.mark.parametrize(("inactive", "unread"), [(4, 39_999), (20_000, 50_000)])
+def test_a_long_list_of_connections_is_not_read_to_its_end(inactive, unread) -> None:
     drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
     drains.drains = (ONE,)
     listed = iter([SimpleNamespace(client="c", client_port=1, destination="192.0.2.2", destination_port=80)] * 50_000)
     servers = [
-        SimpleNamespace(destination=Destination(f"192.0.2.{n}", 80, Forward.DR, 0), active=3, inactive=4)
+        SimpleNamespace(
+            destination=Destination(f"192.0.2.{n}", 80, Forward.DR, 0), active=3, inactive=inactive, persistent=0
+        )
         for n in (1, 2)
     ]
     (row,) = drains.status(listed, lambda: [SimpleNamespace(destinations=servers)])
-    assert (row["connections"], row["clients"]) == (7, None)
-    assert len(list(listed)) == 39_999
+    assert (row["connections"], row["clients"]) == (3 + inactive, None)
+    assert len(list(listed)) == unread
 
 
 def test_asked_kept_and_found_again(tmp_path) -> None:
