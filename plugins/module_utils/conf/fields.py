@@ -43,7 +43,7 @@ class Declared:
     if not TYPE_CHECKING:  # a type checker knows the parameters from the fields
 
         def __init__(self, *args: Any, **given: Any) -> None:
-            names = [name for name, one in self.__dataclass_fields__.items() if "ClassVar" not in str(one.type)]
+            names, needed = _parameters(self.__class__)
             title = self.__class__.__name__
             if len(args) > len(names):
                 raise TypeError(f"{title} takes {len(names)} values, {len(args)} were given")
@@ -52,7 +52,7 @@ class Declared:
                 if name not in names or name in values:
                     raise TypeError(f"{title} got an unexpected or second '{name}'")
                 values[name] = value
-            lacking = [name for name in names if name not in values and not hasattr(self.__class__, name)]
+            lacking = [name for name in needed if name not in values]
             if lacking:
                 raise TypeError(f"{title} needs {', '.join(lacking)}")
             self.__dict__.update(values)
@@ -75,6 +75,13 @@ class Declared:
         said = ((name, getattr(self, name)) for name in self.__dataclass_fields__)
         shown = ", ".join(f"{name}={value!r}" for name, value in said if value is not None and value != ())
         return f"{self.__class__.__name__}({shown})"
+
+
+@cache
+def _parameters(block: type[Declared]) -> tuple[dict[str, None], tuple[str, ...]]:
+    """The names of a class's fields in their order, and those without a default."""
+    names = {name: None for name, one in block.__dataclass_fields__.items() if "ClassVar" not in str(one.type)}
+    return names, tuple(name for name in names if not hasattr(block, name))
 
 
 @dataclass_transform(frozen_default=True, eq_default=False)

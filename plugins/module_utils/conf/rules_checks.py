@@ -25,11 +25,9 @@ def timeouts_fit(context: RuleContext, server: model.VirtualServer, real: model.
     """A check must not take longer than the interval between checks."""
     for check in real.checks:
         if isinstance(check, model.ConnectOptions) and isinstance(check, model.Check):
-            timing = effective.timing(server, real, check)
-            if check.connect_timeout is not None and timing.connect_timeout > timing.delay_loop:
-                message = (
-                    f"connect_timeout {timing.connect_timeout:g} s is above the delay_loop of {timing.delay_loop:g} s"
-                )
+            loop = effective.delay_loop(server, real, effective.timed(check))
+            if check.connect_timeout is not None and check.connect_timeout > loop:
+                message = f"connect_timeout {check.connect_timeout:g} s is above the delay_loop of {loop:g} s"
                 context.warning("timeout-above-interval", message, check, "connect_timeout")
         elif isinstance(check, model.MiscCheck) and check.misc_timeout is not None:
             loop = effective.timing(server, real, check).delay_loop
