@@ -135,6 +135,8 @@ class Routed:
         host.sysctl(**{"net/ipv4/conf/tunl0/rp_filter": 0})
         host.start(*PYTHON, LOAD, "serve", host.name, "::", "80", log=f"/run/{host.name}.log")
         host.start(*PYTHON, HELD, "serve", "::", "81", str(self.every), log=f"/run/{host.name}.log")
+        listening = lambda: host.read("/proc/thread-self/net/tcp6").count(":0000 0A ") == 2  # noqa: E731
+        assert wait(listening, 30, 0.2) is not None
         self.servers.append(host)
         return host
 
