@@ -15,7 +15,7 @@ import pytest
 from checker_directors import PLAIN, SERVERS, both, run, virtual
 from netns import seen_during, wait
 
-from lvs_agent.control import unix
+from lvs_agent.control import handover, unix
 
 pytestmark = pytest.mark.uml(limit=240)
 
@@ -127,7 +127,12 @@ def test_timeouts_of_a_killed_agent_are_put_back(directors) -> None:
     ours.run("ipvsadm", "--set", "800", "100", "200")
     write(ours, "lvs_timeouts tcp 30")
     ours.up()
-    assert wait(lambda: timeouts(ours) == "30 100 200", 10, 0.1) is not None
+
+    def recorded() -> bool:
+        """The parent records the original values a moment after the kernel has the new ones."""
+        return bool(handover.told("checker", handover.path_of(f"{ours.folder}/control.sock")).get("timeouts"))
+
+    assert wait(lambda: timeouts(ours) == "30 100 200" and recorded(), 10, 0.1) is not None
     killed = ours.checker()
     os.kill(killed, signal.SIGKILL)
     assert wait(lambda: ours.checker() not in (0, killed), 10) is not None
@@ -137,10 +142,10 @@ def test_timeouts_of_a_killed_agent_are_put_back(directors) -> None:
     assert wait(lambda: Path(ours.log).read_text().count(LOADED) > starts, 10, 0.1) is not None
     write(ours, "")
     ours.daemon.send_signal(signal.SIGHUP)
-    assert wait(lambda: timeouts(ours) == "800 100 200", 10, 0.1) is not None
+    assert wait(lambda: timeouts(ours) == "800 100 200" and not recorded(), 10, 0.1) is not None
     write(ours, "lvs_timeouts udp 9")
     ours.daemon.send_signal(signal.SIGHUP)
-    assert wait(lambda: timeouts(ours) == "800 100 9", 10, 0.1) is not None
+    assert wait(lambda: timeouts(ours) == "800 100 9" and recorded(), 10, 0.1) is not None
     ours.stop(ours.daemon, signal.SIGKILL)
     ours.daemon = None
     assert timeouts(ours) == "800 100 9"

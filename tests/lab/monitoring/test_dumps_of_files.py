@@ -41,8 +41,8 @@ AS_NEWER = {"script-bare-command", "script-bare-command-secure", "unicast-source
 """The two releases of keepalived differ, and the agent does what the newer one does."""
 EXPECTED = {"script-without-shebang": "keepalived.data, scripts:\n  keepalived {'chk': 'GOOD'}\n  agent      {}"}
 """The agent leaves out a script that it cannot run."""
-SERVED_OTHERWISE = {"process"}
-"""The dumps show another state, for the reason that the ledger gives."""
+SERVED_OTHERWISE = {"process", "strict-no-nft", "peer-with-prefix"}
+"""The dumps show another state or address, for the reason that the ledger gives."""
 
 
 def parts(stage: Stage) -> Dict[str, Any]:
