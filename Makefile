@@ -53,7 +53,7 @@ fuzz: setup            # a million mutated keepalived.conf: no traceback, nothin
 storm: setup           # 10,000 checks fail at once, scripts hang, the log's disk is full: what adverts feel (1 minute)
 	@python tests/bench/check_storm.py
 
-drills: setup          # every drill of playbooks/drill.yml on lab hosts, beside tcpdump; its page in a browser (30 minutes)
+drills: setup          # every drill of playbooks/drill.yml on lab hosts, beside tcpdump; its page in a browser (an hour)
 	@tools/setup chromium
 	@tools/run-tests drills
 
