@@ -65,6 +65,8 @@ def route(line: model.Route) -> Route:
         hops = (Hop(_packed(line.via), line.dev or "", 1, line.onlink, encap=encap(line.encap)),)
     else:
         hops = ()
+    if any(hop.gateway and len(hop.gateway) != (16 if six else 4) for hop in hops):
+        raise ValueError(f"a gateway is of another family than {line.to}")
     for word, other in (("src", line.src), ("from", line.from_)):
         if other and (":" in other) is not six:
             raise ValueError(f"{word} {other} is of another family than {line.to}")
