@@ -335,3 +335,9 @@ def wait(condition: Callable[[], object], limit: float, every: float = 0.02) -> 
         # A guest has one processor: asking must leave most of it to what is waited for.
         time.sleep(max(every, min(0.5, 3 * (time.monotonic() - asked)) if os.environ.get("LAB") == "uml" else 0))
     return None
+
+
+def becomes(look: Callable[[], object], wanted: object, limit: float = 10) -> None:
+    """Wait until `look` returns what is wanted; fail with what it returns instead."""
+    if wait(lambda: look() == wanted, limit, 0.05) is None:
+        raise AssertionError(f"{look()!r} did not become {wanted!r}")

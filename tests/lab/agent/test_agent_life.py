@@ -108,7 +108,7 @@ def test_a_killed_child_is_back_and_nobody_else_holds_the_vip(cluster, name: str
     os.kill(pid, signal.SIGKILL)
     back = wait(lambda: d1.child(name) not in (0, pid), 5)
     assert back is not None
-    assert f"{name} child died (killed by SIGKILL); starting it again at once" in d1.log()
+    assert wait(lambda: f"{name} child died (killed by SIGKILL); starting it again at once" in d1.log(), 10) is not None
     seen = []
     for _ in range(18 * INTERVAL):  # longer than the peer's active-down interval
         seen.append((d1.has(VIP), d2.has(VIP), d1.ipvs() == table))
@@ -129,7 +129,7 @@ def test_a_stop_hands_over_within_the_skew_time(cluster) -> None:
     took = wait(lambda: d2.has(VIP), 5)
     assert took is not None
     assert took < 2 * INTERVAL, "the down timer ran out"
-    assert wait(lambda: poller.log[-1][2] in SERVERS, 5) is not None
+    assert wait(lambda: poller.log and poller.log[-1][2] in SERVERS, 5) is not None
     poller.stop()
     print(f"blackout of a stop: {poller.blackout(start):.3f} s")
     assert d1.ipvs() == {}

@@ -14,7 +14,7 @@ import time
 
 import pytest
 from agent_cluster import VIP, Cluster, Load
-from netns import wait
+from netns import becomes, wait
 
 from lvs_agent.control import handover
 
@@ -126,6 +126,12 @@ def test_no_request_fails(cluster, way: str) -> None:
     load, watch = Load(cluster.client, rate=100, port=8080), Watch(cluster)
     time.sleep(1)
     WAYS[way](cluster)
+    new = (way not in ("reloaded", "vrrp killed"), way not in ("reloaded", "checker killed"))
+
+    def replaced() -> tuple:
+        return tuple(d1.child(name) not in (0, pid) for name, pid in zip(("checker", "vrrp"), children))
+
+    becomes(replaced, new, 60)
     assert wait(d1.serves, 60, 0.1) is not None
     time.sleep(1.5 if way in ("reloaded", "checker killed") else 3.6 * INTERVAL + 1)  # the peer's active-down interval
     figures, odd = load.stop(), watch.stop()
@@ -136,8 +142,7 @@ def test_no_request_fails(cluster, way: str) -> None:
     status = d1.status()
     assert status["vrrp"]["instances"]["VI_1"]["state"] == "MASTER"
     assert (d1.program.pid == parent) is (way != "parent killed")
-    replaced = tuple(d1.child(name) != pid for name, pid in zip(("checker", "vrrp"), children))
-    assert replaced == (way not in ("reloaded", "vrrp killed"), way not in ("reloaded", "checker killed"))
+    assert replaced() == new
 
 
 def test_what_the_old_file_had_goes_with_a_restart_under_a_new_file(cluster) -> None:

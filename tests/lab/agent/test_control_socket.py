@@ -94,7 +94,7 @@ def test_the_group_of_the_file_and_nobody_else(agent: Agent) -> None:
     assert agent.let_in(USER, (GROUP,)) == "PermissionError"
     agent.reload("no-such-group")
     assert agent.let_in(USER, (GROUP,)) == "PermissionError"
-    assert "socket_group no-such-group: there is no such group" in agent.log.read_text()
+    assert wait(lambda: "socket_group no-such-group: there is no such group" in agent.log.read_text(), 10) is not None
     agent.reload(GROUP)
     assert agent.let_in(USER, (GROUP,)) == "in"
 

@@ -37,8 +37,8 @@ def test_no_request_fails(pair) -> None:
 
 
 def test_a_wish_survives_its_process_and_ends_in_time(pair) -> None:
-    until = time.monotonic() + 14
-    assert pair.ask("d1", command="standby", seconds=14)["ok"]
+    until = time.monotonic() + 25
+    assert pair.ask("d1", command="standby", seconds=25)["ok"]
     os.kill(pair.directors["d1"].child("vrrp"), signal.SIGKILL)
     assert wait(lambda: (pair.status("d1")["vrrp"] or {}).get("mastership"), 5, 0.1) is not None
     instance = pair.status("d1")["vrrp"]["instances"]["VI_1"]

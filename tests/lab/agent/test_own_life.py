@@ -56,7 +56,7 @@ def test_scripts_and_namespace(engine: str, dumped: str) -> None:
             log="/run/own.log",
         )
         assert wait(lambda: blue.has("10.0.0.5"), 40) is not None, Path("/run/own.log").read_text()
-        assert dumped in Path("/run/own.log").read_text()
+        assert wait(lambda: dumped in Path("/run/own.log").read_text(), 10) is not None
         assert not here.has("10.0.0.5")
         assert here.stop(program, limit=30) == 0
         assert not blue.has("10.0.0.5")

@@ -96,7 +96,7 @@ def test_both_answer(pair, addresses):
     assert wait(lambda: d2.vrrp() == "MASTER", 20) is not None
     d1.up(peer=addresses[1], priority=150)
     assert wait(lambda: d1.other().get("answers") and d2.other().get("answers"), 10) is not None
-    assert d1.other()["same_services"]
+    assert wait(lambda: d1.other()["same_services"], 10) is not None
 
 
 def test_another_key_is_nobody(pair):

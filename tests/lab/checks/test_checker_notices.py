@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import pytest
+from netns import wait
 from speaker import ENVIRONMENT
 
 pytestmark = pytest.mark.netns(limit=240)
@@ -211,6 +212,7 @@ def told():
         for engine, program in zip(ENGINES, (ours, theirs)):
             with open(HOME / f"{engine}.log", "wb") as log:
                 daemons.append(subprocess.Popen([*program, *words, f"{HOME}/{engine}.conf"], stdout=log, stderr=log))
+        assert wait(lambda: all(all(one.now()) for one in both.values()), 30) is not None
 
     def send(number: int) -> None:
         for daemon in daemons:
@@ -224,7 +226,7 @@ def told():
         webs[address] = subprocess.Popen([str(WEB), "x", address, "80"], stdout=subprocess.DEVNULL)
 
     for does in (
-        lambda: (world(0, 0), start(), time.sleep(5)),
+        lambda: (world(0, 0), start(), time.sleep(4)),
         lambda: (kill("10.0.0.1"), world(-2, 0)),
         lambda: (kill("10.0.0.2"), world(7, 0)),
         lambda: (world(7, 1), send(signal.SIGHUP)),

@@ -173,7 +173,8 @@ def test_servers_that_are_all_new_serve_at_once_after_an_agents_death(directors)
     seen: list = []
 
     def new() -> bool:
-        seen.append({server for server in SERVERS if f"-r {server}:80" in ours.saved()})
+        saved = ours.saved()
+        seen.append({server for server in SERVERS if f"-r {server}:80" in saved})
         return seen[-1] == {"10.0.0.3", "10.0.0.9"}
 
     assert wait(new, 10, 0.05) is not None, seen
@@ -197,6 +198,7 @@ def test_the_next_checker_knows_who_is_drained_and_which_quorum_is_kept(director
     assert wait(lambda: ours.saved().count("-r 10.0.0.2:80") == ours.saved().count("-r") == 2, 15, 0.1) is not None
     saved, killed, seen = ours.saved(), ours.checker(), set()
     os.kill(killed, signal.SIGKILL)
+    wait(lambda: seen.add(ours.saved()) or ours.checker() not in (0, killed), 10)
     seen |= seen_during(3, ours.saved)
     assert seen == {saved}
     assert ours.checker() not in (0, killed)

@@ -15,7 +15,7 @@ from typing import Dict, Optional, Set
 
 import pytest
 from checker_directors import PLAIN, both, run, virtual
-from netns import wait
+from netns import becomes, wait
 
 pytestmark = pytest.mark.uml(limit=240)
 
@@ -99,24 +99,21 @@ def test_fast_recovery_does_not_wait_between_the_urls(directors) -> None:
         for number, word in enumerate(("", "fast_recovery"), 1)
     )
     run(directors, text)
-    assert wait(lambda: [len(d.real_servers()) for d in directors] == [1, 1], 15, 0.1) is not None
+    becomes(lambda: [d.saved().count("-r") for d in directors], [2, 2], 15)
 
     def there(director, number: int) -> bool:
-        return f"-a -t 192.0.2.{number}:80" in director.saved()
+        return any(servers for service, servers in director.ipvs().items() if f" 192.0.2.{number}:80 " in service)
 
     for director in directors:
         director.kill_web("10.0.0.1")
     assert wait(lambda: not any(there(d, number) for d in directors for number in (1, 2)), 20, 0.1) is not None
     came: Dict[tuple, float] = {}
-    for director in directors:
+    for director in directors:  # one after the other: each is timed from its own server's return
         director.revive_web("10.0.0.1")
-    begun = time.monotonic()
-    while len(came) < 4 and time.monotonic() - begun < 20:
-        for director in directors:
-            for number in (1, 2):
-                if (director.name, number) not in came and there(director, number):
-                    came[director.name, number] = round(time.monotonic() - begun, 2)
-    assert len(came) == 4
+        begun = time.monotonic()
+        for number in (2, 1):
+            assert wait(lambda d=director, n=number: there(d, n), 20) is not None
+            came[director.name, number] = round(time.monotonic() - begun, 2)
     for director in directors:
         slow, fast = (came[director.name, number] for number in (1, 2))
         assert fast < 3.5, came

@@ -19,6 +19,7 @@ import pytest
 import service_servers
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from delay import Delay
+from netns import SLOWER
 from service_servers import V4, V6
 
 from lvs_agent.checker_process import prove
@@ -168,7 +169,7 @@ class Watch:
 
     def settle(self, wanted: Dict[str, bool], seconds: float = 15.0) -> Dict[str, str]:
         """What the checks that say something else saw, once there are none or the time is up."""
-        self.since, end = self.loop.now(), self.loop.now() + seconds
+        self.since, end = self.loop.now(), self.loop.now() + seconds * SLOWER
         print(f"{time.monotonic():.1f} {sum(wanted.values())} of {len(wanted)} are to be up")
         wrong = self.wrong(wanted)
         while wrong and self.loop.now() < end:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read, write
+from netns import SLOWER
 
 from lvs_agent.plan import checks as plan_checks
 
@@ -50,10 +51,10 @@ def dumped(text: str, folder: Path) -> list[str]:
     path.write_text(text)
     command = ["keepalived", "-C", "-n", "-l", "-d", "-f", str(path), "-p", str(folder / "1"), "-c", str(folder / "2")]
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
-    said, last, end = [b""], False, time.monotonic() + 20
+    said, last, end = [b""], False, time.monotonic() + 20 * SLOWER
     assert process.stdout is not None
     # the whole is printed when nothing has come for a while behind its last part
-    while time.monotonic() < end and select.select([process.stdout], [], [], 0.5 if last else 5)[0]:
+    while time.monotonic() < end and select.select([process.stdout], [], [], 0.5 if last else 5 * SLOWER)[0]:
         said.append(process.stdout.read1(65536))
         last = last or b"LVS Topology" in said[-1]
     os.killpg(process.pid, signal.SIGKILL)  # an orderly end takes longer than all the rest

@@ -144,18 +144,23 @@ def test_a_server_that_dies_is_asked_no_more_until_it_is_back(segment) -> None:
     segment.settled(ALL)
     s1 = segment.servers[0]
     poller = Poller(segment.client, VIPS["plain"], timeout=3)  # a guest may wait for the machine
-    time.sleep(1)
+
+    def asked_on() -> None:
+        enough = len(poller.log) + 20
+        assert wait(lambda: len(poller.log) >= enough, 10) is not None
+
+    asked_on()
     died = time.monotonic()
     s1.kill()
     segment.settled(STEPS["s1 fails"])
     out = time.monotonic()
-    time.sleep(1)
+    asked_on()
     again = time.monotonic()
     s1.web()
     s1.heal()
     segment.settled(ALL)
     back = time.monotonic()
-    time.sleep(1)
+    asked_on()
     log = poller.stop().log
 
     def counted(begin: float, end: float) -> dict:
@@ -182,7 +187,7 @@ def test_connections_of_an_inhibited_server_go_on_and_it_gets_no_new_ones(segmen
     counts = {name: one.count for name, one in held.items()}
     assert [segment.answers(name) for name in held] == [{"s2": 3, "s3": 3}] * 2
     time.sleep(1)
-    assert held["inhibited"].count > counts["inhibited"] + 5
+    assert wait(lambda: held["inhibited"].count > counts["inhibited"] + 5, 10) is not None
     assert held["plain"].count == counts["plain"]
     segment.servers[0].heal()
     segment.settled(ALL)

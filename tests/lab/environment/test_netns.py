@@ -53,20 +53,22 @@ def test_ipv6(pair):
 def test_blackout_is_seen(pair):
     client, server = pair
     server.web()
-    poller, start = Poller(client, "10.1.0.2"), time.monotonic()
+    poller = Poller(client, "10.1.0.2")
     assert wait(lambda: poller.log and poller.log[-1][2], 5) is not None
     connection = KeepOpen(client, "10.1.0.2")
     assert wait(lambda: connection.count, 5) is not None
-    cut = time.monotonic()
+    last = max(end for _start, end, body in poller.log if body)
     server.batch("link set eth0 down")
+    down = time.monotonic()
+    assert wait(lambda: poller.failed(down), 5) is not None
+    dark = time.monotonic()
     time.sleep(0.5)
-    server.batch("link set eth0 up")
     mended = time.monotonic()
-    assert wait(lambda: poller.log[-1][2], 5) is not None
+    server.batch("link set eth0 up")
+    assert wait(lambda: any(body for _start, _end, body in poller.since(mended)), 5) is not None
     poller.stop()
     connection.stop()
-    assert mended - cut - poller.every <= poller.blackout(start) <= time.monotonic() - cut + poller.every
-    assert poller.failed(cut) > 0
+    assert mended - dark <= poller.blackout(last) <= time.monotonic() - last
     assert connection.names == {"server"}
     assert connection.dead is None
 

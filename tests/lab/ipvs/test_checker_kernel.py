@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from checker_directors import PLAIN, both, checked, equal, run, virtual
-from netns import seen_during, wait
+from netns import becomes, seen_during, wait
 
 from lvs_agent.control import unix
 
@@ -66,7 +66,7 @@ def test_quorum_and_hysteresis(directors):
     for address, expected in (("10.0.0.3", "10.0.0.2"), ("10.0.0.1", "10.0.0.9")):
         for director in directors:
             director.kill_web(address)
-        time.sleep(4)
+        assert wait(lambda a=address: all(f"-r {a}:80" not in d.saved() for d in directors), 20) is not None
         assert expected in equal(directors)
     for director in directors:
         director.revive_web("10.0.0.1")
@@ -147,7 +147,7 @@ def test_reload_changes_what_changed(directors):
     for director in directors:
         director.load(virtual("192.0.2.1 80", *PLAIN, "lvs_method DR", servers=servers))
         director.daemon.send_signal(signal.SIGHUP)
-    assert wait(lambda: "192.0.2.2" not in ours.saved(), 10)
+    assert wait(lambda: "192.0.2.2" not in ours.saved() and "-r 10.0.0.3" in ours.saved(), 10)
     saved = equal(directors)
     assert "-r 10.0.0.1:80 -g -w 5" in saved
     assert "-r 10.0.0.2" not in saved
@@ -234,7 +234,7 @@ def test_notify_scripts_run(directors):
     ours.daemon = None
     assert wait(lambda: told.read_text().count("quorum_down") == 2, 10) is not None
     expected = "quorum_up notify_down quorum_down notify_up quorum_up notify_down quorum_down"
-    assert sorted(told.read_text().split()) == sorted(expected.split())
+    becomes(lambda: sorted(told.read_text().split()), sorted(expected.split()))
 
 
 def test_pipes_hear_of_servers_and_quorums(directors):
@@ -249,19 +249,25 @@ def test_pipes_hear_of_servers_and_quorums(directors):
         reader.chmod(0o755)
         words = f"global_defs {{\n script_user root\n lvs_notify_fifo {pipe}\n lvs_notify_fifo_script {reader}\n}}\n"
         run((director,), text)
+        assert wait(director.ipvs, 20) is not None
         Path(director.conf).write_text(words + text)
         director.stop(director.daemon)
         director.up()
         heard[director] = told
     checked(directors)
-    assert wait(lambda: all(told.exists() for told in heard.values()), 20) is not None
+    assert wait(lambda: all(told.exists() and "UP" in told.read_text() for told in heard.values()), 20) is not None
     for director in directors:
         director.kill_web("10.0.0.1")
     assert wait(lambda: all(told.read_text().count("DOWN") == 4 for told in heard.values()), 20) is not None
     for director in directors:
         director.revive_web("10.0.0.1")
     assert wait(lambda: all(told.read_text().count("UP") >= 6 for told in heard.values()), 20) is not None
-    ours, theirs = (sorted(told.read_text().replace("\0", "").splitlines()) for told in heard.values())
+
+    def lines() -> list:
+        return [sorted(told.read_text().replace("\0", "").splitlines()) for told in heard.values()]
+
+    wait(lambda: lines()[0] == lines()[1], 10)
+    ours, theirs = lines()
     assert ours == theirs
     assert "RS [10.0.0.1]:tcp:80 [192.0.2.1]:tcp:80 DOWN" in ours
     assert "VS FWM 5 UP" in ours

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from agent_cluster import VIP, Cluster
-from netns import KeepOpen, wait
+from netns import KeepOpen, becomes, wait
 
 pytestmark = pytest.mark.uml(limit=200)
 
@@ -55,11 +55,9 @@ def daemons(director) -> list:
 def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) -> None:
     d1, d2 = cluster.d1, cluster.d2
     begin(cluster, LINES[name])
-    wait(lambda: "master" in str(daemons(d1)) and "backup" in str(daemons(d2)), 5, 0.2)
+    becomes(lambda: [[line.split()[0] for line in daemons(d)] for d in (d1, d2)], [["master"], ["backup"]])
     said = [daemons(d1), daemons(d2)]
-    assert ["master" in said[0][0], "backup" in said[1][0]] == [True, True]
     assert said[0][0].split("(")[1].replace("master", "") == said[1][0].split("(")[1].replace("backup", "")
-    assert [len(lines) for lines in said] == [1, 1]
     stays = KeepOpen(cluster.client, VIP)
     assert wait(lambda: stays.count > 20, 20) is not None
     port = f" {stays.source_port:04X} "  # the kernel keeps news back for some seconds
@@ -77,7 +75,7 @@ def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) 
     assert wait(lambda: stays.count > count + 10 or stays.dead, 20) is not None
     stays.stop()
     assert (stays.dead, len(stays.names)) == (None, 1)
-    assert daemons(d2) == said[1]
+    becomes(lambda: daemons(d2), said[1])
     assert wait(lambda: daemons(d1) == said[0], 5, 0.2) is not None
 
 

@@ -58,8 +58,10 @@ class Pair:
             )
             command = ["keepalived", "-n", "-l", "-P", "-f", str(path)]
             command += ["-p", f"/run/{host.name}.pid", "-r", f"/run/{host.name}.vrrp"]
+            Path(f"/run/{host.name}.log").write_text("")
             self.daemons[host.name] = host.start(*command, log=f"/run/{host.name}.log")
         assert wait(lambda: self.directors[0].has(VIP), 30) is not None
+        assert wait(lambda: "BACKUP STATE" in Path("/run/dir2.log").read_text(), 30) is not None
         assert wait(lambda: not self.directors[1].has(VIP), 10) is not None
 
     def close(self) -> None:
@@ -194,12 +196,15 @@ def test_the_probe_never_announces(pair, tmp_path):
     path = tmp_path / "arp"
     with pair.client:
         dump = subprocess.Popen(
-            ["tcpdump", "-i", "eth0", "-U", "-w", str(path), "-Q", "out", "arp"], stderr=subprocess.PIPE
+            ["tcpdump", "-i", "eth0", "--immediate-mode", "-U", "-w", str(path), "-Q", "out", "arp"],
+            stderr=subprocess.PIPE,
         )
     assert b"listening" in dump.stderr.readline()
+    began = time.monotonic()
     settings = probe(pair, tmp_path)
-    time.sleep(1)
+    time.sleep(1.2)
     daemon.stop(settings.log)
+    lived = time.monotonic() - began
     time.sleep(0.3)
     dump.send_signal(signal.SIGINT)
     dump.wait(10)
@@ -208,5 +213,5 @@ def test_the_probe_never_announces(pair, tmp_path):
         ["tcpdump", "-n", "-r", str(path)], capture_output=True, text=True, check=True
     ).stdout.splitlines()
     asked = [line for line in said if f"who-has {VIP} tell 0.0.0.0" in line]
-    assert 8 <= len(asked) <= 14
+    assert 8 <= len(asked) <= 10 * lived + 2, "ten a second"
     assert not [line for line in said if f"tell {VIP}" in line or f"Reply {VIP}" in line]

@@ -20,7 +20,7 @@ import pytest
 import yaml
 from cluster import Cluster
 from director_plays import STATE
-from netns import wait
+from netns import SLOWER, wait
 from topology import DEMO, mixed
 
 pytestmark = pytest.mark.hosts
@@ -57,7 +57,7 @@ class Play:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=3600)
+    made = Cluster.up(tmp_path_factory.mktemp("site") / "lab", mixed(DEMO, "d2", "r2"), ttl=3600 * SLOWER)
     for name in ("r1", "r2"):
         made.ssh(name, "systemctl enable --now web")
     yield made
@@ -86,7 +86,7 @@ def table(cluster, name):
 
 def serves(cluster):
     """Who answers twenty requests to the virtual address; None when one of them is lost."""
-    asked = f"for i in $(seq 20); do curl -s -m 1 http://{VIP}/ || exit 1; echo; done"
+    asked = f"for i in $(seq 20); do curl -s -m {SLOWER} http://{VIP}/ || exit 1; echo; done"
     done = cluster.run(["sh", "-c", asked], check=False)
     return Counter(done.stdout.split()) if done.returncode == 0 else None
 
@@ -126,7 +126,7 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
     assert play.output.index("changed: [d2]") < play.output.index("changed: [d1]"), "the backup comes first"
     assert wait(lambda: masters(cluster) == ["d1"], SETTLED, 0.5) is not None
     assert wait(lambda: serves(cluster) == {"r1": 10, "r2": 10}, SETTLED, 0.5) is not None
-    assert table(cluster, "d1") == table(cluster, "d2")
+    assert wait(lambda: table(cluster, "d1") == table(cluster, "d2"), SETTLED, 0.5) is not None
     # the journal has the event with its fields, and from the process that it came from
     asked = "journalctl -u lvs-agent -o json --no-pager LVS_EVENT=vrrp-state LVS_TO=MASTER"
     told = json.loads(cluster.ssh("d1", asked).stdout.splitlines()[-1])

@@ -99,15 +99,18 @@ def test_the_agent_finds_it_and_its_end_by_itself(segment) -> None:
     segment["rs2"].sysctl(**{"net/ipv4/conf/all/arp_ignore": 0})
     unix.ask({"command": "reload"}, segment.socket)  # it looks at once then
     assert wait(lambda: named(segment.status()["findings"]) == {("answers-for-vip", "10.1.0.12")}, 40, 0.5) is not None
-    log = Path("/run/dir1.log").read_text()
-    assert "segment: answers-for-vip (10.1.0.12): real server 10.1.0.12" in log
+    logged = "segment: answers-for-vip (10.1.0.12): real server 10.1.0.12"
+    assert wait(lambda: logged in Path("/run/dir1.log").read_text(), 10) is not None
     shown = segment["dir1"].run(*segment.agent("status"))
     assert "! segment: real server 10.1.0.12" in shown
     (row,) = segment.look()
     segment["rs2"].run(*row["mend"].split())
     unix.ask({"command": "reload"}, segment.socket)
     assert wait(lambda: segment.status()["findings"] == [], 40, 0.5) is not None
-    assert "segment: no longer answers-for-vip (10.1.0.12)" in Path("/run/dir1.log").read_text()
+    assert (
+        wait(lambda: "segment: no longer answers-for-vip (10.1.0.12)" in Path("/run/dir1.log").read_text(), 10)
+        is not None
+    )
 
 
 def test_a_stranger_with_the_address(segment) -> None:

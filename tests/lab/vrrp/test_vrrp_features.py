@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import socket
+import struct
 import time
 from typing import Dict, List
 
@@ -36,14 +37,14 @@ def test_routes_and_rules_that_somebody_takes_are_set_again(pair) -> None:
     routes = "virtual_routes {\n 192.0.2.0/24 via 10.0.0.9 table 100\n 192.0.2.1 via 10.0.0.9 table 100 no_track\n }\n"
     rules = "virtual_rules {\n from 192.0.2.0/24 table 100 preference 77\n }"
     pair.play(static + instance(100, routes + rules))
-    assert wait(lambda: pair.ours.has(VIP), 8) is not None
+    assert wait(lambda: pair.ours.has(VIP) and "77:" in pair.ours.run("ip", "rule"), 8) is not None
     for line in ("route del 192.0.2.0/24 table 100", "route del 192.0.2.1 table 100", "rule del pref 77"):
         pair.ours.batch(line)
     pair.ours.batch("route del 198.51.100.0/24")
     assert wait(lambda: "77:" in pair.ours.run("ip", "rule"), 4) is not None
-    assert "192.0.2.0/24 via" in pair.ours.run("ip", "route", "show", "table", "100")
+    assert wait(lambda: "192.0.2.0/24 via" in pair.ours.run("ip", "route", "show", "table", "100"), 10) is not None
     assert "192.0.2.1 via" not in pair.ours.run("ip", "route", "show", "table", "100"), "no_track"
-    assert "198.51.100.0/24 via" in pair.ours.run("ip", "route")
+    assert wait(lambda: "198.51.100.0/24 via" in pair.ours.run("ip", "route"), 10) is not None
     assert pair.status()["instances"]["VI_1"]["state"] == "MASTER"
 
 
@@ -73,18 +74,22 @@ def test_without_nft_an_instance_that_must_not_accept_stays_in_fault(pair) -> No
     assert not pair.ours.has(VIP)
 
 
+SO_TIMESTAMP = 29
+
+
 def arps(sniffer: socket.socket, seconds: float) -> Dict[str, List[float]]:
-    """When gratuitous ARPs came, by address."""
+    """When the kernel received gratuitous ARPs, by address."""
     seen: Dict[str, List[float]] = {}
     end = time.monotonic() + seconds
     sniffer.settimeout(0.05)
     while time.monotonic() < end:
         try:
-            frame = sniffer.recv(2048)
+            frame, ((_level, _kind, stamp),), _flags, _sender = sniffer.recvmsg(2048, 64)
         except TimeoutError:
             continue
         if frame[28:32] == frame[38:42]:
-            seen.setdefault(socket.inet_ntoa(frame[28:32]), []).append(time.monotonic())
+            whole, micro = struct.unpack("ll", stamp)
+            seen.setdefault(socket.inet_ntoa(frame[28:32]), []).append(whole + micro / 1e6)
     return seen
 
 
@@ -94,11 +99,14 @@ def test_announcements_are_spaced_and_repeated_elsewhere(pair) -> None:
     with pair.client:
         sniffer = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x0806))
         elsewhere = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x0806))
+    for each in (sniffer, elsewhere):
+        each.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMP, 1)
     sniffer.bind(("eth0", 0x0806))
     elsewhere.bind(("eth1", 0x0806))
     with sniffer, elsewhere:
         pair.play(pace + instance(100, "garp_extra_if all 1", addresses=addresses))
-        seen = arps(sniffer, 4)
+        assert wait(lambda: pair.ours.has(VIP), 10) is not None
+        seen = arps(sniffer, 3.5)
         times = sorted(when for whens in seen.values() for when in whens)
         assert len(seen) == 10
         gaps = [later - earlier for earlier, later in zip(times, times[1:])]
@@ -158,7 +166,7 @@ def test_a_deleted_instance_is_told_of_as_keepalived_does(pair) -> None:
     pair.play(kept + first + second)
     assert wait(lambda: pair.ours.has(VIP) and pair.ours.has("10.0.0.102"), 4) is not None
     pair.play(kept)
-    assert wait(lambda: told.read_text().count("\n") >= 6, 4) is not None
+    assert wait(lambda: told.exists() and told.read_text().count("\n") >= 6, 4) is not None
     assert {line for line in told.read_text().splitlines() if "MASTER" not in line and "BACKUP" not in line} == {
         "INSTANCE VI_1 FAULT 100",
         "INSTANCE VI_2 DELETED 100",

@@ -123,7 +123,7 @@ def test_notify_scripts_that_never_end_are_one_at_a_time_and_end_with_the_agent(
     never = script(folder / "never.sh", f'echo "$$ $3" >> {folder}/never; exec sleep 4321')
     pair.play(ROOT + instance(110, f"notify {never}"))
     assert wait(lambda: pair.ours.has(VIP), 15) is not None
-    assert wait((folder / "never").exists, 10) is not None
+    assert wait(lambda: (folder / "never").exists() and (folder / "never").read_text(), 10) is not None
     pids = [line.split()[0] for line in (folder / "never").read_text().splitlines()]
     assert len([pid for pid in pids if Path(f"/proc/{pid}").exists()]) == 1
     pair.ours.stop(pair.program, signal.SIGTERM, 20)
@@ -164,4 +164,4 @@ def test_scripts_that_cannot_be_run_are_left_out_and_others_found(pair) -> None:
     assert wait(lambda: served() == list(SCRIPTS.values()), 20) is not None, dict(zip(SCRIPTS, served()))
     pair.play(text.replace("script_user root", ""))  # and there is no user keepalived_script
     assert wait(lambda: all(served()), 20) is not None, "root runs none of them"
-    assert "enable_script_security forbids root" in pair.log()
+    assert wait(lambda: "enable_script_security forbids root" in pair.log(), 10) is not None

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Dict, List, Tuple
 
 import pytest
-from netns import bridge, plug, wait
+from netns import SLOWER, bridge, plug, wait
 from speaker import ENGINES, Speaker
 
 pytestmark = pytest.mark.netns(limit=420)
@@ -141,6 +141,8 @@ class Segment:
     def moved(self, event: str, ours_first: bool, master: Director, *others: Director, limit: float) -> None:
         """Wait until all is with `master`; note of each kind how long it took."""
         start, took = time.monotonic(), {}
+        if event in ("election", "return"):  # a program starts; the other limits are the protocol's
+            limit *= SLOWER
         while len(took) < len(KINDS) and time.monotonic() - start < limit:
             there, elsewhere = master.held(), [vip for other in others for vip in other.held()]
             for kind, vrids in KINDS.items():
@@ -252,7 +254,7 @@ def test_a_lost_link_moves_the_group_and_comes_back(segment: Segment) -> None:
     settle(segment, ours, theirs, 8, "election")
     ours.batch("link set eth1 down")
     assert wait(lambda: theirs.has("10.2.57.100") and theirs.has("10.1.56.100"), 6, 0.05) is not None, theirs.held()
-    assert not ours.has("10.1.56.100")
+    assert wait(lambda: not ours.has("10.1.56.100"), 10) is not None
     assert ours.has("10.1.51.100"), "who is not in the group stays"
     ours.batch("link set eth1 up")
     settle(segment, ours, theirs, 8, "link back")

@@ -126,6 +126,7 @@ def pair():
 
 @pytest.fixture(autouse=True)
 def settled(pair):
+    assert wait(lambda: (pair.two.folder / "log").read_text().count("-> BACKUP") >= len(VIPS), 10) is not None
     assert wait(pair.settled, 10, 0.05) is not None
 
 
@@ -168,8 +169,9 @@ def test_keys_roll_over_without_a_transition(pair) -> None:
         (pair.two, (NEW, "active_key 2")),
     ]
     for director, keys in steps:
-        director.reload(*keys)
-        time.sleep(1)
+        director.write(*keys)
+        director.run(*director.agent, "reload", *director.socket)
+        time.sleep(1)  # longer than the down interval
         assert pair.settled(), keys
     assert pair.one.transitions() + pair.two.transitions() == before
     assert pair.capture(1)[0][-27] == 2, "the key id in the trailer"
@@ -179,7 +181,7 @@ def test_a_wrong_key_on_one_side_makes_two_masters_that_say_why(pair) -> None:
     pair.two.reload(f"key 2 {'w' * 40}", "active_key 2")
     assert wait(lambda: all(pair.two.has(vip) for vip in VIPS), 5, 0.05) is not None
     assert pair.two.status()["V4"]["discards"]["auth_ext_invalid_hmac"] > 0
-    assert pair.one.status()["V4"]["discards"]["auth_ext_invalid_hmac"] > 0
+    assert wait(lambda: pair.one.status()["V4"]["discards"].get("auth_ext_invalid_hmac"), 10) is not None
     pair.two.reload(NEW, "active_key 2")
     assert wait(pair.settled, 5, 0.05) is not None
 

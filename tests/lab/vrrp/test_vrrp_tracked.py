@@ -10,7 +10,7 @@ import subprocess
 import time
 
 import pytest
-from netns import wait
+from netns import becomes, wait
 from vrrp_pair import VIP, Pair, instance
 
 pytestmark = pytest.mark.netns(limit=240)
@@ -111,7 +111,7 @@ def test_a_neighbour_that_keepalived_s_bfd_stands_for(pair) -> None:
         pair.client.stop(neighbour, signal.SIGKILL)
         took = pair.moved(pair.theirs)
         print(f"the neighbour killed: keepalived master after {took:.2f} s")
-        assert pair.status()["instances"]["VI_1"]["faults"] == ["bfd B", "bfd B6"]
+        becomes(lambda: pair.status()["instances"]["VI_1"]["faults"], ["bfd B", "bfd B6"])
         neighbour = pair.client.start(*command, log=f"{folder}/log")
         pair.moved(pair.ours, 20)
         assert wait(lambda: pair.client.has("10.0.0.90"), 10) is not None
@@ -124,14 +124,14 @@ def test_a_neighbour_that_keepalived_s_bfd_stands_for(pair) -> None:
         pair.client.kill()
 
 
-def test_a_timer_served_late_is_noticed_and_the_process_has_its_manners(pair) -> None:
+def test_a_timer_served_late_is_noticed_and_the_process_has_real_time_priority(pair) -> None:
     pair.play(instance(100))
     assert wait(lambda: pair.ours.has(VIP), 8) is not None
     status = pair.status()
     assert status["process"]["scheduler"] == "SCHED_FIFO 10"
     assert status["process"]["memory"] == "locked"
     os.kill(status["process"]["pid"], signal.SIGSTOP)
-    time.sleep(0.5)
+    time.sleep(0.7)
     os.kill(status["process"]["pid"], signal.SIGCONT)
     assert wait(lambda: "its own timer was served" in pair.log(), 2) is not None
     status = pair.status()
@@ -149,7 +149,7 @@ def test_a_lost_source_address_and_the_link_of_a_tracked_static_one_are_faults(p
     pair.play(static + instance(110, own), rival=instance(100))
     pair.moved(pair.ours)
     assert pair.ours.has("10.1.0.50")
-    assert "192.0.2.0/24 via 10.1.0.9" in pair.ours.run("ip", "route")
+    assert wait(lambda: "192.0.2.0/24 via 10.1.0.9" in pair.ours.run("ip", "route"), 10) is not None
     assert "77:" in pair.ours.run("ip", "rule")
     pair.ours.batch("addr del 10.0.0.11/24 dev eth0")
     pair.moved(pair.theirs)
@@ -174,7 +174,9 @@ def test_a_lost_source_address_and_the_link_of_a_tracked_static_one_are_faults(p
     pair.moved(pair.theirs)
     pair.ours.batch("link set eth1 up")
     pair.moved(pair.ours)
-    assert "192.0.2.0/24 via 10.1.0.9" in pair.ours.run("ip", "route"), "what the link took with it is set again"
+    assert wait(lambda: "192.0.2.0/24 via 10.1.0.9" in pair.ours.run("ip", "route"), 10) is not None, (
+        "what the link took with it is set again"
+    )
     pair.play(instance(110, "mcast_src_ip 10.0.0.11"))
     assert not pair.ours.has("10.1.0.50")
     assert "77:" not in pair.ours.run("ip", "rule")

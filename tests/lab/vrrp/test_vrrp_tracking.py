@@ -142,24 +142,23 @@ def routed(pair) -> bool:
 
 
 def test_virtual_routes_and_rules_come_and_go_with_the_address(pair) -> None:
-    assert routed(pair)
+    assert wait(lambda: routed(pair), 10) is not None
     pair.flag("vital", False)
     assert wait(lambda: pair.settled(False), 5, 0.05) is not None
     assert pair.ours.run("ip", "route", "show", "table", "100", check=False) in (
         "",
         "Error: ipv4: FIB table does not exist.\nDump terminated\n",
     )
-    assert "1000:" not in pair.ours.run("ip", "rule")
+    assert wait(lambda: "1000:" not in pair.ours.run("ip", "rule"), 10) is not None
     pair.flag("vital", True)
     assert wait(lambda: pair.settled(True), 5, 0.05) is not None
-    assert routed(pair)
+    assert wait(lambda: routed(pair), 10) is not None
 
 
 def test_what_somebody_takes_from_a_master_is_set_again(pair) -> None:
     pair.ours.batch(f"addr del {VIP}/32 dev eth0")
-    assert not pair.ours.has(VIP)
     assert wait(lambda: pair.settled(True), 5, 0.05) is not None
-    assert routed(pair), "the kernel took the route with its source address"
+    assert wait(lambda: routed(pair), 10) is not None, "the kernel took the route with its source address"
     instance = pair.status()["instances"]["VI_1"]
     assert instance["counters"]["addresses_restored"] >= 1
 

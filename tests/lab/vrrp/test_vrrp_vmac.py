@@ -16,7 +16,7 @@ import time
 from typing import Dict, List, Set, Tuple
 
 import pytest
-from netns import Host, bridge, plug, wait
+from netns import Host, becomes, bridge, plug, wait
 from speaker import ENGINES, Speaker
 
 pytestmark = pytest.mark.netns(limit=240)
@@ -150,7 +150,7 @@ def test_the_virtual_mac_moves_with_the_address(segment: Segment, ours_is_strong
     weak.up()
     settle(segment, strong, weak, 20, "election")
     assert wait(lambda: set(segment.ours.macvlans()) == MACVLANS, 20, 0.1) is not None, segment.ours.macvlans()
-    assert set(segment.ours.macvlans().values()) == {ours_is_stronger}, "up as MASTER, down as BACKUP"
+    becomes(lambda: set(segment.ours.macvlans().values()), {ours_is_stronger})  # up as MASTER, down as BACKUP
     assert segment.resolved() == MACS
     speaks = segment.speakers(1)
     physical = json.loads(strong.run("ip", "-j", "link", "show", "eth0"))[0]["address"]
@@ -209,8 +209,8 @@ def test_a_reload_takes_one_and_the_others_see_nothing(segment: Segment) -> None
 
 def test_a_macvlan_that_somebody_removes_or_lowers_is_back(segment: Segment) -> None:
     ours = segment.ours
-    ours.batch("link del vrrp.51", "link set vrrp6.53 down")
-    assert wait(lambda: len(ours.held()) < len(VIPS), 1) is not None
+    ours.batch("link del vrrp.51", "link set vrrp6.53 down")  # the kernel takes their addresses with them
+    becomes(ours.macvlans, dict.fromkeys(MACVLANS, True))
     assert wait(lambda: segment.master_is(ours, segment.theirs), 8, 0.1) is not None, ours.held()
     assert segment.resolved() == MACS
 
@@ -222,7 +222,8 @@ def test_a_killed_parent_leaves_nothing(segment: Segment) -> None:
     ours.programs.remove(ours.program)
     settle(segment, theirs, ours, 14, "the parent killed, and no other came")
     assert wait(lambda: ours.macvlans() == {}, 2) is not None, ours.macvlans()
-    assert ours.read("/proc/sys/net/ipv4/conf/eth0/arp_ignore") == "0\n"
+    becomes(lambda: ours.read("/proc/sys/net/ipv4/conf/eth0/arp_ignore"), "0\n")
+    becomes(lambda: ours.run("ip", "netns", "pids", ours.name).count("\n"), 1)  # only the one that asks
     theirs.down()
 
 
