@@ -112,6 +112,7 @@ def _service(entry: Entry) -> Dict[str, Any]:
         found["ops"] = True
     found.update({name.replace("-", "_"): True for name in flag_names(service).split(",") if name})
     checked = key.protocol == IPPROTO_TCP and bool(key.port)
+    checks: List[Dict[str, Any]] = [{"TCP_CHECK": {}}]
     servers = []
     for destination, way in zip(entry.destinations, ways):
         server: Dict[str, Any] = {"address": destination.address, "weight": destination.weight}
@@ -124,7 +125,7 @@ def _service(entry: Entry) -> Dict[str, Any]:
         if destination.lower and destination.upper:
             server["lthreshold"] = destination.lower
         if checked:
-            server["checks"] = [{"TCP_CHECK": {}}]
+            server["checks"] = checks
         servers.append(server)
     found["real_servers"] = servers
     return found

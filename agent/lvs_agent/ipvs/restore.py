@@ -43,11 +43,9 @@ WITH_VALUE = {"-t", "-u", "--sctp-service", "-f", "-s", "-M", "--pe", "-b", "-r"
     "--tun-port",
 }
 SWITCHES = {"-A", "-a", "-6", "-o", "-g", "-m", "-i", *TUNNEL_FLAGS.values()}
-_SERVER = re.compile(r"-a (-[tu]) ([\d.]+:\d+) -r ([\d.]+:\d+) (-[gim]) -w (\d+)")
-"""A fast path for the form of nearly all lines in a long table."""
 _BYTE = r"(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)"
-_CANONICAL = re.compile(rf"{_BYTE}(?:\.{_BYTE}){{3}}")
-"""An IPv4 address in canonical form."""
+_SERVER = re.compile(rf"-a (-[tu] \S+) -r ({_BYTE}(?:\.{_BYTE}){{3}}):(\d{{1,5}}) (-[gim]) -w (\d{{1,9}})", re.ASCII)
+"""A fast path for the form of nearly all lines in a long table."""
 _QUOTED = re.compile(r"['\"\\]")
 DEFAULT_SCHEDULER = "wlc"
 DEFAULT_PERSISTENCE = 360  # seconds, for -p without a value
@@ -76,22 +74,25 @@ def read(text: str) -> Table:
     """Parse the text to a table. Raises SaveError for the first invalid line."""
     services: dict[ServiceKey, Service] = {}
     destinations: dict[ServiceKey, dict[tuple[str, int], Destination]] = {}
+    by_text: dict[str, dict[tuple[str, int], Destination]] = {}  # the same, by the service as -a lines name it
     for number, line in enumerate(text.splitlines(), 1):
+        server = _SERVER.fullmatch(line)
+        if server and server[1] in by_text:
+            service, address, port, forward, weight = server.groups()
+            place = (address, int(port))
+            if place[1] <= 65535 and place not in by_text[service]:
+                by_text[service][place] = Destination(*place, FORWARDS[forward], int(weight))
+                continue
         if not line.strip() or line.lstrip().startswith("#"):
             continue
         columns = {"": len(line) - len(line.lstrip()) + 1}
-        server = _SERVER.fullmatch(line)
         try:
-            if server:
-                kind, service, address, forward, weight = server.groups()
-                given = {"-a": "", kind: service, "-r": address, forward: "", "-w": weight}
-            else:
-                given = _parse_options(line, columns)
+            given = _parse_options(line, columns)
             _add_line(given, services, destinations)
         except _OptionError as error:
-            if server:
-                _parse_options(line, columns)
             raise SaveError(number, columns.get(error.option, columns[""]), str(error)) from None
+        if server:
+            by_text[server[1]] = destinations[service_key(given)]
     return {key: Entry(service, tuple(destinations[key].values())) for key, service in services.items()}
 
 
@@ -174,8 +175,6 @@ def _endpoint(given: dict[str, str], option: str) -> tuple[str, int]:
     port = int((match["port6"] or match["port4"] or "0")[:6])
     if port > 65535:
         raise _OptionError(option, f"port {port} is above 65535")
-    if match["four"] and _CANONICAL.fullmatch(match["four"]):
-        return match["four"], port
     try:
         return str(ip_address(match["six"] or match["four"])), port
     except ValueError as error:

@@ -117,6 +117,8 @@ class Destination:
     def __post_init__(self) -> None:
         if ":" in self.address:
             object.__setattr__(self, "address", canonical(self.address))
+        if not (self.tunnel_type or self.tunnel_port or self.tunnel_flags):
+            return
         if self.forward is not Forward.TUN:
             object.__setattr__(self, "tunnel_type", Tunnel.IPIP)
         if self.tunnel_type is not Tunnel.GUE:

@@ -44,6 +44,9 @@ class Declared:
 
         def __init__(self, *args: Any, **given: Any) -> None:
             names, needed = _parameters(self.__class__)
+            if not args and names.keys() >= given.keys() >= set(needed):
+                self.__dict__.update(given)
+                return
             title = self.__class__.__name__
             if len(args) > len(names):
                 raise TypeError(f"{title} takes {len(names)} values, {len(args)} were given")

@@ -53,7 +53,7 @@ def from_mapping(mapping: Any, path: str = "") -> tuple[Optional[model.Document]
 
     The document can always be written as a file, because all its values are possible in keepalived.conf.
     """
-    reader = MappingReader()
+    reader = MappingReader(origins=False)
     document = reader.block(_DOCUMENT, {} if mapping is None else mapping, path)
     return (None if reader.failed else document), tuple(reader.findings)
 

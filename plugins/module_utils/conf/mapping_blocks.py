@@ -67,9 +67,12 @@ class MappingReader:
     its value. keys: for each block, by the id() of its value, the keys in the mapping by attribute.
     """
 
-    def __init__(self, longest: int = 0) -> None:
-        """longest: the largest size of a value in the file, in bytes. 0: it is not checked."""
-        self.longest = longest
+    def __init__(self, longest: int = 0, *, origins: bool = True) -> None:
+        """longest: the largest size of a value in the file, in bytes. 0: it is not checked. origins: fill paths and
+        keys. Without them, an object that is in the mapping many times is read once, and its value is shared.
+        """
+        self.longest, self.origins = longest, origins
+        self._known: dict[tuple[int, int], tuple[Any, Any]] = {}  # by the ids of keyword and item: item and value
         self.findings: list[PathFinding] = []
         self.paths: dict[int, str] = {}
         self.keys: dict[int, dict[str, str]] = {}
@@ -85,13 +88,13 @@ class MappingReader:
         values: dict[str, Any] = {}
         said: dict[str, str] = {}
         for key, part in item.items():
-            name, here = str(key), join(path, str(key))
+            name = str(key)
             if name in keys.heads:
                 heads[keys.heads[name]] = part
             elif name in keys.known:
-                self._keyword(keys.known[name], name, part, here, values, said)
+                self._keyword(keys.known[name], name, part, join(path, name), values, said)
             else:
-                self._unknown(name, keys, here)
+                self._unknown(name, keys, join(path, name))
         head = self._head(kind, heads, path)
         for keyword in spec(block).required:
             if keyword.attribute not in said:
@@ -102,7 +105,8 @@ class MappingReader:
         if head is None:
             return None
         made = block(**{**head, **values})
-        self.paths[id(made)], self.keys[id(made)] = path, said
+        if self.origins:
+            self.paths[id(made)], self.keys[id(made)] = path, said
         return made
 
     def _head(self, kind: Block, heads: dict[str, Any], path: str) -> Optional[dict[str, Any]]:
@@ -169,14 +173,23 @@ class MappingReader:
             note.level = NOTE
             self._bad(note, path)
         said[attribute] = name
-        before = len(self.findings)
-        value = self.value(keyword, item, path)
-        if keyword.secret:
-            self.findings[before:] = [_without(item, finding) for finding in self.findings[before:]]
+        value = self._value_once(keyword, item, path)
         if isinstance(keyword.kind, Checks):
             values[attribute] = (*values.get(attribute, ()), *value)
         elif value is not None:
             values[attribute] = value
+
+    def _value_once(self, keyword: Keyword, item: Any, path: str) -> Any:
+        """Like `value`. An item with a finding is read each time, so that the finding names each path."""
+        key, before = (id(keyword), id(item)), len(self.findings)
+        if key in self._known:
+            return self._known[key][1]
+        value = self.value(keyword, item, path)
+        if keyword.secret:
+            self.findings[before:] = [_without(item, finding) for finding in self.findings[before:]]
+        if not self.origins and len(self.findings) == before:
+            self._known[key] = item, value
+        return value
 
     def value(self, keyword: Keyword, item: Any, path: str) -> Any:
         """The value of a keyword, which can be a single value, a block, or a tuple of them."""

@@ -12,6 +12,7 @@ lines with several parts. Long because it contains all kinds of single values, w
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address
 from typing import TYPE_CHECKING, Any, Optional
 
@@ -77,6 +78,7 @@ def check_extra(words: Sequence[str], most: int, value: Any) -> Any:
     return value
 
 
+@lru_cache(maxsize=256)  # a long file repeats a few ports
 def integer(word: str, low: int, high: int) -> int:
     """A decimal number in a range. Raises InvalidValue."""
     if not _INTEGER.match(word) or len(word) > 21:

@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Callable
 
 from .blocks import Block, Checks, GroupBlocks
 from .expand import AGENT
@@ -15,11 +16,13 @@ from .spec import spec
 from .tree import LONGEST_LINE
 
 if TYPE_CHECKING:
+    from .fields import Keyword
     from .model import Document
 
 _INDENT = "    "
 _MEMBERS = MemberLines()
 _PREFIX = f"@{AGENT} "
+_block_kind: Callable[[type], Block] = lru_cache(maxsize=None)(Block)
 
 
 def write(document: Document) -> str:
@@ -30,12 +33,18 @@ def write(document: Document) -> str:
     return text + "\n" if text else ""
 
 
+@lru_cache(maxsize=256)
+def _keywords(block: type, attributes: tuple[str, ...]) -> tuple[Keyword, ...]:
+    """The keywords for these attributes, in the order of their declaration."""
+    return tuple(keyword for keyword in spec(block).keywords if keyword.attribute in attributes)
+
+
 def _block(value: Any, indent: str, lines: list[str]) -> None:
     own = vars(value)
     block: type = type(value)
     grows = spec(block).grows
-    for keyword in spec(block).keywords:
-        item = own.get(keyword.attribute)
+    for keyword in _keywords(block, tuple(own)):
+        item = own[keyword.attribute]
         if item is None or (item == () and keyword.attribute in grows):
             continue
         try:
@@ -50,7 +59,7 @@ def _keyword(keyword: Any, item: Any, indent: str, lines: list[str]) -> None:
     if isinstance(kind, Checks):
         for check in item:
             start = len(lines)
-            _nested(Block(type(check)), check.keyword, check, indent, lines)
+            _nested(_block_kind(type(check)), check.keyword, check, indent, lines)
             if check.agent:
                 _agent(indent, lines, start)
     elif isinstance(kind, Block):
