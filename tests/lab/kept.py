@@ -120,7 +120,9 @@ class Director(Host):
 
 class Lab:
     def __init__(self) -> None:
-        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr", "ipip"], check=True)
+        # both directors share one hash table of connections, and each packet searches it
+        subprocess.run(["modprobe", "ip_vs", "conn_tab_bits=15"], check=True)
+        subprocess.run(["modprobe", "-a", "ip_vs_rr", "ipip"], check=True)
         for name in ("br0", "br1"):
             bridge(name)
         self.client = Host("client")

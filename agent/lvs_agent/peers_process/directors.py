@@ -306,7 +306,8 @@ class Directors:
         self.here = replace(self.here, syncid=self.exchange.find_daemon())
 
     def _ask(self, name: str, _now: float = 0.0, *, last: bool = False) -> None:
-        self.exchange.ask(name, self.callers[name].stream if name in self.callers else None, last=last)
+        stream = self.callers[name].stream if name in self.callers else None
+        self.exchange.ask(name, stream, last=last, returning=self._since is not None)
 
     def _answered(self, name: str, all_here: bool) -> None:
         if all_here and name in self.peers:
@@ -349,7 +350,7 @@ class Directors:
             if "masters" in told:
                 self._compare_masters(name, frozenset(told["masters"]))
             if told.get("ask") == "connections" and not caller:
-                self.exchange.give(stream, told.get("syncid"))
+                self.exchange.give(stream, told.get("syncid"), whole=bool(told.get("whole")))
             if told.get("ask") == "sample" and not caller:
                 stream.send_json({"sample": samples.sample(self.exchange.connections())})
             if caller and "sample" in told:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import functools
 import logging
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, TextIO
+from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Dict, List, Optional, TextIO
 
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
@@ -76,13 +76,13 @@ class Exchange:
         self._daemon = daemon
         return -1 if daemon is None else daemon.syncid
 
-    def ask(self, name: str, stream: Optional[Stream], *, last: bool) -> None:
+    def ask(self, name: str, stream: Optional[Stream], *, last: bool, returning: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
         taken = self.taken.setdefault(name, Taken())
         if taken.asking or stream is None or self._daemon is None:
             return
         taken.asking, taken.last, taken.asked_at = True, last, self._loop.now()
-        stream.send_json({"ask": "connections", "syncid": self._daemon.syncid})
+        stream.send_json({"ask": "connections", "syncid": self._daemon.syncid, "whole": returning and not taken.rounds})
 
     def receive(self, name: str, datagram: bytes, *, returning: bool) -> None:
         """Take a part of an answer. Only the kernel of a returning director gets it before the comparison."""
@@ -110,15 +110,16 @@ class Exchange:
         else:
             taker.when_in(lambda: taker.compare(iter(datagrams), compared))
 
-    def give(self, stream: Stream, syncid: object) -> None:
-        """Answer a request. Raises ValueError."""
+    def give(self, stream: Stream, syncid: object, *, whole: bool) -> None:
+        """Answer a request. whole: miss no connection, which takes twice as long. Raises ValueError."""
         giver = self.givers.setdefault(stream, Giver(self._loop, stream))
         if not isinstance(syncid, int) or not 0 <= syncid <= 255:
             raise ValueError("no syncid")
         try:
             with self._inside(), Ipvs() as ipvs:
                 table = ipvs.dump()
-            giver.give(syncid, table, self.connections(), lambda count: stream.send_json({"given": count}))
+            files = [self.unbuffered() for _each in range(2 if whole else 1)]
+            giver.give(syncid, table, files, lambda count: stream.send_json({"given": count}))
         except OSError as error:
             stream.send_json({"refused": f"its table is out of reach: {error}"})
 
@@ -126,6 +127,11 @@ class Exchange:
         """Open the kernel's list of connections. Raises OSError."""
         with self._inside():
             return open(CONNECTIONS, encoding="ascii")
+
+    def unbuffered(self) -> BinaryIO:
+        """Open that list so that each read goes to the kernel. Raises OSError."""
+        with self._inside():
+            return open(CONNECTIONS, "rb", buffering=0)
 
     def _inside(self) -> Any:
         return inside(self.namespace)

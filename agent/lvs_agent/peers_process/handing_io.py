@@ -10,13 +10,13 @@ missing ones.
 from __future__ import annotations
 
 import collections
-import itertools
+import io
 import logging
 import socket
 import struct
-from typing import TYPE_CHECKING, Callable, Deque, Dict, Iterator, List, Set, TextIO
+from typing import TYPE_CHECKING, BinaryIO, Callable, Deque, Dict, Iterator, List, Sequence, Set, TextIO
 
-from ..ipvs import connections, sync, transfer
+from ..ipvs import connections, sync, transfer, whole_list
 from . import slices
 
 if TYPE_CHECKING:
@@ -48,6 +48,14 @@ def listed(table: Callable[[], TextIO]) -> Iterator[connections.Connection]:
         log.warning("the connections of this kernel cannot be read: %s", error.strerror)
 
 
+def _pieces(file: BinaryIO) -> Iterator[List[str]]:
+    """The whole lines of each read."""
+    rest = ""
+    while data := file.read(io.DEFAULT_BUFFER_SIZE):
+        *lines, rest = (rest + data.decode("ascii", "replace")).split("\n")
+        yield lines
+
+
 class Giver:
     """Sends this director's connections to another one: first all, then each time the new ones."""
 
@@ -56,12 +64,13 @@ class Giver:
         self._given: Set[str] = set()
         self._busy = False
 
-    def give(self, syncid: int, table: Table, file: TextIO, done: Callable[[int], None]) -> None:
-        """Send all connections that are new or have changed their state; `done` gets their number. file: the kernel's
-        list of connections, which is read in slices and closed.
+    def give(self, syncid: int, table: Table, files: Sequence[BinaryIO], done: Callable[[int], None]) -> None:
+        """Send all connections that are new or have changed their state; `done` gets their number. files: the kernel's
+        list of connections, which is read in slices and closed. Open twice, it is read slowly but without gaps.
         """
         if self._busy:
-            file.close()
+            for file in files:
+                file.close()
             return
         self._busy = True
         count = 0
@@ -78,14 +87,15 @@ class Giver:
         def steps() -> Iterator[bool]:
             nonlocal count
             ways = transfer.Ways(table)
-            while lines := list(itertools.islice(file, _LINES)):
+            for lines in whole_list.pieces(files) if len(files) > 1 else _pieces(files[0]):
                 for datagram in sync.datagrams(syncid, transfer.records(connections.read(new(lines)), ways), LENGTH):
                     count += datagram[4]
                     self._stream.send(b"D" + datagram)
                 yield self._stream.full
 
         def over() -> None:
-            file.close()
+            for file in files:
+                file.close()
             self._given, self._busy = seen, False
             done(count)
 
@@ -142,10 +152,10 @@ class Taker:
         """
         turn = object()
         lacking: Dict[transfer.Key, sync.Record] = {}
-        syncid = 0
+        syncid = number = 0
 
         def steps() -> Iterator[bool]:
-            nonlocal syncid
+            nonlocal syncid, number
             for datagram in datagrams:
                 syncid, found = sync.read(datagram)
                 lacking.update((transfer.key_of(one), one) for one in found)
@@ -165,7 +175,10 @@ class Taker:
             rest = list(sync.datagrams(syncid, lacking.values(), LENGTH))
             for datagram in rest:
                 self.take(datagram)
-            self.when_in(lambda: self.compare(iter(rest), done, tries - 1))
+            if number > max(connections.QUICK, 10 * len(lacking)):  # a long list skips so many in every reading
+                self.when_in(lambda: done(0))
+            else:
+                self.when_in(lambda: self.compare(iter(rest), done, tries - 1))
 
         begin = self._loop.now() + SETTLE
         self._loop.wake(turn, begin, lambda _now: slices.work(self._loop, turn, steps(), compared))

@@ -83,8 +83,8 @@ def processor_time(director) -> float:
 
 def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
     with lab.pair("DR", "agent") as (_d1, d2):
-        steps = Steps(lab, HELD // 10, RATE // 10)  # with the whole load some are missed: see the manual
-        assert wait(lambda: established(d2) >= HELD // 10, 30, 0.5) is not None
+        steps = Steps(lab, HELD, RATE)
+        assert wait(lambda: established(d2) >= HELD, 30, 0.5) is not None
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
         add_idle_connections(lab, d2)
@@ -98,8 +98,11 @@ def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
         print(
             f"{took:.1f} s from its start; processor {processor_time(d1):.1f} s and {processor_time(d2) - used:.1f} s"
         )
-        print(f"the latest timers of VRRP, s: {late}")
+        print(f"the latest timers of VRRP, s: {late}; {established(d1)} connections")
         assert "-> MASTER: the standby is over" in d1.log()
         assert "waited long enough" not in d1.log()
-        assert established(d1) >= IDLE + HELD // 10
-        assert (row["lost"], row["failed"]) == (0, {})
+        assert established(d1) >= IDLE + HELD
+        steps.begin()
+        lab.cut("d2")
+        alone = steps.end("the other one is killed")
+        assert [(each["lost"], each["failed"]) for each in (row, alone)] == [(0, {})] * 2

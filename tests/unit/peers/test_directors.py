@@ -102,6 +102,7 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
 
     monkeypatch.setattr(exchange.Exchange, "_inside", inside)
     monkeypatch.setattr(exchange.Exchange, "connections", lambda one: kernels[id(one)].connections())
+    monkeypatch.setattr(exchange.Exchange, "unbuffered", lambda one: io.BytesIO(one.connections().read().encode()))
     monkeypatch.setattr(exchange, "Ipvs", ipvs)
     monkeypatch.setattr(
         handing_io,
