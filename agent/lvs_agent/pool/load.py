@@ -4,7 +4,7 @@
 
 The file sets the full weight. An agent can only lower it, and below the floor only with the answer `drain`. An answer
 takes at least one interval plus the length of the connections to change the load, so each answer moves the share only
-part of the way; docs/site/howto/load.md has the simulation.
+part of the way; docs/howto/load.md has the simulation.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the modules decide on systems that the lab does not have, by what is known of them (docs/site/platforms.md)."""
+"""What the modules decide on systems that the lab does not have, by what is known of them (docs/platforms.md)."""
 
 from __future__ import annotations
 

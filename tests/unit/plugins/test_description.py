@@ -264,8 +264,8 @@ def test_no_guess_for_a_host_that_is_not_in_the_group_of_the_directors():
 
 
 def test_the_manual_s_shared_address() -> None:
-    """docs/site/howto/shared-address.md as it stands there, with a key."""
-    page = (Path(__file__).parents[3] / "docs/site/howto/shared-address.md").read_text(encoding="utf-8")
+    """docs/howto/shared-address.md as it stands there, with a key."""
+    page = (Path(__file__).parents[3] / "docs/howto/shared-address.md").read_text(encoding="utf-8")
     text = page.partition("```yaml\n")[2].partition("```")[0].replace("{{ vault_peer_key }}", "0123456789abcdef" * 2)
     for host in ("d1", "d2"):
         made = of_host(yaml.safe_load(text)["lvs_cluster"], host, inventory(), "lvs_cluster")

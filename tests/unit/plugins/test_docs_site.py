@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import described_confi
 
 from .inventories import inventory
 
-SITE = Path(__file__).parents[3] / "docs" / "site"
+SITE = Path(__file__).parents[3] / "docs"
 BLOCK = re.compile(
     r"^ *```(?:yaml|\{code-block\} yaml)\n(?: *:caption:[^\n]*\n)?(.*?)^ *```$", re.MULTILINE | re.DOTALL
 )

@@ -12,7 +12,7 @@ import pytest
 
 ROOT = Path(__file__).parents[3]
 HERE = "https://github.com/lvs-cluster/lvs.cluster/blob/main/"
-GENERATED = "docs/site/collection/index"
+GENERATED = "docs/collection/index"
 """Made by `make docs` from the modules and roles."""
 PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md"), *(ROOT / "roles").glob("*/README.md")])
 

@@ -21,7 +21,7 @@ ROOT = Path(__file__).parents[3]
 sys.path.append(str(ROOT / "tests" / "lab"))
 import pages  # noqa: E402
 
-PAGES = sorted([ROOT / "README.md", *(ROOT / "docs/site").rglob("*.md")])
+PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
 DESCRIBED = [
     pytest.param(block.text, id=f"{path.stem}-{number}")
     for path in PAGES

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Servers of different speed under one load, whose weights follow what their agents say.
 
-`python tests/unit/pool/load_model.py` draws the picture of docs/site/howto/load.md.
+`python tests/unit/pool/load_model.py` draws the picture of docs/howto/load.md.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ sys.path.insert(0, str(ROOT / "agent"))
 
 from lvs_agent.pool.load import Following, Load, answered  # noqa: E402
 
-PICTURE = ROOT / "docs" / "site" / "_static" / "load.svg"
+PICTURE = ROOT / "docs" / "_static" / "load.svg"
 INTERVAL = 2  # s
 WIDTH, HEIGHT, LEFT, TOP = 640, 240, 40, 16
 
