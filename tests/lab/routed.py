@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import sys
 import time
@@ -229,6 +230,13 @@ class Routed:
         took = wait(lambda: {key: sorted(each) for key, each in self.hops().items()} == want, limit, 0.5)
         assert took is not None, f"{self.hops()}\n{self.logs()}"
         return took
+
+    def found_dead(self, number: int) -> None:
+        """Wait until the checks of every director have taken this real server out of all services."""
+        used = re.compile(rf"-> (0A0700{20 + number:02X}|\[\S+:00{20 + number}\]):\S+ +\w+ +[1-9]")
+        running = [host for host in self.directors if host.programs]
+        out = wait(lambda: not any(used.search(host.read("/proc/thread-self/net/ip_vs")) for host in running), 60, 0.5)
+        assert out is not None, self.logs()
 
     def logs(self) -> str:
         """The ends of what the agents and BIRD said."""

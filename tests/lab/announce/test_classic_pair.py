@@ -3,6 +3,7 @@
 """The steps of test_routed.py with keepalived, VRRP, wlc and sync daemons, for comparison.
 
 The network, the load and ROUTED are the same, but there are always two directors at first. What the steps cost is printed.
+The steps follow one another.
 """
 
 from __future__ import annotations
@@ -154,6 +155,8 @@ def test_the_pair_serves_after(traffic, step) -> None:
 
     if net.drained:
         net.reload()
+    if not net.servers[0].programs:
+        net.found_dead(1)
     if traffic.broken():
         traffic.renew()
     assert wait(lambda: net.synced(traffic.held), 60, 0.5) is not None

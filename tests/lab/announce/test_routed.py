@@ -107,4 +107,5 @@ def test_a_real_server_is_added(net, traffic) -> None:
         net.listed.append(SERVERS + 1)
         net.reload()
 
+    net.found_dead(1)
     assert traffic.during("real server added", change, 3)[:2] == KEPT
