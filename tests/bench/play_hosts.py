@@ -6,7 +6,8 @@
     play_hosts.py [--hosts 200] [--forks 20] [CHECKOUT...]     this checkout unless others are named, one after the other
 
 Two directors, the rest real servers by DR, each a network namespace with files of its own. No engine runs there
-(service_manager none). Times are the controller's and all hosts' together: they share this machine's processors.
+(service_manager none). All share this machine's processors, so the controller's processor time is given apart from the
+hosts'. `stock` in the place of a checkout plays stock_modules.yml.
 """
 
 from __future__ import annotations
@@ -26,7 +27,8 @@ ROOT = Path(__file__).resolve().parents[2]
 RECAP = re.compile(r"^(\w+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 OWN = ("/etc", "/usr/local", "/var/lib")
 PYTHON = """#!/bin/sh
-exec nsenter --net=/run/netns/{name} unshare --mount sh -c '{mounts} exec /usr/bin/python3 "$@"' sh "$@"
+nsenter --net=/run/netns/{name} unshare --mount sh -c '{mounts} exec /usr/bin/python3 "$@"' sh "$@"
+status=$?; times >>/run/times; exit $status
 """
 
 
@@ -64,6 +66,7 @@ def inventory(folder: Path, count: int) -> Path:
     router = {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["10.3.9.9/16"]}
     said = {
         "ansible_connection": "local",
+        "ansible_pipelining": True,
         "director_service_manager": "none",
         "real_server_service_manager": "none",
         "director_kernel_modules": [],
@@ -83,7 +86,12 @@ def inventory(folder: Path, count: int) -> Path:
 
 def play(checkout: Path, path: Path, forks: int, **variables: object) -> str:
     """One run: wall time, processor time, changes."""
-    command = [str(ROOT / ".venv/bin/ansible-playbook"), "-i", str(path), "playbooks/site.yml", "-f", str(forks)]
+    playbook = "playbooks/site.yml"
+    if checkout.name == "stock":
+        checkout, playbook = ROOT, "tests/bench/stock_modules.yml"
+    times = Path("/run/times")
+    times.write_text("")
+    command = [str(ROOT / ".venv/bin/ansible-playbook"), "-i", str(path), playbook, "-f", str(forks)]
     collections = f"{checkout}/.ansible/collections"
     environment = {**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_COLLECTIONS_PATH": collections}
     began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -96,7 +104,8 @@ def play(checkout: Path, path: Path, forks: int, **variables: object) -> str:
     if done.returncode:
         raise SystemExit(done.stdout[-3000:] + done.stderr[-2000:])
     changed = sum(int(row[2]) > 0 for row in RECAP.findall(done.stdout))
-    return f"{took:6.1f} s wall, {used:6.1f} s of processor, {changed} hosts changed"
+    hosts = sum(60 * int(minutes) + float(rest) for minutes, rest in re.findall(r"(\d+)m([\d.]+)s", times.read_text()))
+    return f"{took:6.1f} s; processor: controller {used - hosts:6.1f} s, hosts {hosts:6.1f} s; {changed} hosts changed"
 
 
 def main() -> None:
