@@ -273,7 +273,9 @@ class Traffic:
             Path(f"/run/held{number}").unlink(missing_ok=True)
             words = (*PYTHON, HELD, str(each), vip, "81", f"/run/held{number}")
             client.start(*words, log=f"/run/{client.name}.log")
-        assert wait(lambda: self.open() == self.held, 300, 0.5) is not None, (self.open(), self.held, net.logs())
+        programs = [each for client in net.clients for each in client.programs]
+        wait(lambda: self.open() == self.held or any(each.poll() for each in programs), 300, 0.5)
+        assert self.open() == self.held, ([Path(f"/run/{c.name}.log").read_text() for c in net.clients], net.logs())
 
     def _read(self) -> List[Dict[str, Any]]:
         paths = [Path(f"/run/held{number}") for number in range(len(self.places))]

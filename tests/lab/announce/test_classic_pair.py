@@ -157,8 +157,8 @@ def test_the_pair_serves_after(traffic, step) -> None:
         net.reload()
     if not net.servers[0].programs:
         net.found_dead(1)
-    if traffic.broken():
+    elif traffic.broken():
         traffic.renew()
-    assert wait(lambda: net.synced(traffic.held), 60, 0.5) is not None
+    assert wait(lambda: net.synced(traffic.open()), 60, 0.5) is not None
     traffic.during(f"pair: {step}", change, seconds)
     assert net.answers(), net.logs()
