@@ -11,6 +11,7 @@ inventory:
   vrrp_instances[].priority    200 for the first director, 10 less for each further one
   vrrp_instances[].state       MASTER for the first director, BACKUP for the others (for all, with nopreempt)
   vrrp_instances[].unicast_src_ip, where there are unicast peers: the host's address
+  virtual_servers[].real_servers[].port, for hosts: that of the virtual server, or the one port of its group
 
 The description can also have these entries, for which keepalived has no keywords:
 
@@ -83,9 +84,11 @@ class _Deriving:
         self.order = inventory.directors(host)
         self.findings: list[mapping.PathFinding] = []
         self.places: dict[str, str] = {}
+        self.groups: dict[str, Block] = {}
 
     def whole(self, description: Block, path: str) -> Block:
         config = dict(description)
+        self.groups = _groups(description)
         if isinstance(config.setdefault("global_defs", {}), dict):
             config["global_defs"] = {"router_id": self.host, **self._with_peers(config["global_defs"], path)}
         if "announce" in config:
@@ -205,6 +208,7 @@ class _Deriving:
             self._wrong("unknown-host", f"the inventory has no {item[word]!r}", help_text, path)
             return []
         made = []
+        service = {**self.groups.get(str(service.get("group")), {}), **service}
         for host in hosts:
             address = self._address(host, _family(service), path)
             own = self._host_keywords(host)
@@ -235,6 +239,18 @@ class _Deriving:
 
     def _wrong(self, code: str, message: str, help_text: str, path: str) -> None:
         self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
+
+
+def _groups(description: Block) -> dict[str, Block]:
+    """By the name of each virtual_server_group, the port and the address family that all its members have."""
+    words = ("virtual_server_group", "virtual_server_groups")
+    document, _findings = mapping.from_mapping({word: description[word] for word in words if word in description})
+    found = {}
+    for group in document.virtual_server_groups if document else ():
+        ports = {member.port for member in group.members}
+        six = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
+        found[group.name] = {"port": ports.pop() if len(ports) == 1 else None, "ip_family": "inet6" if six else "inet"}
+    return found
 
 
 def _family(service: Block) -> int:

@@ -51,6 +51,23 @@ in the expression, and \\d becomes \d, a digit. In YAML, write the backslash onc
 +     }
 + }
 
+@ check-without-port
+A check connects to its connect_port, else to the port of the real server, else to that of the virtual server. A
+virtual server for a group or a firewall mark has no port. Without any of the three, the real server is always down.
+- virtual_server fwmark 1 {
+-     real_server 10.0.0.2 {
+-         TCP_CHECK {
+-         }
+-     }
+- }
++ virtual_server fwmark 1 {
++     real_server 10.0.0.2 {
++         TCP_CHECK {
++             connect_port 80
++         }
++     }
++ }
+
 @ no-data-path
 With data_path, a check connects to the virtual server's own address, and a private IPVS service with its own
 firewall mark forwards the packets to this one real server, in the same way as the packets of clients. That also

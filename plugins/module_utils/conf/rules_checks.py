@@ -60,6 +60,18 @@ def _no_data_path(server: model.VirtualServer, real: model.RealServer, check: mo
     return ""
 
 
+def checks_have_a_port(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
+    """A group and a firewall mark have no port that their checks could use."""
+    if server.port or real.port:
+        return
+    for check in real.checks:
+        if not isinstance(check, model.NetworkCheck) or isinstance(check, (model.PingCheck, model.SmtpCheck)):
+            continue
+        if not check.connect_port and not check.data_path:
+            message = f"{check.keyword} of {real.address} has no port to connect to, so it always fails"
+            context.warning("check-without-port", message, check, help_text="write connect_port in the check")
+
+
 def sources_fit(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
     """The source address of a check must be of the same family as its destination."""
     for check in real.checks:
@@ -208,6 +220,7 @@ def _interrupts(context: RuleContext, what: str, check: model.Check, word: str =
 # rules for a single real server; their results depend only on its own keywords and those of its virtual server
 REAL_RULES = (
     timeouts_fit,
+    checks_have_a_port,
     sources_fit,
     data_paths_lead_somewhere,
     expressions_are_some,

@@ -50,6 +50,21 @@ def test_a_director_s_part_in_a_virtual_router(host, words, state, priority):
     assert "directors" not in router
 
 
+@pytest.mark.parametrize(
+    ("members", "server"),
+    [
+        (["192.0.2.80 80", {"address": "192.0.2.81", "port": 80}], {"address": "192.0.2.11", "port": 80}),
+        (["192.0.2.80 80", "192.0.2.80 443"], {"address": "192.0.2.11"}),
+        (["2001:db8::80 80"], {"address": "2001:db8::11", "port": 80}),
+        (["fwmark 1"], {"address": "192.0.2.11"}),
+    ],
+)
+def test_real_servers_get_what_the_members_of_a_group_share(members, server):
+    groups, services = [{"name": "G", "members": members}], [{"group": "G", "real_servers": "r1"}]
+    (service,) = derived({"virtual_server_groups": groups, "virtual_servers": services})["virtual_servers"]
+    assert service["real_servers"] == [server]
+
+
 def test_a_virtual_router_of_some_directors_only():
     assert derived({"vrrp_instances": [{**ROUTER, "directors": ["d2"]}]})["vrrp_instances"] == []
 

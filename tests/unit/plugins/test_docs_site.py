@@ -38,6 +38,7 @@ def test_an_example_passes(text):
         mades[host] = made
         checked = director_config.check(made.text, "keepalived.conf", host, "agent")
         assert checked.errors == []
+        assert [each for each in checked.warnings if "[password-cut]" not in each] == []  # the stand-in is long
         documents[host] = checked.document
     errors, _warnings = described_config.between(mades, documents)
     assert errors == []
