@@ -10,7 +10,7 @@ from __future__ import annotations
 import pages
 import pytest
 from cluster import Cluster
-from netns import wait
+from netns import becomes, wait
 from topology import HostSpec, Topology, mixed
 
 pytestmark = pytest.mark.hosts
@@ -32,7 +32,10 @@ SERVED = {
     "tun": (["192.0.2.80"], NEAR),
     "nat": (["192.0.2.80"], FAR),
     "active-active": (["192.0.2.80", "192.0.2.81"], NEAR),
+    "shared-address": (["192.0.2.80"], NEAR),
+    "load": (["192.0.2.80"], NEAR),
 }
+VAULT = f"vault_peer_key: {'k' * 32}\nvault_auth_pass: sesame\n"
 INVENTORY = """\
 directors:
   hosts:
@@ -48,7 +51,7 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"), ttl=3000)
+    made = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"), ttl=7200)
     for name in ("r1", "r2"):
         for port in (80, 8080):
             made.ssh(name, f"systemd-run -q --unit=web{port} /usr/local/sbin/web {name} 0.0.0.0 {port}")
@@ -63,7 +66,20 @@ def user(cluster, tmp_path_factory):
     home = tmp_path_factory.mktemp("user")
     made = pages.User(cluster, home)
     made.install(pages.SITE / "quickstart.md", pages.archive(home))
+    (made.folder / "ansible.cfg").write_text(shown("fleets", "# ansible.cfg"))
+    (made.folder / "inventory.yml").write_text(INVENTORY)
     return made
+
+
+def shown(page, start):
+    """The first block of a page that begins so."""
+    return next(block.text for block in pages.blocks(HOWTO / f"{page}.md") if block.text.startswith(start))
+
+
+def play(user, page):
+    """Set up the cluster that a page describes."""
+    (user.folder / "group_vars/all.yml").write_text(shown(page, "lvs_cluster:") + VAULT)
+    return user.type(f"{SITE} --diff")
 
 
 def serves(cluster, address, source):
@@ -78,17 +94,47 @@ def typed(name, *words):
     return [line for line in pages.commands(HOWTO / f"{name}.md") if all(word in line for word in words)]
 
 
+@pytest.mark.parametrize("page", ["secrets", "connections"])
+def test_the_address_of_a_page_without_services_is_held(cluster, user, page):
+    said = play(user, page)
+    assert [secret for secret in VAULT.split()[1::2] if secret in said] == []
+    becomes(
+        lambda: ["192.0.2.80/" in cluster.ssh(n, "ip address").stdout for n in ("d1", "d2")], [True, False], SETTLED
+    )
+
+
 @pytest.mark.parametrize("page", SERVED)
 def test_the_cluster_of_a_page_serves(cluster, user, page):
-    shown = next(b.text for b in pages.blocks(HOWTO / f"{page}.md") if b.text.startswith("lvs_cluster:"))
-    (user.folder / "group_vars").mkdir(exist_ok=True)
-    (user.folder / "group_vars/all.yml").write_text(shown)
-    (user.folder / "inventory.yml").write_text(INVENTORY)
-    user.type(SITE)
+    play(user, page)
     addresses, source = SERVED[page]
     for address in addresses:
         found = wait(lambda a=address: serves(cluster, a, source) == {"r1", "r2"}, SETTLED, 0.5)
         assert found is not None, address
+
+
+def test_the_commands_after_an_incident_work(cluster, user):
+    for line in typed("at-night", "lvs-agent"):
+        assert "MASTER" in cluster.ssh("d1", line).stdout
+    for line in [*typed("at-night", "ansible-playbook"), *typed("incident", "ansible-playbook")]:
+        user.type(line)
+    assert list(user.folder.rglob("*.html"))
+
+
+def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
+    (user.home / "hosts").write_text(INVENTORY)
+    for line in typed("adopt", "ansible-playbook"):
+        user.type(f"cd; {line}")
+    assert "192.0.2.80" in user.type("grep -r . ~/adopted")
+    said = cluster.ssh("d1", "; ".join([*typed("from-ipvsadm", "saved"), "cat lvs_cluster.yml"])).stdout
+    assert "the kernel's table is what the result makes" in said
+    assert "192.0.2.11" in said
+
+
+def test_the_commands_for_changes_work(cluster, user):
+    for line in typed("change", "ansible-playbook"):
+        user.type(line)
+        assert serves(cluster, "192.0.2.80", NEAR) == {"r1", "r2"}, line
+    user.type(SITE)
 
 
 def test_a_day_s_commands_work(cluster, user):
@@ -104,7 +150,7 @@ def test_a_day_s_commands_work(cluster, user):
 def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):
     """The page from its first to its last command; the directors run that file already."""
     page = HOWTO / "from-keepalived.md"
-    (user.folder / "group_vars/all.yml").unlink()
+    (user.folder / "group_vars/all.yml").unlink(missing_ok=True)
     user.paste(page)
     text = (user.folder / "keepalived.conf.j2").read_text()
     for name, priority in (("d1", "150"), ("d2", "100")):
@@ -113,10 +159,9 @@ def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):
     for name in ("r1", "r2"):
         cluster.ssh(name, "sysctl -q -w net.ipv4.conf.all.arp_ignore=1; ip address add 192.0.2.80/32 dev lo")
     assert wait(lambda: serves(cluster, "192.0.2.80", NEAR) == {"r1", "r2"}, SETTLED, 0.5) is not None
-    look, play, upgrade, back = typed("from-keepalived", "ansible-playbook")
-    shown = user.type(look)
-    assert "keepalived.conf" not in shown, "the same text is no change"
-    for line in (play, upgrade):
+    look, site, upgrade, back = typed("from-keepalived", "ansible-playbook")
+    assert "keepalived.conf" not in user.type(look), "the same text is no change"
+    for line in (site, upgrade):
         user.type(line)
         assert serves(cluster, "192.0.2.80", NEAR) == {"r1", "r2"}
     user.type(back)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the manual shows is right as it stands there: descriptions, names of plays, the agent's commands.
 
-On hosts: tests/lab/plays/test_pages.py, and the quick start in tests/lab/test_quickstart.py.
+On hosts: tests/lab/plays/test_pages.py, and the quick start in tests/lab/site/test_site_play.py.
 """
 
 from __future__ import annotations
