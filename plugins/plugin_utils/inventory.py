@@ -11,6 +11,7 @@ in the order of the group. lvs_real_servers_group replaces the group `real_serve
 
 from __future__ import annotations
 
+import functools
 import ipaddress
 import typing as t
 
@@ -113,7 +114,7 @@ def of_task(task_vars: t.Mapping[str, t.Any]) -> Inventory:
     hostvars = task_vars["hostvars"]
     return Inventory(
         task_vars["groups"],
-        lambda host: t.cast("t.Mapping[str, t.Any]", hostvars[host]),
+        functools.cache(hostvars.__getitem__),  # Ansible merges all variables of a host each time
         str(task_vars.get(DIRECTORS_GROUP) or DIRECTORS),
         str(task_vars.get(REAL_SERVERS_GROUP) or REAL_SERVERS),
     )
