@@ -28,11 +28,11 @@ HOSTS = Topology(
 NEAR, FAR = "192.0.2.10", "198.51.100.10"
 # What each page serves, and where its clients are: by NAT not on the real servers' own network.
 SERVED = {
+    "shared-address": (["192.0.2.80"], NEAR),
     "dr": (["192.0.2.80"], NEAR),
     "tun": (["192.0.2.80"], NEAR),
     "nat": (["192.0.2.80"], FAR),
     "active-active": (["192.0.2.80", "192.0.2.81"], NEAR),
-    "shared-address": (["192.0.2.80"], NEAR),
     "load": (["192.0.2.80"], NEAR),
 }
 VAULT = f"vault_peer_key: {'k' * 32}\nvault_auth_pass: sesame\n"
@@ -101,6 +101,8 @@ def test_the_address_of_a_page_without_services_is_held(cluster, user, page):
     becomes(
         lambda: ["192.0.2.80/" in cluster.ssh(n, "ip address").stdout for n in ("d1", "d2")], [True, False], SETTLED
     )
+    if page == "secrets":  # directors with different passwords would both be master
+        user.type(f"{SITE} -e director_state=absent")
 
 
 @pytest.mark.parametrize("page", SERVED)
