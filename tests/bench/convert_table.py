@@ -25,9 +25,9 @@ TABLE = "".join(
 
 
 def timed(what: str, *command: str) -> str:
-    """Print the median of three runs, and return the output."""
+    """Print the median of five runs, and return the output."""
     taken = []
-    for _run in range(3):
+    for _run in range(5):
         begun = time.monotonic()
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         taken.append(time.monotonic() - begun)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Optional
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
 
-from . import heartbeat, heartbeat_routers, ipvsadm, ldirectord, ldirectord_services, piranha, rendered, yaml_text
+from . import ipvsadm, rendered, yaml_text
 from .source import LOST, OPEN, UNUSED, RefusedError, Source
 
 if TYPE_CHECKING:
@@ -141,10 +141,14 @@ def _first_file(description: Mapping[str, Any], sources: List[Source]) -> File:
 
 def _one(name: str, source: Source, names: Names, keepalived: bool) -> Dict[str, Any]:
     if name == "ldirectord":
+        from . import ldirectord, ldirectord_services  # noqa: PLC0415 - only this format needs them
+
         return ldirectord_services.description(source, ldirectord.read(source, names), keepalived=keepalived)
     if name == "ipvsadm":
         return ipvsadm.description(source, names)
     if name == "piranha":
+        from . import piranha  # noqa: PLC0415 - as above
+
         return piranha.description(source, piranha.read(source))
     if name == "authkeys":
         source.note(UNUSED, 1, "the key is not carried", "signed adverts need a new one: auth_hmac")
@@ -163,6 +167,8 @@ def _one(name: str, source: Source, names: Names, keepalived: bool) -> Dict[str,
 
 
 def _heartbeat(clusters: List[Source], resources: List[Source], found: Mapping[str, Any]) -> Dict[str, Any]:
+    from . import heartbeat, heartbeat_routers  # noqa: PLC0415 - only this format needs them
+
     cluster = heartbeat.read_cluster(clusters[0]) if clusters else heartbeat.Cluster()
     if not resources:
         clusters[0].warn(OPEN, 1, "the addresses stand in haresources", "name it as well")

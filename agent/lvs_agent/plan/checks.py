@@ -289,8 +289,9 @@ def _service(
         own = dict(checks_of(Real(document, outer, real_server, script_user, mark), name, key))
         checks.update(own)
         private = plan_paths.entries((check for _schedule, check in own.values()), mark, destinations[key])
-        paths += private
-        marks.update(entry.service.key.fwmark for entry in private)
+        if private:
+            paths += private
+            marks.update(entry.service.key.fwmark for entry in private)
         alpha = frozenset(key for key, (schedule, _check) in own.items() if schedule.alpha) or pool_state.NONE
         inhibit = effective.inhibit_on_failure(outer, real_server)
         servers.append(pool_state.Server(key, weight, inhibit, frozenset(own), alpha))

@@ -312,9 +312,11 @@ def timed(check: model.Check) -> model.Check:
     In keepalived the last line with such a time wins. Here the last host block with one wins, because `write` puts host
     blocks last.
     """
+    if not isinstance(check, model.SmtpCheck):
+        return check
     words = {
         item.name: value
-        for host in getattr(check, "hosts", ())
+        for host in check.hosts
         for item in fields(model.Check)
         if (value := getattr(host, item.name)) is not None
     }

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any, Optional
@@ -111,6 +112,9 @@ class MappingReader:
 
     def _head(self, kind: Block, heads: dict[str, Any], path: str) -> Optional[dict[str, Any]]:
         """The attributes of the first line of the block."""
+        if kind.head == ("address", "port") and isinstance(heads.get("port"), int):  # most blocks of a long file
+            with suppress(InvalidValue):
+                return dict(kind.read([text_of(heads.get("address")), text_of(heads["port"])]))
         names = head_names(kind.block) if kind.block else ()
         found: dict[str, Any] = {}
         if "members" in names:

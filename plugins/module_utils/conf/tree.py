@@ -104,12 +104,13 @@ class Builder:
     def simple(self, text: str, file: int, others: LineReader, lines: list[str]) -> None:
         """Process all lines of a file. `others` processes those that are not simple."""
         number = file
-        for words, brace, rest in _SIMPLE.findall(text):
+        for found in _SIMPLE.finditer(text):
+            words, brace, rest = found.groups("")
             number += 1
             if rest or others.defining:
                 others.line(lines[number - file - 1], number)
             elif brace:
-                words = words.strip()  # noqa: PLW2901 - a new name for it costs as much as the rest of the loop
+                words = words.strip()
                 if brace == "{":
                     if words:
                         children: list[Node] = []
