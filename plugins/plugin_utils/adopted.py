@@ -98,7 +98,7 @@ def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[st
         for name, hosts in (("directors", directors), ("real_servers", real_servers))
     }
     files = {
-        "inventory.yml": yaml.safe_dump({"all": {"children": groups}}, sort_keys=False, width=120),
+        "inventory.yml": yaml.safe_dump({"all": {"children": _untagged(groups)}}, sort_keys=False, width=120),
         "group_vars/all.yml": cluster.shared,
         **{f"host_vars/{host}.yml": text for host, text in cluster.own.items()},
     }
@@ -259,3 +259,8 @@ def _real_server_findings(host: str, view: View, services: set[str]) -> t.Iterat
 
 def _link(view: View, address: str) -> str:
     return next((link for link, held, _length in view["addresses"] if held == address), "")
+
+
+def _untagged(value: t.Any) -> t.Any:
+    """The value with Python's own types. Names and numbers from a YAML inventory are subclasses that PyYAML refuses."""
+    return json.loads(json.dumps(value))
