@@ -36,7 +36,7 @@ class Plan:
     quiet: Quiet
     """The packets to drop during a switch."""
     syncs: bool = False
-    """Whether lvs_sync_daemon is configured."""
+    """Whether lvs_sync_daemon is configured, and there are virtual servers: it does not run without any."""
     nodes: Tuple[Tuple[str, ...], ...] = ()
     """The addresses to ping; those of one line count as one target."""
     namespace: Optional[str] = None
@@ -69,7 +69,7 @@ def plan(document: model.Document) -> Plan:
         _digest(services),
         bool(services.checks),
         _quiet(document, services),
-        glob.lvs_sync_daemon is not None,
+        glob.lvs_sync_daemon is not None and bool(document.virtual_servers),
         tuple(tuple(str(ip_address(each)) for each in node) for node in glob.ping_nodes),
         document.net_namespace_ipvs,
         plan_shares.plan(document),

@@ -13,6 +13,7 @@ from types import SimpleNamespace
 from typing import Any, Callable, Iterator
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
@@ -23,6 +24,7 @@ from lvs_agent.peers_process import exchange, handing_io, samples
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.status import report
 from lvs_agent.plan.peers import Plan
+from lvs_agent.plan.peers import plan as plan_peers
 
 HEAD = "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData\n"
 KEY = b"k" * 32
@@ -208,3 +210,9 @@ def test_the_masters_of_a_thousand_routers_are_compared(pair: Callable[..., Any]
         one.hear(dict.fromkeys(dict(routers), "MASTER"))
         one.configure(replace(plan, routers=routers))
     until(loop, lambda: all(("to", "vrrp", ("advertise", "V999")) in told for _one, told, *_rest in both))
+
+
+@pytest.mark.parametrize("service", ["", "virtual_server 192.0.2.80 80 {\nreal_server 192.0.2.11 80 {\n}\n}\n"])
+def test_without_virtual_servers_no_sync_daemon_is_waited_for(service: str) -> None:
+    text = f"global_defs {{\nlvs_sync_daemon eth0\n@lvs_agent peer_key {'k' * 32}\n}}\n{service}"
+    assert plan_peers(read(text, "conf").document).syncs is bool(service)
