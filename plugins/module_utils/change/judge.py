@@ -12,6 +12,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Dict, FrozenSet, Iterator, Mapping, NamedTuple, Tuple
 
+from ..drill.frames import SHARED_MAC
+
 NOBODY: FrozenSet[str] = frozenset()
 SELF = "this host"
 FAULT = "FAULT"
@@ -110,7 +112,7 @@ def _routers(before: View, after: View, expected: Expected) -> Iterator[Complain
         for place, now in sorted(after.holders.items()):
             # Each interface is compared separately, because a host can answer on one interface for an address of
             # another.
-            if place.split()[0] == address and len(now) > 1 and len(before.holders.get(place, NOBODY)) <= 1:
+            if place.split()[0] == address and _rivals(now) and not _rivals(before.holders.get(place, NOBODY)):
                 who = " and ".join(sorted(now))
                 # A planned takeover ends sooner than that, so this is a second holder.
                 yield Complaint(f"holders {place}", f"{place} has two holders: {who}", min(handover, 2.0))
@@ -123,6 +125,11 @@ def _routers(before: View, after: View, expected: Expected) -> Iterator[Complain
             yield Complaint(f"adverts {router}", text, handover)
         elif was and not now:
             yield Complaint(f"adverts {router}", f"nobody advertises virtual router {router} any more", handover)
+
+
+def _rivals(who: FrozenSet[str]) -> bool:
+    """Whether there are several holders. Directors that share the address by active_active are one."""
+    return len({SELF if each.startswith(SHARED_MAC) else each for each in who}) > 1
 
 
 def holders(view: View, address: str) -> FrozenSet[str]:

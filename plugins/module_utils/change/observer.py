@@ -182,6 +182,9 @@ def engine_view() -> Tuple[str, int, Tuple[str, ...], Dict[str, str]]:
     kernel = (status.get("checker") or {}).get("kernel", "ok")
     if kernel != "ok":
         ill.append(f"lvs-agent cannot set the kernel's table: {kernel}")
+    for address, share in ((status.get("peers") or {}).get("shares") or {}).items():
+        if share.get("trouble", "").startswith("nft"):
+            ill.append(f"active_active does not work for {address}: {share['trouble']}")
     return engine, deaths, tuple(ill), {name: _state(each) for name, each in instances.items()}
 
 

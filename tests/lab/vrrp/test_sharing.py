@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Iterator
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import daemon, observe, proof, prover, records, watch
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import timeline
@@ -77,6 +78,18 @@ def test_what_another_program_removes_comes_back(segment: Segment) -> None:
     assert wait(lambda: "jhash" in director.run(*tables, check=False) and director.has(VIP), 20) is not None
     segment.settle("d1", "d3")
     assert set(segment.ask(60)) == {"d1", "d3"}
+
+
+def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segment, monkeypatch) -> None:
+    segment.settle("d1", "d3")
+    monkeypatch.setattr(observer, "engine_view", lambda: ("agent", 0, (), {}))  # there is no systemd here
+    expected = judge.Expected("agent", (VIP,))
+    with segment.directors["d1"]:
+        watching = observer.Observer(expected, ["eth0"])
+        after = watching.look(2)
+        watching.close()
+    assert judge.holders(after, VIP) == {judge.SELF, "02:4c:56:53:04:33"}
+    assert judge.complaints(judge.View(), after, after, expected) == ()
 
 
 def view(host: Host) -> dict:
