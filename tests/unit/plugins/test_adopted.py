@@ -155,3 +155,17 @@ def test_what_puts_an_address_there_at_boot(tmp_path) -> None:
     assert other_tools.held("1: lo    inet 127.0.0.1/8 scope host lo\\ x\n1: lo    inet 10.9.0.8/32 brd 10.9.0.8 scope global lo:0\n") == [
         ("lo", "127.0.0.1", 8), ("lo", "10.9.0.8", 32),
     ]  # fmt: skip
+
+
+def test_names_of_a_yaml_inventory_are_written_as_text():
+    class Tagged(str):
+        """Ansible notes where a value comes from."""
+
+        __slots__ = ()
+
+    views = {Tagged("d1"): view("10.9.0.1", ("eth0", "10.9.0.80", 32), table=TABLE)}
+    files = adopted.adopt(views, lambda _host: {"ansible_host": Tagged("10.9.0.1")}).files
+    assert (
+        yaml.safe_load(files["inventory.yml"])["all"]["children"]["directors"]["hosts"]["d1"]["ansible_host"]
+        == "10.9.0.1"
+    )
