@@ -324,20 +324,15 @@ def timed(check: model.Check) -> model.Check:
 
 
 def timing(virtual_server: model.VirtualServer, real_server: model.RealServer, check: model.Check) -> Timing:
-    """The times of a check, from the check, the real server, the virtual server, or the default of this kind of
-    check."""
+    """The times of a check: its own, or those of the real server, of the virtual server, or of its kind."""
     check = timed(check)
     loop = delay_loop(virtual_server, real_server, check)
     before_retry = _CHECK_DELAY_BEFORE_RETRY.get(check.keyword, 1.0)
+    retry = _CHECK_RETRY.get(check.keyword, 1)
     return Timing(
         delay_loop=loop,
         warmup=_first(check.warmup, real_server.warmup, virtual_server.warmup, otherwise=loop),
-        retry=_first(
-            check.retry,
-            real_server.retry,
-            virtual_server.retry,
-            otherwise=_CHECK_RETRY.get(check.keyword, 1),
-        ),
+        retry=_first(check.retry, real_server.retry, virtual_server.retry, otherwise=retry),
         delay_before_retry=_first(
             check.delay_before_retry,
             real_server.delay_before_retry,
