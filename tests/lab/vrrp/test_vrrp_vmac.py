@@ -223,7 +223,7 @@ def test_a_killed_parent_leaves_nothing(segment: Segment) -> None:
     settle(segment, theirs, ours, 14, "the parent killed, and no other came")
     assert wait(lambda: ours.macvlans() == {}, 2) is not None, ours.macvlans()
     becomes(lambda: ours.read("/proc/sys/net/ipv4/conf/eth0/arp_ignore"), "0\n")
-    becomes(lambda: ours.run("ip", "netns", "pids", ours.name).count("\n"), 1)  # only the one that asks
+    becomes(lambda: theirs.run("ip", "netns", "pids", ours.name), "")
     theirs.down()
 
 
