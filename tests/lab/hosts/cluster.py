@@ -133,8 +133,9 @@ class Cluster:
                 f"  ControlPath {self.folder}/{name}/ssh",
                 f"  IdentityFile {self.images[host.release]}/id_lab",
             ]
-        lines += ["Host *", "  User root", "  ControlMaster auto", "  ControlPersist 60", "  ConnectTimeout 10"]
+        lines += ["Host *", "  User root", "  ControlMaster auto", "  ControlPersist 60", "  ConnectTimeout 60"]
         lines += [
+            "  ServerAliveInterval 100",  # a command on a host that has ended must not wait for ever
             "  IdentitiesOnly yes",
             "  StrictHostKeyChecking no",
             "  UserKnownHostsFile /dev/null",

@@ -45,7 +45,11 @@ class Play:
             command += ["-i", f"{cluster.folder}/inventory.ini"]
         # How long a change is watched, and waits for a slow controller, is tested in test_safe_change.py.
         variables = {"director_watch": 8, "director_confirm_within": 90, **variables}
-        settings = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_SSH_ARGS": f"-F {cluster.folder}/ssh_config"}
+        settings = {
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_TIMEOUT": "60",
+            "ANSIBLE_SSH_ARGS": f"-F {cluster.folder}/ssh_config",
+        }
         done = subprocess.run(
             cluster.inside([*command, "-e", json.dumps(variables)]),
             cwd=ROOT, env=dict(os.environ, **settings), capture_output=True, text=True, check=False,

@@ -37,7 +37,7 @@ FILES = "find /etc/systemd /etc/lvs-cluster /var/lib/lvs-cluster 2>/dev/null | s
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    made = Cluster.up(tmp_path_factory.mktemp("unit") / "lab", ONE, ttl=300)
+    made = Cluster.up(tmp_path_factory.mktemp("unit") / "lab", ONE)
     program = base64.b64encode(NFT.encode()).decode()
     made.ssh("d1", f"echo {program} | base64 -d >/usr/sbin/nft; systemctl start nftables")
     yield made

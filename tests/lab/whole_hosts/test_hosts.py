@@ -36,7 +36,7 @@ cluster = Cluster.up(Path(sys.argv[2]), Topology(hosts=(HostSpec("h3", (("lan", 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     links = os.listdir("/sys/class/net")
-    made = Cluster.up(tmp_path_factory.mktemp("hosts") / "lab", TWO, ttl=300)
+    made = Cluster.up(tmp_path_factory.mktemp("hosts") / "lab", TWO)
     assert os.listdir("/sys/class/net") == links
     yield made
     made.down()
