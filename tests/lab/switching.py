@@ -88,8 +88,18 @@ class Pair:
         director.program = director.start("keepalived", "-n", "-l", "-f", director.conf, *pids, log=f"{run}/log")
 
     def wait_settled(self) -> None:
-        """Until d1 is master and all servers are in both tables."""
+        """Until d1 is master, all servers are in both tables, and each agent's VRRP runs: it starts after the table."""
+        for name in (name for name, engine in self.engines.items() if engine == "agent"):
+            assert wait(lambda name=name: self.knows_master(name), 40, 0.1) is not None, self.directors[name].log()
         assert wait(self.settled, 40, 0.1) is not None, [d.log()[-2000:] for d in self.directors.values()]
+
+    def knows_master(self, name: str) -> bool:
+        """Whether the agent there is master, or has heard one."""
+        try:
+            instance = self.status(name)["vrrp"]["instances"]["VI_1"]
+        except (OSError, KeyError, TypeError):
+            return False
+        return instance["state"] == "MASTER" or bool(instance["master"])
 
     def settled(self, master: str = "d1") -> bool:
         """That one alone has the VIP, and both have full tables."""
@@ -118,7 +128,7 @@ class Pair:
             answer = {"ok": True}
         took = time.monotonic() - begin
         time.sleep(0.8)
-        assert wait(lambda: [n for n, d in self.directors.items() if holds(d)] == [to], 5) is not None
+        assert wait(lambda: [n for n, d in self.directors.items() if holds(d)] == [to], 5) is not None, answer
         figures = load.stop()
         switch = [pause for end, pause in figures.pop("pauses") if begin <= end <= begin + took + 0.3]
         return {**figures, "switch": max(switch, default=0.005), "took": round(took, 3), "answer": answer}
