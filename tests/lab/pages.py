@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 ROOT = Path(__file__).parents[2]
 SITE = ROOT / "docs"
+HOWTO = SITE / "howto"
 FENCE = re.compile(r"^( *)(`{3,})(.*?)\n(.*?)^\1\2$", re.MULTILINE | re.DOTALL)
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
@@ -48,6 +49,18 @@ def commands(path):
     return [line.split("  # ")[0].strip() for line in text.replace("\\\n", " ").splitlines() if line.strip()]
 
 
+def shown(page, start):
+    """The first block of a how-to page that begins so."""
+    return next(block.text for block in blocks(HOWTO / f"{page}.md") if block.text.startswith(start))
+
+
+def typed(page, *words):
+    """The commands of a how-to page that have all these words; there is at least one."""
+    found = [line for line in commands(HOWTO / f"{page}.md") if all(word in line for word in words)]
+    assert found, f"{page}.md has no command with {words}"
+    return found
+
+
 def archive(folder):
     """The collection's archive, built from this checkout."""
     done = subprocess.run(
@@ -68,12 +81,14 @@ class User:
         (self.folder / "group_vars").mkdir(parents=True)
         # On a busy machine the controller's word comes late; that wait is tested in test_safe_change.py.
         (self.folder / "group_vars" / "directors.yml").write_text("director_confirm_within: 90\n")
-        wrapper = home / "bin" / "ssh"
-        wrapper.write_text(f'#!/bin/sh\nexec /usr/bin/ssh -F {cluster.folder}/ssh_config "$@"\n')
-        wrapper.chmod(0o755)
+        programs = {name: f"/usr/bin/{name} -F {cluster.folder}/ssh_config" for name in ("ssh", "scp", "sftp")}
+        programs["lvs-agent"] = f"env PYTHONPATH={ROOT}/agent:{ROOT}/.ansible/collections {sys.executable} -m lvs_agent"
+        for name, command in programs.items():
+            (home / "bin" / name).write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+            (home / "bin" / name).chmod(0o755)
         kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE", "PYTHON"))}
         path = f"{home}/bin:{Path(sys.executable).parent}:{os.environ['PATH']}"
-        self.environment = {**kept, "HOME": str(home), "PATH": path, "ANSIBLE_NOCOLOR": "1"}
+        self.environment = {**kept, "HOME": str(home), "PATH": path, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_TIMEOUT": "60"}
 
     def paste(self, path):
         """Write the files of a page."""
@@ -97,6 +112,15 @@ class User:
         (command,) = [line for line in commands(path) if line.startswith("ansible-galaxy collection install")]
         assert " lvs.cluster " in command
         self.type(command.replace(" lvs.cluster ", f" {source} "))
+
+
+def installed(cluster, home, inventory):
+    """A user with the collection, the manual's ansible.cfg, and this inventory.yml."""
+    user = User(cluster, home)
+    user.install(SITE / "quickstart.md", archive(home))
+    (user.folder / "ansible.cfg").write_text(shown("fleets", "# ansible.cfg"))
+    (user.folder / "inventory.yml").write_text(inventory)
+    return user
 
 
 def changes(output):

@@ -22,17 +22,17 @@ import sys
 import time
 from dataclasses import asdict
 from pathlib import Path
-from typing import Dict, List, Sequence, Tuple
+from typing import Dict, List, Sequence
 
+from kernels import qemu, user_mode_linux
 from program import Program
-from topology import DEMO, HostSpec, Topology, mac, network
+from topology import DEMO, HostSpec, Topology, network
 
 HERE = Path(__file__).resolve().parent
 JAIL = HERE.parent / "uml" / "uml-jail"
-MODULES = "/usr/lib/uml/modules"
 TTL = 3600  # s, after which a forgotten cluster ends by itself
 PATH_LIMIT = 70  # characters of a cluster's folder: a Unix socket's path has 108, ssh adds 17 to a shared connection's
-BOOT_LIMIT = 120  # s from power on to sshd's banner
+BOOT_LIMIT = 400  # s from power on to sshd's banner
 
 ASK_BANNER = """
 import socket, sys
@@ -54,15 +54,6 @@ def image(release: str) -> Path:
     return Path(done.stdout.strip())
 
 
-def kernel(image: Path) -> Tuple[List[str], str]:
-    """How the kernel of an image is started, and where its modules are: its own one, or this machine's."""
-    own = image / "kernel"
-    if own.is_dir():  # its loader is in the present folder, see build-image
-        return ["env", "-C", str(own), f"LD_LIBRARY_PATH={own}", "./linux.uml"], f"{own}/modules"
-    asked = subprocess.run(["linux.uml", "--version"], check=True, stdout=subprocess.PIPE, text=True)
-    return ["linux.uml"], f"{MODULES}/{asked.stdout.strip()}"
-
-
 class Cluster:
     """A cluster in its folder; made by `Cluster.up`, found again by `Cluster(folder)`."""
 
@@ -79,8 +70,7 @@ class Cluster:
         self.memory: str = state["memory"]
         self.tied: bool = state["tied"]
         self.hosts = {
-            host["name"]: HostSpec(host["name"], tuple((net[0], net[1]) for net in host["nets"]), host["release"])
-            for host in state["hosts"]
+            host["name"]: HostSpec(**{**host, "nets": tuple(map(tuple, host["nets"]))}) for host in state["hosts"]
         }
 
     @classmethod
@@ -196,35 +186,11 @@ class Cluster:
         if self._program(host.name).runs():
             raise LabError(f"{host.name} is running already")
         image = self.images[host.release]
-        program, modules = kernel(image)
-        devices = [
-            # The MAC address follows from the address: a host that comes back is the same one.
-            f"vec{i}:transport=tap,ifname={host.name}-{i},depth=128,gro=1,mac=02:00:{mac(address)}"
-            for i, (_, address) in enumerate(host.nets)
-        ]
-        nets = ",".join(f"eth{i}={address}" for i, (_, address) in enumerate(host.nets))
         left = str(max(1, int(self.ends - time.time())))
         command = [*tie(self.tied), *self.inside(["setsid", "timeout", "-s", "KILL", left]), *tie(True)]
         command += ["unshare", "--mount", "--pid", "--fork", "--kill-child=KILL", "--propagation", "private"]
-        command += [str(JAIL), str(folder), *program, f"mem={self.memory}"]
-        command += [
-            f"ubd0={folder}/disk.cow,{image}/disk.ext4",
-            "root=/dev/ubda",
-            "rw",
-            "init=/usr/sbin/host-init",
-        ]
-        command += [f"LAB_NAME={host.name}", f"LAB_NET={nets}", f"LAB_MODULES={modules}", *devices]
-        command += [
-            f"uml_dir={folder}/",
-            "umid=g",
-            "con=null",
-            "con0=null,fd:1",
-            "ssl=null",
-            "console=tty0",
-            "quiet",
-            "selinux=0",
-        ]
-        command += ["panic=1", "noreboot", "systemd.show_status=0", "systemd.log_level=warning"]
+        command += [str(JAIL), str(folder)]
+        command += qemu(host, folder, image) if host.qemu else user_mode_linux(host, folder, image, self.memory)
         with open(folder / "console.log", "ab") as log:
             started = Program.start(command, log)
         (folder / "program").write_text(json.dumps([started.pid, started.began]))

@@ -18,12 +18,14 @@ def usual_release() -> str:
 class HostSpec:
     """A host: its name, and for eth0, eth1, ... the bridge and the address with prefix length. ssh uses eth0's.
 
-    release: of Debian, bookworm or trixie.
+    release: of Debian, bookworm or trixie. qemu: with Debian 12's kernel for virtual machines instead of User Mode
+    Linux; it has all families of nftables, and is slower.
     """
 
     name: str
     nets: Tuple[Tuple[str, str], ...]
     release: str = field(default_factory=usual_release)
+    qemu: bool = False
 
     @property
     def address(self) -> str:

@@ -3,7 +3,7 @@
 """The how-to pages as pasted, from an installed archive, on the addresses that they show: `make plays`.
 
 Tests follow one another. Drills have tests of their own, where the host that probes is named.
-shared-address.md is not here: the guests' kernels lack the nftables family arp (see tests/lab/vrrp/test_sharing.py).
+Other pages: test_switch.py, test_page_molecule.py, test_page_shared_address.py, and announce/test_site_announce.py.
 """
 
 from __future__ import annotations
@@ -12,11 +12,11 @@ import pages
 import pytest
 from cluster import Cluster
 from netns import becomes, wait
+from pages import HOWTO, shown, typed
 from topology import HostSpec, Topology, mixed
 
 pytestmark = pytest.mark.hosts
 
-HOWTO = pages.SITE / "howto"
 SETTLED = 60  # s
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12}
 HOSTS = Topology(
@@ -63,17 +63,7 @@ def cluster(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def user(cluster, tmp_path_factory):
-    home = tmp_path_factory.mktemp("user")
-    made = pages.User(cluster, home)
-    made.install(pages.SITE / "quickstart.md", pages.archive(home))
-    (made.folder / "ansible.cfg").write_text(shown("fleets", "# ansible.cfg"))
-    (made.folder / "inventory.yml").write_text(INVENTORY)
-    return made
-
-
-def shown(page, start):
-    """The first block of a page that begins so."""
-    return next(block.text for block in pages.blocks(HOWTO / f"{page}.md") if block.text.startswith(start))
+    return pages.installed(cluster, tmp_path_factory.mktemp("user"), INVENTORY)
 
 
 def play(user, page):
@@ -87,11 +77,6 @@ def serves(cluster, address, source):
     asked = f"for i in $(seq 20); do curl -s -m 1 --interface {source} http://{address}/ || exit 1; echo; done"
     done = cluster.run(["sh", "-c", asked], check=False)
     return set(done.stdout.split()) if done.returncode == 0 else set()
-
-
-def typed(name, *words):
-    """A page's commands that have all these words."""
-    return [line for line in pages.commands(HOWTO / f"{name}.md") if all(word in line for word in words)]
 
 
 @pytest.mark.parametrize("page", ["secrets", "connections"])
