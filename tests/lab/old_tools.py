@@ -122,6 +122,27 @@ def direct_routing(cluster):
     )
 
 
+ALONE = """\
+checktimeout=10
+checkinterval=2
+virtual=10.9.0.80:80
+\treal=10.9.0.11:80 gate 10
+\treal=10.9.0.12:80 gate 20
+\tscheduler=wrr
+\tpersistent=3600
+\tprotocol=tcp
+\tchecktype=connect
+"""
+
+
+def ldirectord_alone(cluster):
+    """The same table as `direct_routing` makes, by ldirectord as a service of its own."""
+    install(cluster, "d1")
+    direct_routing(cluster)
+    write(cluster, "d1", "/etc/ha.d/ldirectord.cf", ALONE)
+    cluster.ssh("d1", "rm /etc/ipvsadm.rules; ipvsadm -C; mkdir -p /var/lock/subsys; systemctl enable --now ldirectord")
+
+
 def table(cluster, name="d1"):
     return cluster.ssh(name, "ipvsadm -S -n").stdout
 
@@ -143,23 +164,6 @@ class Asked:
         self.program.wait()
         self.figures = json.loads(self.file.read_text())
         self.figures.pop("pauses")
-
-
-def _play(cluster, name, inventory, *arguments):
-    words = [sys.executable, "-m", "ansible", "playbook", "-i", inventory, str(ROOT / "playbooks" / name), *arguments]
-    done = cluster.run(["env", "-C", str(ROOT), "ANSIBLE_NOCOLOR=1", *words], check=False)
-    return done.stdout + done.stderr, done.returncode == 0
-
-
-def adopt(cluster, folder):
-    """(what lvs.cluster.adopt printed, whether it succeeded, the folder that it wrote)."""
-    return (*_play(cluster, "adopt.yml", f"{cluster.folder}/inventory.ini", "-e", f"adopt_dest={folder}"), folder)
-
-
-def site(cluster, folder, *arguments):
-    """(what the site play printed with the adopted inventory alone, whether it succeeded)."""
-    told, good = _play(cluster, "site.yml", f"{folder}/inventory.yml", "--diff", *arguments)
-    return told if good else told + cluster.ssh("d1", "journalctl -n 150", check=False).stdout, good
 
 
 GET_DR = ["curl", "-s", "-m", "2", "http://10.9.0.80/"]

@@ -52,7 +52,8 @@ def qemu(host: HostSpec, folder: Path, image: Path) -> List[str]:
         subprocess.run(create, check=True)
     command = ["qemu-system-x86_64", "-accel", "tcg", "-m", "512M", "-nodefaults", "-no-reboot", "-display", "none"]
     command += ["-serial", "stdio", "-kernel", f"{QEMU}/vmlinuz", "-device", "nvme,serial=lab"]
-    for i, drive in enumerate((f"{disk},cache=unsafe", f"{QEMU}/modules.ext4,format=raw,readonly=on"), 1):
+    unlocked = "backing.file.locking=off"  # User Mode Linux locks the image in its own way
+    for i, drive in enumerate((f"{disk},cache=unsafe,{unlocked}", f"{QEMU}/modules.ext4,format=raw,readonly=on"), 1):
         command += ["-drive", f"if=none,id=disk{i},file={drive}", "-device", f"nvme-ns,drive=disk{i},nsid={i}"]
     for i, (_, address) in enumerate(host.nets):
         command += ["-netdev", f"tap,id=net{i},ifname={host.name}-{i},script=no,downscript=no,vnet_hdr=off"]

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The how-to pages as pasted, from an installed archive, on the addresses that they show: `make plays`.
 
-Tests follow one another. Drills have tests of their own, where the host that probes is named.
+Tests follow one another.
 Other pages: test_switch.py, test_page_molecule.py, test_page_shared_address.py, and announce/test_site_announce.py.
 """
 
@@ -45,6 +45,9 @@ real_servers:
   hosts:
     r1: {ansible_host: 192.0.2.11, lvs_address: [192.0.2.11, 10.0.0.11]}
     r2: {ansible_host: 192.0.2.12, lvs_address: [192.0.2.12, 10.0.0.12]}
+clients:
+  hosts:
+    client1: {ansible_connection: local}
 """
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
@@ -99,6 +102,37 @@ def test_the_cluster_of_a_page_serves(cluster, user, page):
         assert found is not None, address
 
 
+def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, user):
+    files = {
+        "site.yml": shown("fleets", "# site.yml"),
+        "group_vars/all.yml": shown("dr", "lvs_cluster:"),
+        "scripts.yml": shown("fleets", "# group_vars/directors.yml"),
+        "files/check-uplink.sh": "#!/bin/sh\necho check\n",
+        "files/notify.sh": "#!/bin/sh\necho notify\n",
+        "roles/shop/tasks/main.yml": "[]",
+    }
+    for name, text in files.items():
+        (user.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (user.folder / name).write_text(text)
+    user.type("ansible-playbook -i inventory.yml site.yml -e @scripts.yml")
+    for name in ("d1", "d2"):
+        said = cluster.ssh(name, "/etc/keepalived/check-uplink.sh; /usr/local/libexec/lvs/notify.sh").stdout
+        assert said == "check\nnotify\n"
+    becomes(lambda: serves(cluster, "192.0.2.80", NEAR), {"r1", "r2"}, SETTLED)
+
+
+def test_the_drills_of_the_page_run(cluster, user):
+    (user.folder / "game-day.yml").write_text(shown("operate", "# game-day.yml"))
+    single, plan = typed("operate", "lvs.cluster.drill")
+    user.type(single)
+    # Without a terminal nobody is asked. The page's limits are for real hosts.
+    print(user.type(f"{plan} -e drill_confirmed_by=network,on-call -e drill_max_blackout=60 -e drill_max_lost=100000"))
+    assert len(list(user.folder.glob("drill-reports/game-day-*/report.html"))) == 1
+    user.type(*typed("operate", "lvs.cluster.segment"))
+    becomes(lambda: serves(cluster, "192.0.2.80", NEAR), {"r1", "r2"}, SETTLED)
+    user.type("rm -r drill-reports")
+
+
 def test_the_commands_after_an_incident_work(cluster, user):
     for line in typed("at-night", "lvs-agent"):
         assert "MASTER" in cluster.ssh("d1", line).stdout
@@ -132,6 +166,21 @@ def test_a_day_s_commands_work(cluster, user):
             cluster.ssh("d1", line)
     assert serves(cluster, "192.0.2.80", NEAR)
     user.type(f"{SITE} -e director_state=absent -e real_server_state=absent")
+
+
+def test_the_file_of_a_role_becomes_a_description(cluster, user):
+    (user.folder / "group_vars/all.yml").unlink(missing_ok=True)
+    usual = (user.folder / "group_vars/directors.yml").read_text()
+    (text,) = [each.text for each in pages.blocks(HOWTO / "from-keepalived.md") if each.caption.endswith(".j2")]
+    for name, priority in (("d1", "150"), ("d2", "100")):
+        there = text.replace("{{ vrrp_priority }}", priority)
+        cluster.ssh(name, f"cat >/etc/keepalived/keepalived.conf <<'X'\n{there}X")
+    convert, compare = typed("from-a-role")
+    assert "priority 150 is left out" in user.type(convert, check=False)
+    said = user.type(compare)
+    (user.folder / "group_vars/directors.yml").write_text(usual)
+    assert "what the file means" in said
+    assert "priority 150" in cluster.ssh("d1", "cat /etc/keepalived/keepalived.conf").stdout
 
 
 def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):

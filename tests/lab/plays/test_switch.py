@@ -2,16 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Clusters as handbooks make them, adopted and switched to the agent while clients ask: `make plays`.
 
-A pair with heartbeat, ipfail and ldirectord by NAT; a table of ipvsadm by DR with scripts for lo:0. The steps are those of
-the manual's pages.
+A pair with heartbeat, ipfail and ldirectord by NAT; ldirectord alone, and a table of ipvsadm, by DR with scripts for lo:0.
+The commands are read from the manual's pages, and typed by a user who has installed the collection.
 """
 
 from __future__ import annotations
 
 import old_tools
+import pages
 import plays
 import pytest
-from netns import wait
+from netns import becomes, wait
+from pages import typed
 
 pytestmark = pytest.mark.hosts
 
@@ -20,22 +22,31 @@ def lines(cluster, name="d1"):
     return sorted(old_tools.table(cluster, name).splitlines())
 
 
+def adopt(cluster, home):
+    """(a user who has adopted the cluster, what the play printed)."""
+    user = pages.installed(cluster, home, "")
+    (user.folder / "hosts").write_text((cluster.folder / "inventory.ini").read_text())
+    (line,) = typed("adopt", "ansible-playbook")
+    said = user.type(line)
+    user.type("cp -n group_vars/directors.yml adopted/group_vars/")
+    return user, said
+
+
 def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
-    cluster = plays.up(tmp_path / "lab", 1500, ("d1", "r1", "r2"))
+    cluster = plays.up(tmp_path / "lab", 3600, ("d1", "r1", "r2"))
     try:
         old_tools.direct_routing(cluster)
         assert wait(lambda: cluster.run(old_tools.GET_DR, check=False).stdout in ("r1", "r2"), old_tools.READY, 0.5)
         before = lines(cluster)
         assert before == sorted(old_tools.TABLE.splitlines())
 
-        told, good, folder = old_tools.adopt(cluster, tmp_path / "adopted")
-        assert good, told
+        user, told = adopt(cluster, tmp_path / "user")
         assert "r1: /etc/rc.local:2 has 10.9.0.80, which is on lo" in told
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
-            told, good = old_tools.site(cluster, folder)
-            assert good, told
+            user.type(*typed("from-ipvsadm", "ansible-playbook"))
+            cluster.ssh("d1", *typed("from-ipvsadm", "systemctl"))
         print(f"ipvsadm by DR: {asked.figures}")
         assert asked.figures["failed"] == {}
         assert lines(cluster) == before
@@ -45,32 +56,57 @@ def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
         cluster.down()
 
 
+def test_ldirectord_alone_and_the_way_back(tmp_path):
+    cluster = plays.up(tmp_path / "lab", 3600, ("d1", "r1", "r2"))
+    try:
+        old_tools.ldirectord_alone(cluster)
+        before = sorted(old_tools.TABLE.splitlines())
+        becomes(lambda: lines(cluster), before, old_tools.READY)
+        user, _told = adopt(cluster, tmp_path / "user")
+
+        with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
+            for line in typed("from-ldirectord", "systemctl"):
+                cluster.ssh("d1", line)
+            user.type(*typed("from-ldirectord", "ansible-playbook"))
+        print(f"ldirectord by DR: {asked.figures}")
+        assert asked.figures["failed"] == {}
+        assert lines(cluster) == before
+        proof = cluster.ssh("d1", *typed("from-ldirectord", "--prove")).stdout
+        assert "the kernel's table is what the result makes" in proof
+
+        user.type(typed("from-ldirectord", "ansible-playbook")[0] + " -e director_state=absent")
+        cluster.ssh("d1", "systemctl enable --now ldirectord")
+        becomes(lambda: lines(cluster), before, old_tools.READY)
+        assert cluster.run(old_tools.GET_DR).stdout in ("r1", "r2")
+    finally:
+        cluster.down()
+
+
 def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
-    cluster = plays.up(tmp_path / "lab", 2400)
+    cluster = plays.up(tmp_path / "lab", 3600)
     try:
         old_tools.heartbeat_pair(cluster)
         assert wait(lambda: lines(cluster)[1:] and old_tools.served(cluster) == {"r1", "r2"}, 2 * old_tools.READY, 1)
         before = lines(cluster)
 
-        told, good, folder = old_tools.adopt(cluster, tmp_path / "adopted")
-        assert good, told
+        user, _told = adopt(cluster, tmp_path / "user")
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.81", tmp_path / "load.json") as asked:
-            cluster.ssh("d2", "systemctl disable --now heartbeat")
-            for address in ("10.9.0.81", "10.9.1.254"):
-                cluster.ssh("d1", f"ip address add {address}/32 dev lo")
-            cluster.ssh("d1", "systemctl disable heartbeat; systemctl kill --signal=KILL heartbeat")
-            told, good = old_tools.site(cluster, folder, "--limit", "d1,real_servers")
-            assert good, told
-            told, good = old_tools.site(cluster, folder)
-            assert good, told
-            for address in ("10.9.0.81", "10.9.1.254"):
-                cluster.ssh("d1", f"ip address delete {address}/32 dev lo")
+            for line in typed("from-heartbeat")[1:]:
+                for own in dict.fromkeys(line.replace("192.0.2.80", each) for each in ("10.9.0.81", "10.9.1.254")):
+                    user.type(own)
         print(f"heartbeat, ipfail and ldirectord by NAT: {asked.figures}")
         assert asked.figures["failed"] == {}
         assert lines(cluster) == before
         assert old_tools.served(cluster) == {"r1", "r2"}
+
+        conversions = [*typed("from-heartbeat", "convert"), *typed("from-ldirectord", "convert", ">")]
+        for line in conversions:  # their exit status is 1: with differences
+            said = cluster.ssh(
+                "d1", f"cd $(mktemp -d); mkdir group_vars; {line}; grep -r --exclude=saved .", check=False
+            )
+            assert "real_server" in said.stdout, f"{line}: {said.stderr}"
 
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl stop lab-web")

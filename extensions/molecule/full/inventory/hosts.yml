@@ -17,6 +17,7 @@ all:
     ansible_host: "{{ inventory_hostname }}{{ '' if inventory_hostname == 'localhost' else '.lab.invalid' }}"
     ansible_connection: "{{ 'local' if inventory_hostname == 'localhost' else 'ssh' }}"
     ansible_user: root
+    ansible_pipelining: true
     ansible_ssh_args: "-F {{ lab }}/ssh_config"
     ansible_python_interpreter: /usr/bin/python3
     # What the scenario starts on the real servers, and how it asks as a client.
