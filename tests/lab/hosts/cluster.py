@@ -29,7 +29,6 @@ from program import Program
 from topology import DEMO, HostSpec, Topology, network
 
 HERE = Path(__file__).resolve().parent
-JAIL = HERE.parent / "uml" / "uml-jail"
 TTL = 3600  # s, after which a forgotten cluster ends by itself
 PATH_LIMIT = 70  # characters of a cluster's folder: a Unix socket's path has 108, ssh adds 17 to a shared connection's
 BOOT_LIMIT = 400  # s from power on to sshd's banner
@@ -189,7 +188,6 @@ class Cluster:
         left = str(max(1, int(self.ends - time.time())))
         command = [*tie(self.tied), *self.inside(["setsid", "timeout", "-s", "KILL", left]), *tie(True)]
         command += ["unshare", "--mount", "--pid", "--fork", "--kill-child=KILL", "--propagation", "private"]
-        command += [str(JAIL), str(folder)]
         command += qemu(host, folder, image) if host.qemu else user_mode_linux(host, folder, image, self.memory)
         with open(folder / "console.log", "ab") as log:
             started = Program.start(command, log)

@@ -13,6 +13,7 @@ from typing import List
 
 from topology import HostSpec, mac
 
+JAIL = Path(__file__).resolve().parents[1] / "uml" / "uml-jail"
 MODULES = "/usr/lib/uml/modules"
 QEMU = Path(__file__).resolve().parents[3] / ".cache" / "qemu"
 """Where `tools/setup qemu` puts the kernel, and a disk with its modules."""
@@ -41,7 +42,7 @@ def user_mode_linux(host: HostSpec, folder: Path, image: Path, memory: str) -> L
         for i, (_, address) in enumerate(host.nets)
     ]
     command += [f"uml_dir={folder}/", "umid=g", "con=null", "con0=null,fd:1", "ssl=null", "console=tty0", "noreboot"]
-    return command + _settings(host)
+    return [str(JAIL), str(folder), *command, *_settings(host)]
 
 
 def qemu(host: HostSpec, folder: Path, image: Path) -> List[str]:

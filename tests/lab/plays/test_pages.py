@@ -133,6 +133,21 @@ def test_the_drills_of_the_page_run(cluster, user):
     user.type("rm -r drill-reports")
 
 
+def test_the_commands_for_piranha_convert_its_file_and_end_its_programs(cluster):
+    """No maintained system has piranha: `sleep` runs under the names of its programs."""
+    text = (
+        "primary = 192.0.2.1\nnetwork = direct\nvirtual web {\n active = 1\n address = 192.0.2.80 eth0:1\n port = 80\n"
+    )
+    text += " server one {\n  address = 192.0.2.11\n  active = 1\n }\n}\n"
+    convert, end = typed("from-piranha")
+    cluster.ssh("d1", f"mkdir -p /etc/sysconfig/ha; cat >/etc/sysconfig/ha/lvs.cf <<'X'\n{text}X")
+    said = cluster.ssh("d1", f"{convert}; rm -r /etc/sysconfig; lvs-agent check keepalived.conf && cat keepalived.conf")
+    assert "real_server 192.0.2.11 80" in said.stdout
+    cluster.ssh("d1", "for p in pulse lvsd nanny; do cp /bin/sleep /tmp/$p; systemd-run -p Type=exec /tmp/$p 900; done")
+    cluster.ssh("d1", end)
+    becomes(lambda: cluster.ssh("d1", "ps -o comm= -C pulse,lvsd,nanny", check=False).stdout, "")
+
+
 def test_the_commands_after_an_incident_work(cluster, user):
     for line in typed("at-night", "lvs-agent"):
         assert "MASTER" in cluster.ssh("d1", line).stdout

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 import pytest
 
@@ -57,6 +58,20 @@ def simulate(tmp_path, capsys):
 
 def rows(said) -> dict:
     return {row["virtual_server"]: row for row in json.loads(said.out)}
+
+
+def test_the_manual_s_example_prints_what_it_shows(tmp_path, monkeypatch, capsys):
+    page = (Path(__file__).parents[3] / "docs/howto/simulate.md").read_text(encoding="utf-8")
+    command, _, shown = page.split("```\n")[1].partition("\n")
+    servers = "".join(
+        f"real_server 192.0.2.{11 + n} 443 {{\nweight {w}\nTCP_CHECK {{\n}}\n}}\n" for n, w in enumerate((1, 1, 1, 2))
+    )
+    monkeypatch.chdir(tmp_path)
+    Path("keepalived.conf").write_text(
+        f"virtual_server 192.0.2.80 443 {{\nlvs_sched mh\nlvs_method DR\nprotocol TCP\n{servers}}}\n"
+    )
+    assert cli.main(command.split()[2:]) == 0
+    assert capsys.readouterr().out == shown
 
 
 def test_a_drained_server_gives_its_share_to_the_others(simulate):
