@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# For play_hosts.py: the least that a role of Ansible's own modules does for the same cluster. It checks nothing.
+# For play_*.py: the least that a role of Ansible's own modules does for the same cluster. It checks nothing.
 - name: Prepare the real servers
   hosts: real_servers
   gather_facts: false
