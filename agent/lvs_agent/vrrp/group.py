@@ -85,7 +85,7 @@ def step(members: Members, name: str, event: Union[Event, Regrouped], now: float
 def alone(router: Router, event: Event, now: float) -> Tuple[Router, Tuple[Effect, ...]]:
     """As `step`, for a router without a group."""
     after, effects = machine.step(router, event, now)
-    if WANTS_MASTER in effects:
+    if after.wants_master and WANTS_MASTER in effects:
         after, effects = machine.step(after, TakeOver(), now)
     return after, effects
 

@@ -161,6 +161,12 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
 def _heard_master(router: Router, event: AdvertReceived) -> Router:
     # RFC 9568 6.4.2: adopt the master's interval; RFC 3768: packet.parse accepts only our own interval
     interval = event.interval if router.settings.version == 3 else router.settings.advert_int
+    if (interval, event.source, event.priority) == (
+        router.active_adver_interval,
+        router.master,
+        router.master_priority,
+    ):
+        return router
     return replace(router, active_adver_interval=interval, master=event.source, master_priority=event.priority)
 
 

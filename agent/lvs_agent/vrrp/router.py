@@ -34,6 +34,8 @@ class State(enum.Enum):
     MASTER = "MASTER"
     FAULT = "FAULT"
 
+    __hash__ = object.__hash__  # that of Enum is written in Python, and each event looks up a state in the table
+
 
 @dataclass(frozen=True)
 class Settings:
@@ -127,7 +129,7 @@ if not TYPE_CHECKING:  # type checkers know the names and types of the fields fr
         all fields to __init__; each advert that is sent or received calls this.
         """
         changed = object.__new__(Router)
-        changed.__dict__.update(router.__dict__, **changes)
+        object.__setattr__(changed, "__dict__", {**router.__dict__, **changes})
         return changed
 
 

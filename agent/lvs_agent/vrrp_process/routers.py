@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import functools
 import logging
-import math
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional, Tuple, Union
 
@@ -20,6 +19,7 @@ from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink
 from ..plan import vrrp as plan_vrrp
 from ..vrrp import group, track
+from ..vrrp.batching import next_wake
 from ..vrrp.events import (
     AdvertReceived,
     Announce,
@@ -36,7 +36,7 @@ from ..vrrp.events import (
     Startup,
     TimerExpired,
 )
-from ..vrrp.router import State, wake_at
+from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
 from . import resuming, succession
 from .instance import VirtualRouter
@@ -57,9 +57,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
+_EXPIRED = TimerExpired()
 _FREQUENT = (TimerExpired, AdvertReceived)
-_STEPS = 128
-"""Adverts are sent at so many moments of an interval, so that one wake-up serves all that are due."""
 _GROUP_NOTICES = {State.MASTER: Notice.MASTER, State.BACKUP: Notice.BACKUP, State.FAULT: Notice.FAULT}
 _FEW, _A_SECOND = 200, 20_000
 """Up to _FEW tracked objects each verdict is handled at once; with more, _A_SECOND of them are handled per second."""
@@ -392,16 +391,19 @@ class Routers:
         if advert.priority < router.router.priority:
             self.returning.heard_lower(router.plan.name)
 
-    def _due(self, name: str, _now: float = 0.0) -> None:
+    def _due(self, name: str, ahead: float, now: float) -> None:
         router = self.routers.get(name)
         if router is None:
             return
-        router.late(self.loop.now())
+        if now < ahead:
+            self._deliver(name, _EXPIRED, ahead)
+            return
+        router.late(now)
         if router.router.state is State.BACKUP:
             # after a stall the master's adverts wait in the socket: read them before treating it as gone
             self.wires.read(router)
             group.rehearse({each: self.routers[each].router for each in self.members[name]}, name, self.loop.now())
-        self._deliver(name, TimerExpired())
+        self._deliver(name, _EXPIRED)
 
     def _deliver(self, name: str, event: Union[Event, group.Regrouped], now: Optional[float] = None) -> None:
         """Deliver one event to one router, with all consequences for its sync group."""
@@ -449,12 +451,8 @@ class Routers:
         return {each.name: each.members for each in self.plan.groups}
 
     def _wake(self, name: str) -> None:
-        router = self.routers[name].router
-        when = wake_at(router, self.loop.now())
-        if when is not None and router.state is State.MASTER:
-            step = router.settings.advert_int / _STEPS  # it divides the interval, which therefore stays the same
-            when = math.ceil(when / step) * step
-        self.loop.wake(("vrrp", name), when, functools.partial(self._due, name))
+        when, ahead = next_wake(self.routers[name].router, self.loop.now(), len(self.routers))
+        self.loop.wake(("vrrp", name), when, functools.partial(self._due, name, ahead))
 
     def _report(self) -> None:
         states = {name: router.router.state.value for name, router in self.routers.items()}
