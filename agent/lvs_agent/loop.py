@@ -17,11 +17,13 @@ import signal
 import socket
 import time
 from heapq import heappop, heappush
+from operator import itemgetter
 from typing import Callable, Dict, Hashable, List, Optional, Set, Tuple
 
 Due = Callable[[float], None]
 Ready = Callable[[int], None]
-Entry = Tuple[float, Due]
+Slot = Dict[Hashable, Tuple[float, Due, Hashable]]
+_when: Callable[[Tuple[float, Due, Hashable]], float] = itemgetter(0)
 
 SLOTS_PER_SECOND = 128
 """The resolution of the wheel. It limits the size of a slot, not the precision: the timerfd is set to the exact
@@ -55,46 +57,47 @@ class _Wheel:
     """
 
     def __init__(self) -> None:
-        self._deadlines: Dict[Hashable, Entry] = {}
-        self._slots: Dict[int, Dict[Hashable, None]] = {}
+        self._slot_of: Dict[Hashable, Slot] = {}
+        self._slots: Dict[int, Slot] = {}
         self._order: List[int] = []
         self._next: Optional[float] = None
         """The earliest deadline, cached; None if it has to be computed."""
 
     def set(self, key: Hashable, when: Optional[float], due: Due) -> None:
-        old = self._deadlines.pop(key, None)
-        if old is not None:
-            del self._slots[int(old[0] * SLOTS_PER_SECOND)][key]
-            if old[0] == self._next:
-                self._next = None
+        old = self._slot_of.pop(key, None)
+        if old is not None and old.pop(key)[0] == self._next:
+            self._next = None
         if when is None:
             return
         if self._next is not None and when < self._next:
             self._next = when
-        self._deadlines[key] = (when, due)
         number = int(when * SLOTS_PER_SECOND)
         slot = self._slots.get(number)
         if slot is None:
-            self._slots[number] = {key: None}
+            slot = self._slots[number] = {}
             heappush(self._order, number)
-        else:
-            slot[key] = None
+        slot[key] = (when, due, key)
+        self._slot_of[key] = slot
 
     def earliest(self) -> float:
         """The next deadline in seconds; infinity if there is none."""
         if self._next is None:
-            slot, deadlines = self._first(), self._deadlines
-            self._next = min([deadlines[key][0] for key in slot]) if slot else _NEVER
+            self._next = min(map(_when, self._first().values()), default=_NEVER)
         return self._next
 
-    def ripe(self, now: float, most: int) -> List[Tuple[Hashable, Entry]]:
-        """The reached deadlines of the first slot, earliest first, at most `most`. They stay until `take`."""
-        deadlines = self._deadlines
-        found = [(key, deadlines[key]) for key in self._first() if deadlines[key][0] <= now]
-        found.sort(key=_when)
-        return found[:most]
+    def serve(self, until: float, clock: Callable[[], float]) -> None:
+        """Call the deadlines of the first slot that are not after `until`, earliest first, at most MOST_DUE."""
+        slot = self._first()
+        for entry in sorted(slot.values(), key=_when)[:MOST_DUE]:
+            when, due, key = entry
+            if when > until:
+                return
+            if slot.get(key) is entry:  # an earlier callback may have cleared or replaced it
+                del slot[key], self._slot_of[key]
+                self._next = None
+                due(clock())
 
-    def _first(self) -> Dict[Hashable, None]:
+    def _first(self) -> Slot:
         order, slots = self._order, self._slots
         while order:
             slot = slots[order[0]]
@@ -102,18 +105,6 @@ class _Wheel:
                 return slot
             del slots[heappop(order)]
         return {}
-
-    def take(self, key: Hashable, entry: Entry) -> bool:
-        """Remove the deadline; False if it was cleared or replaced since `ripe`."""
-        if self._deadlines.get(key) is not entry:
-            return False
-        del self._deadlines[key], self._slots[int(entry[0] * SLOTS_PER_SECOND)][key]
-        self._next = None
-        return True
-
-
-def _when(item: Tuple[Hashable, Entry]) -> float:
-    return item[1][0]
 
 
 class Loop:
@@ -130,6 +121,9 @@ class Loop:
         self.wake = self._wheel.set
         """wake(key, when, due): set, replace or (when None) clear the one deadline of `key`; `due(now)` is called once
         when it is reached."""
+        self._afterwards: List[Callable[[], None]] = []
+        self.afterwards = self._afterwards.append
+        """afterwards(work): call `work()` once at the end of this iteration, for work that is cheaper in batches."""
         self._timer = _timerfd_create()
         self._armed = _NEVER
         self._running = False
@@ -182,7 +176,7 @@ class Loop:
     def turn(self, patience: Optional[float] = None) -> None:
         """Run one iteration, waiting at most `patience` seconds (None: until an event)."""
         earliest = self._wheel.earliest()
-        if earliest <= self.now():
+        if earliest <= self.now() or self._afterwards:
             patience = 0
         elif (
             earliest < self._armed
@@ -197,6 +191,8 @@ class Loop:
             elif fd not in self._forgotten:
                 self._ready[fd](bits)
         self._serve_due(looked)
+        while self._afterwards:
+            self._afterwards.pop(0)()
 
     def close(self) -> None:
         """Close the descriptors and restore Python's default signal handling."""
@@ -214,15 +210,10 @@ class Loop:
 
         For later ones the awaited event may have arrived already, so the descriptors are polled first.
         """
-        if looked < self._wheel.earliest():
-            return
-        ripe, clock = self._wheel.ripe(looked, MOST_DUE), self.now
-        if ripe and clock() - ripe[0][1][0] > self.lateness:
-            self.lateness = clock() - ripe[0][1][0]
-        for key, entry in ripe:
-            # An earlier callback may have cleared or replaced the deadline.
-            if self._wheel.take(key, entry):
-                entry[1](clock())
+        earliest = self._wheel.earliest()
+        if earliest <= looked:
+            self.lateness = max(self.lateness, self.now() - earliest)
+            self._wheel.serve(looked, self.now)
 
     def _arm(self, when: float) -> None:
         self._armed = when

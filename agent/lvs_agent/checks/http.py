@@ -12,7 +12,7 @@ from __future__ import annotations
 import hashlib
 import re
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING, Optional, Tuple
 
 from ..text import octets
@@ -162,4 +162,9 @@ def judge(url: Url, status: int, digest: str, body: bytes) -> Outcome:
     fault = url.match.fault(body) if url.match is not None else ""
     if fault:
         return Outcome(False, f"{url.path}: regex {fault}")
-    return Outcome(True, f"{url.path}: HTTP status code {status}")
+    return _success(url.path, status)
+
+
+@lru_cache(maxsize=256)
+def _success(path: str, status: int) -> Outcome:
+    return Outcome(True, f"{path}: HTTP status code {status}")

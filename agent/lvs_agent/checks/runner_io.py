@@ -31,7 +31,7 @@ from .script_io import ScriptTask
 from .simpletcp import SimpletcpCheck
 from .sip import SipCheck, SipStreamCheck
 from .smtp import SmtpCheck
-from .stream_io import StreamTask
+from .stream_io import Connecting, StreamTask
 from .task import Key, Last, Task
 from .tcp import ACCEPTED, TcpCheck
 from .track_file import FileCheck
@@ -83,6 +83,7 @@ class Runner:
         self._tasks: Dict[Key, Task] = {}
         self._contexts: Dict[Tls, ssl.SSLContext] = {}
         self._warned: Dict[Key, float] = {}
+        self.connecting = Connecting(loop)
         self.paths = Paths()
         self.texts = Texts()
 

@@ -113,7 +113,7 @@ def _after_good_url(schedule: Schedule, state: State, now: float) -> State:
     if not has_run:
         failures = schedule.retry
     hurry = schedule.fast_recovery and not (up and has_run)
-    return State(up, has_run, failures, step, None, now if hurry else now + schedule.delay_loop)
+    return _make_state((up, has_run, failures, step, None, now if hurry else now + schedule.delay_loop))
 
 
 def put_off(schedule: Schedule, state: State, now: float) -> State:

@@ -9,7 +9,7 @@ import errno
 import os
 import select
 import socket
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any, List, Optional
 
 from ..text import octets
 from .http import HttpCheck
@@ -19,6 +19,7 @@ from .task import Key, Task
 from .tcp import CONNECTED, TcpCheck
 
 if TYPE_CHECKING:
+    from ..loop import Loop
     from .endpoint import Endpoint
     from .runner_io import Runner
     from .scheduler import Schedule, State
@@ -91,8 +92,13 @@ class StreamTask(Task):
         self.started = now
         self.sock = sock
         self.limit = now + self.timeout
-        self.loop.watch(sock.fileno(), _EVENTS, self.ready)
-        self.loop.wake(self, self.limit, self.late)
+        self.runner.connecting.add(self)
+
+    def watch(self) -> None:
+        """Let the event loop report events of the socket and the time limit, unless the attempt is over."""
+        if self.sock is not None:
+            self.loop.watch(self.sock.fileno(), _EVENTS, self.ready)
+            self.loop.wake(self, self.limit, self.late)
 
     def ready(self, bits: int) -> None:
         """Handle an event of the socket. Events are edge-triggered, so everything available is processed."""
@@ -219,6 +225,35 @@ class StreamTask(Task):
             sock.close()
             self.sock = self.talk = None
             self.outbox = b""
+
+
+class Connecting:
+    """The attempts that started in this iteration of the loop.
+
+    With many checks, most servers have accepted by its end. One poll(2) finds them, and a TCP_CHECK of such a server
+    needs neither epoll nor a timer.
+    """
+
+    def __init__(self, loop: Loop) -> None:
+        self._loop = loop
+        self._tasks: List[StreamTask] = []
+
+    def add(self, task: StreamTask) -> None:
+        """Add a task that has started to connect."""
+        if not self._tasks:
+            self._loop.afterwards(self._continue)
+        self._tasks.append(task)
+
+    def _continue(self) -> None:
+        tasks = {task.sock.fileno(): task for task in self._tasks if task.sock is not None}
+        self._tasks.clear()
+        poll = select.poll()
+        for fd in tasks:
+            poll.register(fd, select.POLLOUT)
+        for fd, bits in poll.poll(0):  # poll's bits have the same values as epoll's
+            tasks[fd].ready(bits)
+        for task in tasks.values():
+            task.watch()
 
 
 def bind(sock: socket.SocketType, end: Endpoint, paths: Paths) -> None:

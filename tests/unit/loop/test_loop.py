@@ -35,6 +35,18 @@ def test_due_is_called_once_with_a_time_not_before_the_deadline(loop: Loop):
     assert seen[0] >= when
 
 
+def test_work_for_afterwards_follows_all_deadlines_of_the_iteration_once(loop: Loop):
+    seen, when = [], loop.now()
+    loop.wake("a", when, lambda _now: loop.afterwards(lambda: seen.append("afterwards")))
+    loop.wake("b", when, lambda _now: seen.append("b"))
+    loop.turn(0)
+    assert seen == ["b", "afterwards"]
+    loop.wake("waited", when + 30, lambda _now: seen.append("waited"))
+    loop.afterwards(lambda: seen.append("without an event"))
+    loop.turn()
+    assert seen[2:] == ["without an event"]
+
+
 def test_deadlines_are_served_in_their_order(loop: Loop):
     seen = []
     start = loop.now()
