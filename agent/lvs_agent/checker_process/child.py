@@ -293,6 +293,9 @@ class Checker:
         gone = {key for service in before.services.values() for key in service.keys}
         self._to_remove |= gone - self._own_keys()
         self._foreign -= self._to_remove
+        changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
+        if len(changed) <= len(self.states) // 10:  # comparing the whole table takes much longer
+            self._sync_services(changed)
         self._sync_table()
         self._slow_starting = {name for name, state in self.states.items() if state.rising}
         self._update_weights()

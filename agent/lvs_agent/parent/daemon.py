@@ -48,6 +48,8 @@ BECOME = -1
 """The result of `run` that tells the caller to exec the agent's program again in this process."""
 SOCKET_LOOK = 2.0
 """Seconds between two checks whether the control socket still exists."""
+PREPARE_AFTER = 1.0
+"""Seconds after a start or reload until the table for the next start is written, so that the children come first."""
 PAUSE = 0.2
 """Seconds to wait after an unhandled exception in the parent, because it may recur at once."""
 
@@ -100,7 +102,6 @@ class Parent:
         self.timetable.configure(self.life)
         gc.freeze()  # so that the garbage collector writes to no pages that the children share
         self._apply_roles()
-        self._prepare_table()
         gc.enable()
         self.handover.end_idle()
         period = systemd.watchdog_period()
@@ -165,6 +166,7 @@ class Parent:
             elif not wanted and child.wanted:
                 child.reload(self.config.document)  # so that it handles its parts as removed from the file
                 child.stop()
+        self.loop.wake("prepared table", self.loop.now() + PREPARE_AFTER, self._prepare_table)
         self.child_ready()
 
     def child_ready(self) -> None:
@@ -233,9 +235,9 @@ class Parent:
                 child.channel.abandon()
         self.loop.close()
 
-    def _prepare_table(self) -> None:
+    def _prepare_table(self, _now: float) -> None:
         """Write the table for the next start, in a process of its own: it takes time and memory with many servers."""
-        if self._callbacks.prepare_table is None or os.fork():
+        if self._callbacks.prepare_table is None or self.stopping or os.fork():
             return
         try:
             self.leave_in_child()
@@ -326,7 +328,6 @@ class Parent:
             self._show_name()
             self.timetable.configure(self.life)
             self._apply_roles()
-            self._prepare_table()
             log.info(events.RELOADED, self.options.file)
         self.child_ready()
         return list(config.rendered)
