@@ -81,7 +81,7 @@ def _prove(found: Conversion, node: str) -> int:
     except OSError as error:
         print(f"lvs-agent: the kernel's table cannot be read: {error.strerror or error}", file=sys.stderr)
         return UNREADABLE
-    planned = plan_checks.plan(document)
+    planned = plan_checks.plan(document, with_checks=False)
     named = {key for service in planned.services.values() for key in service.keys}
     lines = changes(document, have, Running(), planned)
     lines += [

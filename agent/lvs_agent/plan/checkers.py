@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import functools
 from dataclasses import fields, replace
-from typing import TYPE_CHECKING, Any, Dict, Iterator, NamedTuple, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
@@ -72,10 +72,14 @@ class Real(NamedTuple):
     mark: int = 0
 
 
-def checks_of(real: Real, service: str, server: str) -> Iterator[Tuple[CheckKey, Tuple[Schedule, Check]]]:
-    """The checks of one real_server with their schedules. service, server: the names for their keys."""
-    copies: Dict[Check, int] = {}
-    for declared in real.server.checks:
+def checks_of(
+    real: Real, service: str, server: str, schedules: Dict[int, Schedule]
+) -> Iterator[Tuple[CheckKey, Tuple[Schedule, Check]]]:
+    """The checks of one real_server with their schedules. service, server: the names for their keys. schedules: by the
+    position of the check, those that are known from a server with the same settings; the others are added.
+    """
+    earlier: List[Check] = []
+    for position, declared in enumerate(real.server.checks):
         if not isinstance(declared, RUN):
             continue
         if isinstance(declared, model.FileCheck):
@@ -87,12 +91,12 @@ def checks_of(real: Real, service: str, server: str) -> Iterator[Tuple[CheckKey,
             followed = BfdCheck(declared.name or "")
             yield CheckKey(service, server, followed), (_told(real, declared), followed)
             continue
-        schedule = _schedule(real, declared)
+        if position not in schedules:
+            schedules[position] = _schedule(real, declared)
         for part in _parts(declared):
             made = _check(real, declared, part)
-            copy = copies.get(made, 0)
-            copies[made] = copy + 1
-            yield CheckKey(service, server, made, copy), (schedule, made)
+            yield CheckKey(service, server, made, earlier.count(made)), (schedules[position], made)
+            earlier.append(made)
     agent = _agent(real)
     if agent is not None:
         pause = effective.agent_interval(real.block)

@@ -33,6 +33,7 @@ from ..ipvs import table as ipvs
 from ..pool import load, pool_state
 from . import paths as plan_paths
 from .checkers import HOLD, CheckKey, Real, checks_of, undone
+from .real_servers import with_shared
 from .services import forwarding, kernel_services, mark_family
 
 if TYPE_CHECKING:
@@ -98,13 +99,18 @@ class Plan:
 
 
 def plan(
-    document: model.Document, script_user: Optional[model.UserGroup] = None, before: Optional[Plan] = None
+    document: model.Document,
+    script_user: Optional[model.UserGroup] = None,
+    before: Optional[Plan] = None,
+    *,
+    with_checks: bool = True,
 ) -> Plan:
     """Make the plan. script_user: runs MISC_CHECK scripts that name no user (None: the daemon's own user).
 
-    before: the previous plan, whose results are reused for blocks that are still the same objects.
+    before: the previous plan, whose results are reused for blocks that are still the same objects. with_checks:
+    False plans only the table that results when all servers are up, which is faster.
     """
-    basis = (replace(document, virtual_servers=()), script_user)
+    basis = (replace(document, virtual_servers=()), script_user, with_checks)
     known = before.made if before is not None and before.basis == basis else {}
     made: Dict[str, Made] = {}
     services: Dict[str, Service] = {}
@@ -120,7 +126,7 @@ def plan(
         # with private services it is made again, because their marks depend on those already taken
         if found is None or found.service.block is not blocks[0] or found.service.paths:
             own_checks: Checks = {}
-            service = _service(document, blocks, name, own_checks, script_user, marks)
+            service = _service(document, blocks, name, own_checks if with_checks else None, script_user, marks)
             found = Made(service, own_checks) if service is not None else None
         if found is None:
             continue
@@ -258,7 +264,7 @@ def _service(
     document: model.Document,
     blocks: List[model.VirtualServer],
     name: str,
-    checks: Checks,
+    checks: Optional[Checks],
     script_user: Optional[model.UserGroup],
     marks: Set[int],
 ) -> Optional[Service]:
@@ -269,32 +275,25 @@ def _service(
     real_servers: Dict[str, model.RealServer] = {}
     servers: List[pool_state.Server] = []
     paths: List[ipvs.Entry] = []
-    for outer, real_server in ((each, real) for each in blocks for real in each.real_servers):
-        port = effective.real_server_port(block, real_server)
-        key = server_name(block, real_server.address, port)
+    for outer, real_server, shared in with_shared(blocks):
+        key = server_name(block, real_server.address, shared.port)
         if key in real_servers:
             continue
         real_servers[key] = real_server
         weight = effective.weight(outer, real_server)
-        destinations[key] = ipvs.Destination(
-            real_server.address,
-            port,
-            weight=weight,
-            upper=real_server.uthreshold or 0,
-            # without uthreshold it has no effect, and the kernel would refuse the server
-            lower=(real_server.lthreshold or 0) if real_server.uthreshold else 0,
-            **forwarding(effective.forwarding(outer, real_server)),
-        )
-        mark = plan_paths.mark(name, key, marks)
-        own = dict(checks_of(Real(document, outer, real_server, script_user, mark), name, key))
+        destinations[key] = ipvs.Destination(real_server.address, shared.port, weight=weight, **shared.destination)
+        if checks is None:
+            servers.append(pool_state.Server(key, weight, shared.inhibit))
+            continue
+        mark = plan_paths.mark(name, key, marks) if shared.data_path else 0
+        own = dict(checks_of(Real(document, outer, real_server, script_user, mark), name, key, shared.schedules))
         checks.update(own)
-        private = plan_paths.entries((check for _schedule, check in own.values()), mark, destinations[key])
-        if private:
+        if shared.data_path:
+            private = plan_paths.entries((check for _schedule, check in own.values()), mark, destinations[key])
             paths += private
             marks.update(entry.service.key.fwmark for entry in private)
-        alpha = frozenset(key for key, (schedule, _check) in own.items() if schedule.alpha) or pool_state.NONE
-        inhibit = effective.inhibit_on_failure(outer, real_server)
-        servers.append(pool_state.Server(key, weight, inhibit, frozenset(own), alpha))
+        alpha = frozenset([key for key, (schedule, _check) in own.items() if schedule.alpha]) or pool_state.NONE
+        servers.append(pool_state.Server(key, weight, shared.inhibit, frozenset(own), alpha))
     if not servers or not services:
         return None
     sorry = _sorry(block, destinations)
@@ -374,12 +373,16 @@ def unsupported(document: model.Document, path: str) -> List[Finding]:
         if item.init_file is not None and item.name not in made
     )
     for block in document.virtual_servers:
-        name = service_name(block)
+        sound = None
         for real_server in block.real_servers:
-            place = f"virtual_server {name}, real_server {real_server.address}"
+            settings = effective.settings(real_server)
+            if settings == sound:
+                continue
+            place = f"virtual_server {service_name(block)}, real_server {real_server.address}"
             real = Real(document, block, real_server, None)
-            for declared in real_server.checks:
-                findings += (_finding(path, ERROR, f"{place}: {text}") for text in undone(real, declared))
+            reasons = [text for declared in real_server.checks for text in undone(real, declared)]
+            findings += (_finding(path, ERROR, f"{place}: {text}") for text in reasons)
+            sound = sound if reasons else settings
     return findings
 
 

@@ -38,7 +38,8 @@ class Block(Kind):
                 raise InvalidValue(message, f'one word, or "{" ".join(words)}" in quotes', code="extra-name", word=2)
             return {"name": name}
         if self.head == ("address", "port"):
-            return check_extra(words, 2, dict(zip(self.head, read_address_port(words))))
+            address, port = read_address_port(words)
+            return check_extra(words, 2, {"address": address, "port": port})
         return _read_virtual_server(words)
 
     def write(self, value: Any) -> str:

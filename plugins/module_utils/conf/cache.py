@@ -23,7 +23,7 @@ from .positions import Positions
 from .reader import Known, Reader, made
 from .rule_context import Part, RuleContext, moved
 from .rules import run
-from .rules_lvs import REAL_RULES, SERVER_RULES
+from .rules_lvs import SERVER_RULES, real_servers_are_sound
 from .spec import BLOCK, Spec, spec
 from .tree import Builder
 from .words import split
@@ -150,7 +150,7 @@ class _Pieces:
             for server in servers:
                 for rule in SERVER_RULES:
                     rule(context, server)
-                _real_rules(context, server, server.real_servers)
+                real_servers_are_sound(context, server, server.real_servers)
             piece.found[()] = _self_contained(context.findings, context.left_out)
         self.servers.update(map(id, servers))
         self.findings += [moved(found, lines) for found in piece.found[()]]
@@ -198,7 +198,7 @@ class _Pieces:
             found = piece.found.get(around)
             if found is None:
                 context = RuleContext(model.Document(), lambda block, piece=piece: [_part(piece, block, 0)])  # type: ignore[misc]
-                _real_rules(context, server, piece.values.get("real_servers", ()))
+                real_servers_are_sound(context, server, piece.values.get("real_servers", ()))
                 piece.found.clear()
                 found = piece.found[around] = _self_contained(context.findings, context.left_out)
             self.findings += [moved(one, lines) for one in found]
@@ -222,12 +222,6 @@ def _self_contained(findings: list[Finding], left_out: Collection[Left] = ()) ->
     if left_out or any(_NAMES_LINE.search(f"{found.message} {found.help}") for found in findings):
         raise NotPieced
     return findings
-
-
-def _real_rules(context: RuleContext, server: model.VirtualServer, real_servers: Any) -> None:
-    for real in real_servers:
-        for rule in REAL_RULES:
-            rule(context, server, real)
 
 
 def _part(piece: Piece, block: int, lines: int) -> Part:

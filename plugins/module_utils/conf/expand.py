@@ -104,10 +104,10 @@ class Expander:
         if max(map(len, lines)) > LONGEST_LINE:
             long_lines = [(at, line[:60]) for at, line in enumerate(lines, 1) if len(line) > LONGEST_LINE]
             lines = [line if len(line) <= LONGEST_LINE else "" for line in lines]
-            text = "\n".join(lines)
-        start = self.places.add_file(name, lines)
+        quoted = list(lines) if long_lines else lines  # findings show the beginning of a line that is too long
+        start = self.places.add_file(name, quoted)
         for number, shown in long_lines:
-            lines[number - 1] = shown
+            quoted[number - 1] = shown
             message = f"the line is longer than {LONGEST_LINE} characters: keepalived ignores it"
             self.places.tolerated(start + number, "line-too-long", message, "make it several lines")
         self._files.append(name)
@@ -116,7 +116,7 @@ class Expander:
             for number, raw in enumerate(lines, start + 1):
                 self.line(raw, number)
         else:
-            self.builder.simple(text, start, self, lines)
+            self.builder.simple(lines, start, self)
         self._finish()
         self._files.pop()
 

@@ -69,6 +69,8 @@ class Declared:
     def __eq__(self, other: object) -> bool:
         if self.__class__ is not other.__class__:
             return NotImplemented
+        if self.__dict__ == other.__dict__:
+            return True
         return all(getattr(self, name) == getattr(other, name) for name in self.__dataclass_fields__)
 
     def __hash__(self) -> int:

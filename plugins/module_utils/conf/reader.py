@@ -220,7 +220,9 @@ class Reader:
         built = made(kind.block, head)
         self.kept.append(built)
         self.written[id(built)] = (node, inner)
-        lacking = [keyword for keyword in inner.required if head.get(keyword.attribute) is None] if self.whole else []
+        if not (inner.required and self.whole):
+            return built
+        lacking = [keyword for keyword in inner.required if head.get(keyword.attribute) is None]
         for keyword in lacking:
             if keyword.attribute not in head and not self.broken and not tried(inner, node, keyword):
                 title = " ".join(words)
@@ -236,7 +238,7 @@ class Reader:
             children = self._bare_names(entry, children, values)
         if entry.mode == MEMBERS:
             values["members"] = tuple(self._items(entry, _MEMBERS, children))
-        else:
+        elif children:
             self._block(spec(entry.kind.block), children, values)
 
     def _bare_names(self, entry: Entry, children: list[Node], values: dict[str, Any]) -> list[Node]:

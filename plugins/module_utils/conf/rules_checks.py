@@ -217,7 +217,7 @@ def _interrupts(context: RuleContext, what: str, check: model.Check, word: str =
     context.warning("interrupted-handshake", message, check, word, help_text="@lvs_agent MYSQL_CHECK, with a login")
 
 
-# rules for a single real server; their results depend only on its own keywords and those of its virtual server
+# rules for a single real server; they must not depend on its weight or address: see rules_lvs.REAL_RULES
 REAL_RULES = (
     timeouts_fit,
     checks_have_a_port,

@@ -16,6 +16,8 @@ from .rule_context import first_of_name
 from .rules_checks import REAL_RULES as CHECK_RULES
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from .rule_context import RuleContext
 
 _TCP_CHECKS = (
@@ -303,9 +305,25 @@ REAL_RULES = (
     ports_can_be_reached,
     families_of_servers_match,
     thresholds_fit,
-    servers_are_not_the_service,
     *CHECK_RULES,
 )
+"""Whether these find something depends only on the virtual server and on effective.settings of the real server."""
+
+
+def real_servers_are_sound(
+    context: RuleContext, server: model.VirtualServer, reals: Iterable[model.RealServer]
+) -> None:
+    """Apply all rules for single real servers."""
+    sound = None
+    for real in reals:
+        servers_are_not_the_service(context, server, real)
+        settings = effective.settings(real)
+        if settings != sound:
+            before = len(context.findings), len(context.left_out)
+            for rule in REAL_RULES:
+                rule(context, server, real)
+            if (len(context.findings), len(context.left_out)) == before:
+                sound = settings
 
 
 # rules for a single virtual server; their results depend only on that virtual server
@@ -327,9 +345,7 @@ def servers_are_sound(context: RuleContext) -> None:
             continue
         for rule in SERVER_RULES:
             rule(context, server)
-        for real in server.real_servers:
-            for real_rule in REAL_RULES:
-                real_rule(context, server, real)
+        real_servers_are_sound(context, server, server.real_servers)
 
 
 def addresses_are_no_sources(context: RuleContext) -> None:
@@ -338,8 +354,9 @@ def addresses_are_no_sources(context: RuleContext) -> None:
     on_servers = {
         server.address
         for server in context.document.virtual_servers
+        if server.address is not None and ":" in server.address
         for real in server.real_servers
-        if server.address is not None and ":" in server.address and effective.forwarding(server, real).method != "NAT"
+        if effective.forwarding(server, real).method != "NAT"
     }
     for instance in context.document.vrrp_instances if on_servers else ():
         for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):

@@ -13,6 +13,7 @@ column for a finding.
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Optional, Protocol
 
 if TYPE_CHECKING:
@@ -26,10 +27,16 @@ _DEEPEST = 32
 # Each part of the expression ends at the first character that it does not match, so matching takes linear time.
 _SIMPLE = re.compile(
     r"^(?![ \t]*(?:[@~]|include))([%-\[\]-z|~ \t]*)(?=[{}\r#!]|$)([{}]?)[ \t\r]*"
-    r"(?:(?<![^ \t\r\n{}])[#!].*|[#!](?=[ \t\r]|$).*)?$|^(.*)$",
-    re.MULTILINE,
+    r"(?:(?<![^ \t\r\n{}])[#!].*|[#!](?=[ \t\r]|$).*)?$"
 )
 Node = tuple[str, int, Optional[list[Any]]]
+
+
+@lru_cache(maxsize=128)  # a long file repeats most of its lines
+def _parts(line: str) -> tuple[str, str, bool]:
+    """(the words, the brace, whether it is not simple) of a line."""
+    found = _SIMPLE.match(line)
+    return ("", "", True) if found is None else (found[1].strip(), found[2], False)
 
 
 class LineReader(Protocol):
@@ -101,16 +108,13 @@ class Builder:
         message = f"keepalived {seen} this brace, unlike line {self.places.line(start)[1]}, where the block starts"
         self.places.error(brace, "agent-block", message, help_text)
 
-    def simple(self, text: str, file: int, others: LineReader, lines: list[str]) -> None:
+    def simple(self, lines: list[str], file: int, others: LineReader) -> None:
         """Process all lines of a file. `others` processes those that are not simple."""
-        number = file
-        for found in _SIMPLE.finditer(text):
-            words, brace, rest = found.groups("")
-            number += 1
+        for number, line in enumerate(lines, file + 1):
+            words, brace, rest = _parts(line)
             if rest or others.defining:
-                others.line(lines[number - file - 1], number)
+                others.line(line, number)
             elif brace:
-                words = words.strip()
                 if brace == "{":
                     if words:
                         children: list[Node] = []
@@ -130,5 +134,5 @@ class Builder:
                     if words:
                         self.level.append((words, number, None))
                     self.end(number)
-            elif words and not words.isspace():
-                self.level.append((words.strip(), number, None))
+            elif words:
+                self.level.append((words, number, None))

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of a real server's plan that depends neither on its address nor on its weight. Pure.
+
+It is computed once for consecutive servers with the same settings, which are most servers of a long file.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Dict, Iterator, Sequence, Tuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+
+from .services import forwarding
+
+if TYPE_CHECKING:
+    from ..checks.scheduler import Schedule
+
+
+class Shared:
+    """destination: keyword arguments for ipvs.table.Destination. schedules: filled by checkers.checks_of."""
+
+    def __init__(self, first: model.VirtualServer, block: model.VirtualServer, server: model.RealServer) -> None:
+        """first: the first virtual_server block of the service. block: the one that contains the server."""
+        self.port = effective.real_server_port(first, server)
+        self.destination: Dict[str, Any] = {
+            "upper": server.uthreshold or 0,
+            # without uthreshold it has no effect, and the kernel would refuse the server
+            "lower": (server.lthreshold or 0) if server.uthreshold else 0,
+            **forwarding(effective.forwarding(block, server)),
+        }
+        self.inhibit = effective.inhibit_on_failure(block, server)
+        parts = (part for check in server.checks for part in (check, *getattr(check, "hosts", ())))
+        self.data_path = any(getattr(part, "data_path", None) for part in parts)
+        self.schedules: Dict[int, Schedule] = {}
+
+
+def with_shared(
+    blocks: Sequence[model.VirtualServer],
+) -> Iterator[Tuple[model.VirtualServer, model.RealServer, Shared]]:
+    """The real servers of all blocks for one service, each with its block."""
+    for block in blocks:
+        previous = None
+        for server in block.real_servers:
+            settings = effective.settings(server)
+            if settings != previous:
+                previous, shared = settings, Shared(blocks[0], block, server)
+            yield block, server, shared
