@@ -169,7 +169,7 @@ def by_kernel(module: AnsibleModule, asked: plan.Asked) -> Dict[str, Any]:
     rows, record, held, state = table(), records_io.weights(), records_io.held(), module.params["state"]
     document = records_io.document(module.params["path"])
     pool_entries = list(hold.pool_entries(document)) if document else []
-    places = [*(seat.place for seat in pool_entries), *((row.service, row.destination) for row in rows)]
+    places = [*(entry.place for entry in pool_entries), *((row.service, row.destination) for row in rows)]
     places += [*map(plan.split, record), *((None, server) for one in held.values() for server in one.servers)]
     refuse_unknown(module, places, asked)
     mine = plan.concerned(rows, asked)
@@ -189,7 +189,7 @@ def by_kernel(module: AnsibleModule, asked: plan.Asked) -> Dict[str, Any]:
         module.fail_json(msg="\n".join(planned.refused))
     program = module.get_bin_path("ipvsadm", required=bool(planned.changes))  # type: ignore[no-untyped-call]
     if not module.check_mode:
-        servers = [seat.place[1] for seat in pool_entries if asked.means(seat.place[1], seat.place[0])]
+        servers = [entry.place[1] for entry in pool_entries if asked.means(entry.place[1], entry.place[0])]
         carry_out(module, program, planned, files, asked, servers)
     said = [
         *((plan.place(row), f"weight {row.weight}", f"weight {weight}") for row, weight in planned.changes),

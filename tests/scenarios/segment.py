@@ -33,7 +33,7 @@ def packed(text: str) -> bytes:
 
 
 @dataclass
-class PoolEntry:
+class Node:
     """One virtual router of one host on one segment, and what the world saw of it."""
 
     host: str
@@ -58,8 +58,8 @@ class World:
         self.delay = 0.001
         self.loss = 0.0
         self.random = random.Random(seed)
-        self.pool_entries: Dict[str, PoolEntry] = {}
-        self.groups: Dict[str, Tuple[str, ...]] = {}  # seat -> members of its sync group, itself at least
+        self.nodes: Dict[str, Node] = {}
+        self.groups: Dict[str, Tuple[str, ...]] = {}  # node -> members of its sync group, itself at least
         self.routers: Dict[str, Router] = {}
         self.islands: Optional[List[FrozenSet[str]]] = None  # hosts that can hear one another
         self.two_masters: Dict[str, float] = {}
@@ -72,13 +72,13 @@ class World:
 
     def add(self, name: str, settings: Settings) -> None:
         host, _, segment = name.partition(".")
-        self.pool_entries[name] = PoolEntry(host, segment, settings)
+        self.nodes[name] = Node(host, segment, settings)
         self.groups[name] = (name,)
 
     def sync(self, names: Tuple[str, ...]) -> None:
         for name in names:
             self.groups[name] = names
-            self.pool_entries[name].settings = replace(self.pool_entries[name].settings, sync=True)
+            self.nodes[name].settings = replace(self.nodes[name].settings, sync=True)
 
     def at(self, when: float, action: Callable[[], None]) -> None:
         heapq.heappush(self._queue, (when, next(self._count), action))
@@ -86,28 +86,28 @@ class World:
     # what can be done to it
 
     def start(self, name: str) -> None:
-        seat = self.pool_entries[name]
-        seat.alive = True
-        router = create(seat.settings)
-        self.routers[name] = router if seat.linked else replace(router, faults=frozenset({"link"}))
+        node = self.nodes[name]
+        node.alive = True
+        router = create(node.settings)
+        self.routers[name] = router if node.linked else replace(router, faults=frozenset({"link"}))
         self.give(name, Startup())
 
     def kill(self, name: str) -> None:
         """The host is gone: power cut."""
-        seat = self.pool_entries[name]
-        seat.alive, seat.paused = False, False
-        seat.waiting.clear()
-        seat.holding.clear()
-        seat.states.append((self.now, State.INIT))
+        node = self.nodes[name]
+        node.alive, node.paused = False, False
+        node.waiting.clear()
+        node.holding.clear()
+        node.states.append((self.now, State.INIT))
         self.routers.pop(name, None)
 
     def pause(self, name: str) -> None:
-        self.pool_entries[name].paused = True
+        self.nodes[name].paused = True
 
     def resume(self, name: str) -> None:
         """As the child does: what waits in the socket is heard before a late timer is believed."""
-        seat = self.pool_entries[name]
-        seat.paused, waiting, seat.waiting = False, seat.waiting, []
+        node = self.nodes[name]
+        node.paused, waiting, node.waiting = False, node.waiting, []
         for datagram in waiting:
             self._receive(name, datagram)
         if name in self.routers:
@@ -120,7 +120,7 @@ class World:
         changed, done = group.step(members, name, event, self.now)
         for each, router in changed.items():
             if router.state is not self.routers[each].state:
-                self.pool_entries[each].states.append((self.now, router.state))
+                self.nodes[each].states.append((self.now, router.state))
             self.routers[each] = router
             self._wake(each, router)
         for each, effect in done:
@@ -144,42 +144,42 @@ class World:
 
     def _due(self, name: str, when: float) -> None:
         router = self.routers.get(name)
-        if router is not None and wake_at(router) == when and not self.pool_entries[name].paused:
+        if router is not None and wake_at(router) == when and not self.nodes[name].paused:
             self.give(name, TimerExpired())
 
     def _execute(self, name: str, effect: Effect) -> None:
-        seat = self.pool_entries[name]
+        node = self.nodes[name]
         if isinstance(effect, SendAdvert):
-            seat.sent.append((self.now, effect.priority))
-            self._send(name, seat, effect.priority)
+            node.sent.append((self.now, effect.priority))
+            self._send(name, node, effect.priority)
         elif isinstance(effect, SetAddresses):
-            seat.holding.update(effect.addresses)
+            node.holding.update(effect.addresses)
         elif isinstance(effect, RemoveAddresses):
-            seat.holding.difference_update(effect.addresses)
+            node.holding.difference_update(effect.addresses)
         elif isinstance(effect, Announce):
-            seat.announced += [(self.now, len(effect.addresses))] * effect.repeat
+            node.announced += [(self.now, len(effect.addresses))] * effect.repeat
         elif isinstance(effect, Notify):
-            seat.notices.append((self.now, effect.notice.value))
+            node.notices.append((self.now, effect.notice.value))
 
-    def _send(self, name: str, seat: PoolEntry, priority: int) -> None:
-        if not seat.linked:
+    def _send(self, name: str, node: Node, priority: int) -> None:
+        if not node.linked:
             return
         datagram = self._sealed(name, _datagram(self.routers[name].settings, priority))
-        for other, listener in self.pool_entries.items():
-            if other == name or listener.segment != seat.segment or self.random.random() < self.loss:
+        for other, listener in self.nodes.items():
+            if other == name or listener.segment != node.segment or self.random.random() < self.loss:
                 continue
-            if self._hears(seat.host, listener.host):
+            if self._hears(node.host, listener.host):
                 self.at(self.now + self.delay, lambda other=other: self._receive(other, datagram))
 
     def _hears(self, one: str, other: str) -> bool:
         return self.islands is None or any({one, other} <= island for island in self.islands)
 
     def _receive(self, name: str, datagram: packet.Datagram) -> None:
-        seat, router = self.pool_entries[name], self.routers.get(name)
-        if router is None or not seat.linked:
+        node, router = self.nodes[name], self.routers.get(name)
+        if router is None or not node.linked:
             return
-        if seat.paused:
-            seat.waiting.append(datagram)
+        if node.paused:
+            node.waiting.append(datagram)
             return
         opened = self._opened(name, datagram)
         heard = opened and packet.parse(opened, _expect(router.settings))
@@ -198,15 +198,15 @@ class World:
 
     def _measure(self, until: float) -> None:
         """How long, at a stretch, hosts that hear one another had two masters, and a segment had none."""
-        for segment in {seat.segment for seat in self.pool_entries.values()}:
-            names = [name for name, seat in self.pool_entries.items() if seat.segment == segment]
+        for segment in {node.segment for node in self.nodes.values()}:
+            names = [name for name, node in self.nodes.items() if node.segment == segment]
             masters = [n for n in names if n in self.routers and self.routers[n].state is State.MASTER]
             pairs = itertools.combinations(masters, 2)
-            reach = (self._hears(self.pool_entries[a].host, self.pool_entries[b].host) for a, b in pairs)
-            rival = any(reach) and all(self.pool_entries[n].linked for n in masters)
+            reach = (self._hears(self.nodes[a].host, self.nodes[b].host) for a, b in pairs)
+            rival = any(reach) and all(self.nodes[n].linked for n in masters)
             self._stretch(self.two_masters, segment, rival, until)
             self._stretch(self.no_master, segment, not masters, until)
-            self._stretch(self.no_holder, segment, not any(self.pool_entries[n].holding for n in names), until)
+            self._stretch(self.no_holder, segment, not any(self.nodes[n].holding for n in names), until)
 
     def _stretch(self, worst: Dict[str, float], segment: str, bad: bool, until: float) -> None:
         running = f"{segment} running"

@@ -70,7 +70,7 @@ class Director:
         made.nodes = SimpleNamespace(
             since=self.world.now + nodes_io.LATELY, reached=lambda: self.world.reached[self.name], configure=len
         )
-        others = tuple((other, 1) for other in self.world.pool_entries if other != self.name)
+        others = tuple((other, 1) for other in self.world.nodes if other != self.name)
 
         def caller(_loop, place, *_rest):
             return SimpleNamespace(stream=self.stream(place[0], answers=False), anew=lambda: None)
@@ -86,7 +86,7 @@ class Director:
     def stream(self, name, *, answers):
         def send(body):
             other, world = self.world.hosts.get(name), self.world
-            if other and world._hears(self.name, name) and all(world.pool_entries[n].linked for n in (name, self.name)):
+            if other and world._hears(self.name, name) and all(world.nodes[n].linked for n in (name, self.name)):
                 back = other.stream(self.name, answers=True)
                 other.peers.loop.soon(lambda: other.peers._message(self.name, back, body, caller=answers))
 
@@ -129,13 +129,13 @@ class Linked(Faulty):
         return (4 if what == "no master" else 2) * interval + 0.1
 
     def fault(self, rng):
-        name = rng.choice(list(self.pool_entries))
+        name = rng.choice(list(self.nodes))
         faults = [self._heal, self._heal, lambda: self.reached.update({name: rng.randrange(3)})] * 2
         faults.append(lambda: self.reached.update(dict.fromkeys(self.reached, rng.randrange(3))))
-        faults.append(lambda: setattr(self, "islands", [frozenset({name}), frozenset(self.pool_entries) - {name}]))
+        faults.append(lambda: setattr(self, "islands", [frozenset({name}), frozenset(self.nodes) - {name}]))
         if name not in self.routers:
             faults += [lambda: self.start(name)] * 12
-        elif not self.pool_entries[name].linked:
+        elif not self.nodes[name].linked:
             faults += [lambda: self._link(name, True)] * 12
         else:
             faults += [lambda: self.kill(name), lambda: self._stop(name), lambda: self._link(name, False)]
@@ -165,7 +165,7 @@ def cluster(seed, count, *, preempt=True):
         own = {"name": name, "priority": 200 - 40 * number, "source": packed(f"192.0.2.{number}"), "linked": True}
         world.add(name, Settings(version=3, vrid=51, advert_int=1.0, addresses=("192.0.2.80",), preempt=preempt, **own))
         world.reached[name] = 2
-    for name in world.pool_entries:
+    for name in world.nodes:
         world.start(name)
     return world
 
@@ -190,7 +190,7 @@ def test_a_director_that_returns_without_its_gateway_never_takes_over():
     world.reached["d1"] = 1
     world.start("d1")
     world.run(120)
-    assert State.MASTER not in [state for _when, state in world.pool_entries["d1"].states]
+    assert State.MASTER not in [state for _when, state in world.nodes["d1"].states]
 
 
 def test_nobody_moves_when_all_lose_the_gateway():
@@ -200,4 +200,4 @@ def test_nobody_moves_when_all_lose_the_gateway():
     world.run(61)
     world.reached["d2"] = 0
     world.run(120)
-    assert [when for entry in world.pool_entries.values() for when, _state in entry.states if when > 60] == []
+    assert [when for entry in world.nodes.values() for when, _state in entry.states if when > 60] == []

@@ -79,14 +79,14 @@ class Faulty(World):
 
     def components(self) -> List[List[str]]:
         """Routers that run, are linked, not stalled, and hear one another."""
-        able = [n for n in self.routers if self.pool_entries[n].linked and not self.pool_entries[n].paused]
+        able = [n for n in self.routers if self.nodes[n].linked and not self.nodes[n].paused]
         able = [n for n in able if self.routers[n].state in (State.BACKUP, State.MASTER)]
         islands = self.islands or [frozenset(able)]
         return [
             found
             for island in islands
             for clock in sorted({self._hour(n) for n in able})
-            if (found := [n for n in able if self.pool_entries[n].host in island and self._hour(n) == clock])
+            if (found := [n for n in able if self.nodes[n].host in island and self._hour(n) == clock])
         ]
 
     def bound(self, what: str, island: List[str]) -> float:
@@ -146,9 +146,9 @@ class Faulty(World):
     # faults
 
     def fault(self, rng: random.Random) -> None:
-        name = rng.choice(list(self.pool_entries))
-        seat, running = self.pool_entries[name], name in self.routers
-        hosts = [each.host for each in self.pool_entries.values()]
+        name = rng.choice(list(self.nodes))
+        node, running = self.nodes[name], name in self.routers
+        hosts = [each.host for each in self.nodes.values()]
         faults: List[Callable[[], None]] = [self._heal, lambda: self._lose(rng.choice((0.1, 0.3, 0.6)))]
         faults.append(lambda: self._step(name, rng.choice(STEPS)))
         rng.shuffle(hosts)
@@ -156,14 +156,14 @@ class Faulty(World):
         faults.append(lambda: setattr(self, "islands", [frozenset(hosts[:cut]), frozenset(hosts[cut:])]))
         if not running:
             faults += [lambda: self.start(name), lambda: self.come_back(name, rng)] * 2
-        elif seat.paused:
+        elif node.paused:
             faults += [lambda: self.resume(name)] * 4
         else:
             faults += [
                 lambda: self.kill(name),
                 lambda: self.pause(name),
                 lambda: self._stop(name),
-                lambda: self._link(name, not seat.linked),
+                lambda: self._link(name, not node.linked),
                 lambda: self.give(name, PriorityChanged(rng.randrange(1, 255))),
                 lambda: self._reload(name, rng),
                 lambda: self.give(name, rng.choice((PlannedTakeOver, PlannedStandBy, PlannedEnd, PlannedEnd))()),
@@ -195,14 +195,14 @@ class Faulty(World):
         self.kill(name)
 
     def _link(self, name: str, up: bool) -> None:
-        self.pool_entries[name].linked = up
+        self.nodes[name].linked = up
         self.give(name, FaultCleared("link") if up else FaultRaised("link"))
 
     def _reload(self, name: str, rng: random.Random) -> None:
-        seat, version = self.pool_entries[name], self.pool_entries[name].settings.version
-        advert_int = seat.settings.advert_int if version == 2 else rng.choice((0.1, 0.5, 1.0, 2.0))
-        seat.settings = replace(seat.settings, priority=rng.randrange(1, 255), advert_int=advert_int)
-        self.give(name, ConfigChanged(seat.settings, seat.settings.priority))
+        node, version = self.nodes[name], self.nodes[name].settings.version
+        advert_int = node.settings.advert_int if version == 2 else rng.choice((0.1, 0.5, 1.0, 2.0))
+        node.settings = replace(node.settings, priority=rng.randrange(1, 255), advert_int=advert_int)
+        self.give(name, ConfigChanged(node.settings, node.settings.priority))
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -225,7 +225,7 @@ def test_hours_of_random_faults(seed: int) -> None:
                 preempt=rng.random() < 0.8,
             ),
         )
-    for name in world.pool_entries:
+    for name in world.nodes:
         world.start(name)
     end = HOURS * 3600.0
     while world.now < end:

@@ -137,7 +137,7 @@ class Script:
 
     def do_link(self, words: List[str]) -> None:
         name, up = words[0], words[1] == "up"
-        self.world.pool_entries[name].linked = up
+        self.world.nodes[name].linked = up
         self.world.give(name, FaultCleared("link") if up else FaultRaised("link"))
 
     def do_partition(self, words: List[str]) -> None:
@@ -157,8 +157,8 @@ class Script:
 
     def do_reload(self, words: List[str]) -> None:
         name, *rest = words
-        settings = replace(self.world.pool_entries[name].settings, **options(rest))  # type: ignore[arg-type]
-        self.world.pool_entries[name].settings = settings
+        settings = replace(self.world.nodes[name].settings, **options(rest))  # type: ignore[arg-type]
+        self.world.nodes[name].settings = settings
         self.world.give(name, ConfigChanged(settings, settings.priority))
 
     # at T NAME STATE ...; at T NAME sent|announced|noticed ...
@@ -170,29 +170,29 @@ class Script:
 
     def do_holds(self, words: List[str]) -> None:
         name, *addresses = words
-        assert sorted(map(str, self.world.pool_entries[name].holding)) == sorted(addresses), self.where
+        assert sorted(map(str, self.world.nodes[name].holding)) == sorted(addresses), self.where
 
     def do_sent(self, words: List[str]) -> None:
         """sent NAME COUNT since T [priority P]"""
         name, count, _, since, *priority = words
-        sent = [p for when, p in self.world.pool_entries[name].sent if when >= float(since)]
+        sent = [p for when, p in self.world.nodes[name].sent if when >= float(since)]
         if priority:
             sent = [p for p in sent if p == int(priority[1])]
         assert len(sent) == int(count), f"{self.where}: {sent}"
 
     def do_announced(self, words: List[str]) -> None:
         name, count, _, since = words
-        times = [when for when, _ in self.world.pool_entries[name].announced if when >= float(since)]
+        times = [when for when, _ in self.world.nodes[name].announced if when >= float(since)]
         assert len(times) == int(count), f"{self.where}: {times}"
 
     def do_noticed(self, words: List[str]) -> None:
         name, *notices = words
-        assert [notice for _, notice in self.world.pool_entries[name].notices] == notices, self.where
+        assert [notice for _, notice in self.world.nodes[name].notices] == notices, self.where
 
     def do_became(self, words: List[str]) -> None:
         """became NAME STATE T [within D]: the last change of state, and when (to a millisecond unless told)"""
         name, state, when, *within = words
-        last, what = self.world.pool_entries[name].states[-1]
+        last, what = self.world.nodes[name].states[-1]
         assert what.value == state, f"{self.where}: is {what.value} since {last:.4f}"
         assert abs(last - float(when)) <= (float(within[1]) if within else 0.0011), f"{self.where}: at {last:.4f}"
 

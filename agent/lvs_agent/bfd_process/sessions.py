@@ -35,7 +35,7 @@ Tell = Callable[[str, int], None]
 @dataclass
 class _Session:
     plan: BfdPeer
-    mouth: Sender
+    sender: Sender
     session: session.Session
     presumed_until: Optional[float]
 
@@ -75,25 +75,25 @@ class BfdSessions:
         if key in self._receivers or all(each.key != key for each in self._bfd_states.values()):
             return
         try:
-            ear = self._receivers[key] = Receiver(six=key[0], multihop=key[1])
+            receiver = self._receivers[key] = Receiver(six=key[0], multihop=key[1])
         except OSError as error:
             why = error.strerror or str(error)
             if why != complained:
                 log.error("no BFD socket: %s", why)
-            self._loop.wake(("bfd ear", key), self._loop.now() + _RETRY, lambda _now: self._listen(key, why))
+            self._loop.wake(("bfd receiver", key), self._loop.now() + _RETRY, lambda _now: self._listen(key, why))
         else:
-            self._loop.watch(ear.fileno(), _READ, functools.partial(self._hear, key))
+            self._loop.watch(receiver.fileno(), _READ, functools.partial(self._hear, key))
 
     def _begin(self, name: str, plan: BfdPeer, *, presumed: bool) -> None:
         now = self._loop.now()
         try:
-            mouth = Sender(plan.neighbour, plan.source, plan.sent_ttl, multihop=plan.multihop)
+            sender = Sender(plan.neighbour, plan.source, plan.sent_ttl, multihop=plan.multihop)
         except OSError as error:
             log.error("bfd %s: %s", name, error.strerror)
             self._tell(name, 0)
             return
         first = session.begin(plan.config, self._random.randrange(1, 1 << 32), now)
-        self._bfd_states[name] = _Session(plan, mouth, first, now + PRESUMED if presumed else None)
+        self._bfd_states[name] = _Session(plan, sender, first, now + PRESUMED if presumed else None)
         self._publish(name)
         self._wake(name)
 
@@ -101,8 +101,8 @@ class BfdSessions:
         self._loop.wake(("bfd", name), None, lambda _now: None)
         neighbour = self._bfd_states.pop(name)
         self.states.pop(name, None)
-        neighbour.mouth.send(session.end(neighbour.session).encode())
-        neighbour.mouth.close()
+        neighbour.sender.send(session.end(neighbour.session).encode())
+        neighbour.sender.close()
 
     def close(self) -> None:
         """End all sessions administratively, so that the neighbours see no failure."""
@@ -132,7 +132,7 @@ class BfdSessions:
         neighbour = self._bfd_states[name]
         before, (neighbour.session, packets) = neighbour.session, step
         for packet in packets:
-            neighbour.mouth.send(packet.encode())
+            neighbour.sender.send(packet.encode())
         if neighbour.session.state is not before.state:
             log.info("bfd %s: %s -> %s", name, before.state.name, neighbour.session.state.name)
         if neighbour.session.up:

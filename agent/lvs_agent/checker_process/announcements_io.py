@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, List
 from ..control import events, journal
 from ..link.netlink_io import Netlink, batch
 from ..link.routes_io import Routes
-from ..parent.life_io import inside
+from ..namespaces_io import inside
 from ..plan import announced
 from ..plan.life import ANNOUNCE_DELAY
 from . import bird_io

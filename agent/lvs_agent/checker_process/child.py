@@ -43,14 +43,13 @@ from ..checks.path_io import Paths
 from ..checks.runner_io import Runner
 from ..checks.track_file import FileCheck
 from ..control import events, handover
-from ..ipvs.diff import Verb, diff
+from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs, load_module
 from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
-from ..parent.child import rename
 from ..parent.child_loop import follow_parent, keep_what_is_made
-from ..parent.life_io import inside
+from ..parent.title_io import rename
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
 from ..plan import process as plan_process
@@ -60,6 +59,7 @@ from ..watched_files_io import read
 from . import happened
 from . import status as checker_status
 from .drains import Back, Drains
+from .kernel_table_io import RECONCILE, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
 from .notices import Changed, Notices, default_user
@@ -68,7 +68,6 @@ from .sync_daemons import SyncDaemons
 if TYPE_CHECKING:
     from ..checks import scheduler
     from ..checks.outcome import Outcome
-    from ..ipvs.diff import Change
     from ..ipvs.table import Entry, Table
     from ..parent.channel import Channel
     from ..plan.happened import Happened
@@ -88,9 +87,6 @@ ANNOUNCES = "announces"
 
 PREPARED = "prepared"
 """The key in the states of a start whose table was sent before (prepared_table.py): no check has run for it."""
-
-RECONCILE = 10.0
-"""Seconds between two comparisons with the kernel's table when no verdict changes."""
 
 TABLE_SHARE = 4.0
 """After a table update that took t seconds the next waits TABLE_SHARE * t; verdicts are collected meanwhile."""
@@ -182,16 +178,9 @@ class Checker:
         self.loads = Loads()
         self._loaded: Set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
-        self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
-        self.refused: Tuple[str, ...] = ()
-        """What the kernel refused at the last update, one text per change."""
-        self._ipvs: Optional[Ipvs] = None
-        self.away = ""
-        """Why the kernel's table cannot be accessed; '' when it can."""
+        self.table = KernelTable(lambda: self.document.net_namespace_ipvs)
         self._verdicts: Dict[str, List[pool_state.Verdict]] = {}
         self._changes: Dict[str, List[Changed]] = {}
-        self._to_remove: Set[ServiceKey] = set()
-        """Services that only an earlier configuration has, removed at the next update."""
         self._foreign: Set[ServiceKey] = set()
         """Services of ours that another program had set before the agent started: a stop leaves them."""
         self._next_update = 0.0
@@ -219,12 +208,12 @@ class Checker:
         self.sync.asked = bool(resume.get("sync"))
         self.timeouts.configure(resume.get(TIMEOUTS, ""))
         load_module()
-        have = self._dump()
+        have = self.table.dump()
         if effective.global_defs(self.document).lvs_flush and have is not None:
-            self._to_remove |= set(have)
+            self.table.to_remove |= set(have)
         told = {ServiceKey(*key) for key in json.loads(resume.get("services", "[]"))}
-        self._to_remove |= told & set(have or ()) - self._own_keys()
-        self._foreign = self._own_keys() & set(have or ()) - told - self._to_remove
+        self.table.to_remove |= told & set(have or ()) - self._own_keys()
+        self._foreign = self._own_keys() & set(have or ()) - told - self.table.to_remove
         before = {} if PREPARED in resume and have is not None else have
         known: Dict[Tuple[str, str], bool] = {}
         down = self._down_by_files()
@@ -291,8 +280,8 @@ class Checker:
         for name in [name for name in old if name not in self.states]:
             self._report_removed(before.services[name], pool_state.leave(before.services[name].pool, old[name]))
         gone = {key for service in before.services.values() for key in service.keys}
-        self._to_remove |= gone - self._own_keys()
-        self._foreign -= self._to_remove
+        self.table.to_remove |= gone - self._own_keys()
+        self._foreign -= self.table.to_remove
         changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
         if len(changed) <= len(self.states) // 10:  # comparing the whole table takes much longer
             self._sync_services(changed)
@@ -327,14 +316,18 @@ class Checker:
     def _sync_settings(self, *settings: Union[SyncDaemons, LvsTimeouts]) -> int:
         """Correct the kernel's IPVS settings outside the table; return how many had to change."""
         try:
-            return sum(each.look(self._ipvs, self.document) for each in settings) if self._ipvs is not None else 0
+            return (
+                sum(each.look(self.table.ipvs, self.document) for each in settings)
+                if self.table.ipvs is not None
+                else 0
+            )
         except OSError as error:
-            self._on_ipvs_error(error)
+            self.table.lost(error)
             return 0
 
     def handover(self) -> Dict[str, str]:
         """The state that the next checker continues from: our services and the settings changed in the kernel."""
-        own = (self._own_keys() | self._to_remove) - self._foreign
+        own = (self._own_keys() | self.table.to_remove) - self._foreign
         services = [tuple(vars(key).values()) for key in own]
         return {
             "services": json.dumps(services),
@@ -360,18 +353,18 @@ class Checker:
             effects = pool_state.stop(service.pool, self.states[name])
             self._report(service, effects, stopping=True)
             self.notices.removed(service, effects, stopping=True)
-        have = self._dump()
-        if have is not None and self._ipvs is not None:
+        have = self.table.dump()
+        if have is not None and self.table.ipvs is not None:
             everything = effective.global_defs(self.document).lvs_flush_on_stop == "ALL"
-            ours = (self._own_keys() | self._to_remove) - self._foreign
+            ours = (self._own_keys() | self.table.to_remove) - self._foreign
             mine = have if everything else {key: entry for key, entry in have.items() if key in ours}
-            self._apply(diff(mine, {}))
+            self.table.apply(diff(mine, {}))
             try:
-                self.sync.stop(self._ipvs)
-                self.timeouts.restore(self._ipvs)
+                self.sync.stop(self.table.ipvs)
+                self.timeouts.restore(self.table.ipvs)
             except OSError as error:
                 log.error("sync daemons and timeouts: %s", error)
-            self._ipvs.close()
+            self.table.ipvs.close()
         if self.announcements is not None:
             self.announcements.close()
         self.notices.close()
@@ -402,7 +395,7 @@ class Checker:
             return
         services = ((service, self.states[name]) for name, service in self.plan.services.items())
         self.announcements.update(
-            services, reach=not self.away, settled=self.announcements.begun or self.settled(), repair=repair
+            services, reach=not self.table.away, settled=self.announcements.begun or self.settled(), repair=repair
         )
 
     def announce(self, kind: str) -> Dict[str, Any]:
@@ -415,16 +408,16 @@ class Checker:
     def _packets(self) -> int:
         """How many packets have come for the virtual servers."""
         try:
-            return 0 if self._ipvs is None else sum(each.counters.inpkts for each in self._ipvs.stats())
+            return 0 if self.table.ipvs is None else sum(each.counters.inpkts for each in self.table.ipvs.stats())
         except OSError:
             return 0
 
     def drain(self, words: Tuple[Any, ...]) -> Dict[str, Any]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
         answer = self.drains.ask(words, self.plan.services, self.states)
-        if self._ipvs is None or self.away:
+        if self.table.ipvs is None or self.table.away:
             return {**answer, "drains": self.drains.status()}
-        return {**answer, "drains": self.drains.status(self._ipvs.connections(), self._ipvs.stats)}
+        return {**answer, "drains": self.drains.status(self.table.ipvs.connections(), self.table.ipvs.stats)}
 
     def _drained(self, back: Back) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""
@@ -522,7 +515,7 @@ class Checker:
         }
         self._slow_starting = {name for name, moment in moments.items() if moment is not None}
         due = min((moment for moment in moments.values() if moment is not None), default=None)
-        self.loop.wake("climb", due, lambda _now: self._update_weights())
+        self.loop.wake("slow start", due, lambda _now: self._update_weights())
 
     def settled(self) -> bool:
         """Whether every check that is not suspended has a result."""
@@ -562,14 +555,14 @@ class Checker:
     # -- the kernel's table ------------------------------------------------------
 
     def _reconcile(self, now: float) -> None:
-        self.counters["reconciles"] += 1
+        self.table.counters["reconciles"] += 1
         if self.scripts.pending:
             self.scripts.flush()
         self._apply_verdicts()
         made = self._sync_table() + self._sync_settings(self.sync, self.timeouts)
         self._announce(repair=True)
         if made:
-            self.counters["repaired"] += made
+            self.table.counters["repaired"] += made
             log.warning(events.TABLE_REPAIRED, made)
         self.loop.wake("reconcile", now + RECONCILE, self._reconcile)
 
@@ -577,10 +570,10 @@ class Checker:
         """Like _sync_table, for these virtual servers only."""
         started = self.loop.now()
         services = [self.plan.services[name] for name in names]
-        have = self._dump([key for service in services for key in service.keys])
+        have = self.table.dump([key for service in services for key in service.keys])
         if have is not None:
             entries = [entry for service in services for entry in self._entries(service)]
-            self._apply(diff(have, {entry.service.key: entry for entry in entries}))
+            self.table.apply(diff(have, {entry.service.key: entry for entry in entries}))
         now = self.loop.now()
         self._next_update = now + TABLE_SHARE * (now - started)
 
@@ -590,60 +583,15 @@ class Checker:
     def _sync_table(self, have: Optional[Table] = None) -> int:
         """Bring the kernel's table in line with the pools; return the number of changes."""
         started = self.loop.now()
-        have = self._dump() if have is None else have
+        have = self.table.dump() if have is None else have
         made = 0
         if have is not None:
             want = {e.service.key: e for name in self.states for e in self._entries(self.plan.services[name])}
-            ours = {key: entry for key, entry in have.items() if key in want or key in self._to_remove}
-            made = self._apply(diff(ours, want))
+            ours = {key: entry for key, entry in have.items() if key in want or key in self.table.to_remove}
+            made = self.table.apply(diff(ours, want))
         now = self.loop.now()
         self._next_update = now + TABLE_SHARE * (now - started)
         return made
-
-    def _apply(self, changes: Tuple[Change, ...]) -> int:
-        if self._ipvs is None or not changes:
-            self.refused = ()
-            return 0
-        try:
-            failures = self._ipvs.apply(changes)
-        except OSError as error:
-            self._on_ipvs_error(error)
-            return 0
-        texts = tuple(failure.text for failure in failures)
-        for text in texts:
-            if text not in self.refused:
-                log.error(events.TABLE_REFUSED, text)
-        self.refused = texts
-        self._to_remove -= {change.service.key for change in changes if change.verb is Verb.DEL_SERVICE} - {
-            failure.change.service.key for failure in failures
-        }
-        self.counters["changes"] += len(changes) - len(failures)
-        self.counters["refused"] += len(failures)
-        return len(changes) - len(failures)
-
-    def _dump(self, keys: Optional[List[ServiceKey]] = None) -> Optional[Table]:
-        """The kernel's table, or only these services; None if it cannot be accessed, which is logged once."""
-        try:
-            if self._ipvs is None:
-                with inside(self.document.net_namespace_ipvs):
-                    self._ipvs = Ipvs()
-            table = self._ipvs.dump(keys)
-        except OSError as error:
-            self._on_ipvs_error(error)
-            return None
-        if self.away:
-            log.info("the kernel's table is back in reach")
-            self.away = ""
-        return table
-
-    def _on_ipvs_error(self, error: OSError) -> None:
-        if self._ipvs is not None:
-            self._ipvs.close()
-            self._ipvs = None
-        text = str(error)
-        if text != self.away:
-            log.error("no table in the kernel: %s; checks go on, tried again every %g s", text, RECONCILE)
-            self.away = text
 
 
 def _known_verdict(state: Optional[pool_state.State], server: str) -> Optional[bool]:

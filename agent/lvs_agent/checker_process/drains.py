@@ -178,14 +178,14 @@ class Drains:
         self, services: Mapping[str, Service], states: Mapping[str, pool_state.State], now: float
     ) -> Iterator[drain.PoolEntry]:
         for name, service in services.items():
-            seated = {
-                seat.server
-                for seat in pool_state.table_entries(service.pool, states[name])
-                if seat.weight and not seat.sorry
+            serving = {
+                entry.server
+                for entry in pool_state.table_entries(service.pool, states[name])
+                if entry.weight and not entry.sorry
             }
             for key in service.real_servers:
                 place = service.destinations[key]
-                takes = key in seated and self.out(place.address, place.port, now) is None
+                takes = key in serving and self.out(place.address, place.port, now) is None
                 bound = any(each.scheduler == "dh" for each in service.services)
                 yield drain.PoolEntry(name, place.address, place.port, takes, bound)
 

@@ -38,16 +38,16 @@ def report(checker: Checker) -> str:
     )
     rest: Dict[str, Any] = {
         "counters": {
-            **checker.counters,
+            **checker.table.counters,
             "checks": checker.runner.runs,
             "not_made": dict(checker.runner.not_made),
             "lateness": round(checker.loop.lateness, 4),
         },
         "drains": checker.drains.status(),
         "pipes": checker.notices.status(),
-        "refused": [*checker.refused, *([checker.sync.refused] if checker.sync.refused else [])],
+        "refused": [*checker.table.refused, *([checker.sync.refused] if checker.sync.refused else [])],
         "sync_daemons": checker.sync.status(),
-        "kernel": checker.away or "ok",
+        "kernel": checker.table.away or "ok",
     }
     announced = checker.announcements.status() if checker.announcements is not None else None
     if announced is not None:
@@ -64,7 +64,7 @@ def _service(
     service: Service, state: pool_state.State, checks: Mapping[Any, List[str]], now: float, loads: Loads
 ) -> str:
     pool = service.pool
-    weights = {seat.server: seat.weight for seat in pool_state.table_entries(pool, state, now) if not seat.sorry}
+    weights = {entry.server: entry.weight for entry in pool_state.table_entries(pool, state, now) if not entry.sorry}
     servers = []
     for server in pool.servers:
         key = server.key

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Optional
 
 from ..ipvs.netlink_io import Ipvs
-from ..parent.life_io import inside
+from ..namespaces_io import inside
 from .traffic import Counted, counted
 
 

@@ -7,7 +7,6 @@ Modules loaded before the fork are shared, so that a new child serves within mil
 
 from __future__ import annotations
 
-import ctypes
 import logging
 import os
 import signal
@@ -15,10 +14,10 @@ import sys
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional
 
 from ..control import events, files
-from ..text import octets
 from . import signal_numbers as signums
 from .channel import Channel, pair
 from .respawn import FREE, Respawn, after_death
+from .title_io import rename
 
 if TYPE_CHECKING:
     from .children import ChildKind
@@ -208,11 +207,6 @@ def tell_bug(who: str, error: BaseException) -> None:
     place = f"{where.tb_frame.f_code.co_filename}:{where.tb_lineno}" if where is not None else "?"
     log.critical(events.BUG, who, type(error).__name__, error, place)
     log.debug("details", exc_info=error)
-
-
-def rename(name: str) -> None:
-    """Set the process name for ps, top and pgrep (the kernel keeps at most 15 characters)."""
-    ctypes.CDLL(None, use_errno=True).prctl(15, octets(name), 0, 0, 0)  # PR_SET_NAME
 
 
 def _set_up_process(name: str) -> None:

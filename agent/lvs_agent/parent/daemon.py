@@ -31,11 +31,11 @@ from ..plan.life import Life
 from . import life_io
 from . import signal_numbers as signums
 from . import status as parent_status
-from .child import Child, rename, tell_bug
+from .child import Child, tell_bug
 from .dumps_io import Dumps
 from .handover import Handover
 from .observers import Observers
-from .title_io import Title
+from .title_io import Title, rename
 
 if TYPE_CHECKING:
     from ..reading import Config

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
 
-from .. import __version__, prepared_table, prepared_table_io
+from .. import __version__, namespaces_io, prepared_table, prepared_table_io
 from ..checker_process import notices as checker_notices
 from ..checker_process import preview, traffic, traffic_io
 from ..control import handover, unix
@@ -250,7 +250,7 @@ def _with_paths(options: Options, document: model.Document, *, fixed: bool) -> O
 
 def _enter_namespace(name: str) -> bool:
     try:
-        life_io.enter(name)
+        namespaces_io.enter(name)
     except OSError as error:
         log.error("no network namespace %s: %s", name, error.strerror)
         return False

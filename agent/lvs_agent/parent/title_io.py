@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line that ps shows for this process, so that programs which search for `keepalived` there find the agent.
+"""The name and command line that ps shows, so that programs which search for `keepalived` there find the agent.
 
 pidof and exporters compare the first word of the command line, which is Python's path otherwise.
 """
@@ -11,6 +11,11 @@ import ctypes
 from typing import List, Sequence
 
 from ..text import octets
+
+
+def rename(name: str) -> None:
+    """Set the process name for ps, top and pgrep (the kernel keeps at most 15 characters)."""
+    ctypes.CDLL(None, use_errno=True).prctl(15, octets(name), 0, 0, 0)  # PR_SET_NAME
 
 
 class Title:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Dict, List, Optional,
 
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
-from ..parent.life_io import inside
+from ..namespaces_io import inside
 from .handing_io import Giver, Taker
 
 if TYPE_CHECKING:

@@ -168,7 +168,7 @@ def entries_of(service: Service, state: pool_state.State, now: float = 0.0) -> I
     """The wanted kernel services of one virtual_server."""
     pool_entries = pool_state.table_entries(service.pool, state, now)
     for place in service.services:
-        yield ipvs.Entry(place, tuple(_destination(service, place.key, seat) for seat in pool_entries))
+        yield ipvs.Entry(place, tuple(_destination(service, place.key, entry) for entry in pool_entries))
     yield from service.paths
 
 
@@ -251,13 +251,13 @@ def placed(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.Destinat
     return destination
 
 
-def _destination(service: Service, key: ipvs.ServiceKey, seat: pool_state.PoolEntry) -> ipvs.Destination:
-    name = f"sorry {seat.server}" if seat.sorry else str(seat.server)
-    seated = placed(service, key, name)
-    if seat.most:
-        upper = min(seat.most, seated.upper or seat.most)
-        seated = replace(seated, upper=upper, lower=min(seated.lower, upper))
-    return seated if seated.weight == seat.weight else replace(seated, weight=seat.weight)
+def _destination(service: Service, key: ipvs.ServiceKey, entry: pool_state.PoolEntry) -> ipvs.Destination:
+    name = f"sorry {entry.server}" if entry.sorry else str(entry.server)
+    destination = placed(service, key, name)
+    if entry.most:
+        upper = min(entry.most, destination.upper or entry.most)
+        destination = replace(destination, upper=upper, lower=min(destination.lower, upper))
+    return destination if destination.weight == entry.weight else replace(destination, weight=entry.weight)
 
 
 def _service(
@@ -375,7 +375,7 @@ def unsupported(document: model.Document, path: str) -> List[Finding]:
     for block in document.virtual_servers:
         sound = None
         for real_server in block.real_servers:
-            settings = effective.settings(real_server)
+            settings = real_server.settings()
             if settings == sound:
                 continue
             place = f"virtual_server {service_name(block)}, real_server {real_server.address}"

@@ -21,7 +21,6 @@ from . import routes as plan_routes
 
 if TYPE_CHECKING:
     from ..link.state import Thing
-    from .vrrp import Instance
 
 _DEFAULT_INTERFACE = "eth0"
 FILTER = "packet filter"
@@ -69,11 +68,11 @@ def settings(document: model.Document, owns: Iterable[plan_devices.Own]) -> Mapp
     return found
 
 
-def guard(document: model.Document, instances: Iterable[Instance]) -> Guard:
+def guard(document: model.Document, unaccepted: Iterable[Address]) -> Guard:
     """The addresses whose packets are dropped, and the nftables settings."""
     glob = effective.global_defs(document)
     return Guard(
-        addresses=frozenset(each.address for one in instances if not one.accepts for each in one.addresses),
+        addresses=frozenset(each.address for each in unaccepted),
         table=glob.nftables or "lvs_agent",
         priority=-1 if glob.nftables_priority is None else glob.nftables_priority,
         counters=bool(glob.nftables_counters),

@@ -42,7 +42,7 @@ def with_shared(
     for block in blocks:
         previous = None
         for server in block.real_servers:
-            settings = effective.settings(server)
+            settings = server.settings()
             if settings != previous:
                 previous, shared = settings, Shared(blocks[0], block, server)
             yield block, server, shared

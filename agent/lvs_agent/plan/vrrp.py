@@ -195,7 +195,7 @@ def plan(document: model.Document) -> Plan:
         stands=tuple(stands),
         lasting=plan_host.lasting(document),
         settings=plan_host.settings(document, owns),
-        guard=plan_host.guard(document, instances.values()),
+        guard=plan_host.guard(document, (a for one in instances.values() if not one.accepts for a in one.addresses)),
         delays=plan_host.delays(document),
         paces=plan_host.paces(document, interfaces | {instance.interface for instance in instances.values()}),
     )

@@ -94,15 +94,15 @@ class PoolEntry:
 
 def refusal(pool_entries: Sequence[PoolEntry], new: Drain, floor: int) -> str:
     """Why a drain is refused: the server is unknown, or too few would remain in a virtual server; '' if accepted."""
-    mine = [seat for seat in pool_entries if new.names(seat.address, seat.port)]
+    mine = [entry for entry in pool_entries if new.names(entry.address, entry.port)]
     if not mine:
         return f"no virtual_server has a real_server {new.text}"
-    bound = sorted({seat.service for seat in mine if seat.bound and seat.takes})
+    bound = sorted({entry.service for entry in mine if entry.bound and entry.takes})
     if bound and floor:
         text = "the scheduler dh gives the clients of this server no other one: they would be refused"
         return f"{', '.join(bound)}: {text}; a floor of 0 drains it all the same"
     short = []
-    for service in dict.fromkeys(seat.service for seat in mine):
+    for service in dict.fromkeys(entry.service for entry in mine):
         left = sum(s.takes and not new.names(s.address, s.port) for s in pool_entries if s.service == service)
         if left < floor and any(s.takes for s in mine if s.service == service):
             short.append(f"{service} would keep {left} of its servers")

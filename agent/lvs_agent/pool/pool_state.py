@@ -248,7 +248,7 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> Tuple[PoolEntry
             pool_entries.append(PoolEntry(server.key, weight, most=None if load is None else load.most))
         elif server.inhibit:
             pool_entries.append(PoolEntry(server.key, 0))
-    taken = {seat.server for seat in pool_entries}
+    taken = {entry.server for entry in pool_entries}
     if pool.sorry is not None and pool.sorry not in taken:
         if state.sorry_in:
             pool_entries.append(PoolEntry(pool.sorry, 1, sorry=True))

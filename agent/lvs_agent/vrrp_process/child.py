@@ -23,8 +23,8 @@ from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink, batch
 from ..loop import Loop
 from ..notify.scripts import Scripts
-from ..parent.child import rename
 from ..parent.child_loop import follow_parent, keep_what_is_made
+from ..parent.title_io import rename
 from ..plan import runnable
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time

@@ -52,8 +52,8 @@ class VirtualRouter:
         self.place = Place()
         self.router = create(plan.settings)
         self.causes: Tuple[str, ...] = ()  # of FAULT, as reported to the state machine
-        self.wire: Optional[AdvertSocket] = None
-        self.ear = plan.own.hears[0]
+        self.socket: Optional[AdvertSocket] = None
+        self.receives_on = plan.own.hears[0]
         self.counters: Counter[str] = Counter()
         self.discards: Counter[str] = Counter()
         self.complaints: Dict[str, Tuple[float, int]] = {}
@@ -97,7 +97,7 @@ class VirtualRouter:
         """Receive on its macvlan while that is up, else on the interface below: see vrrp_process/sockets.py."""
         below, *own = self.plan.own.hears
         up = [name for name in own for each in (link.named(links, name),) if each is not None and each.flags & 1]
-        self.ear = up[0] if up else below
+        self.receives_on = up[0] if up else below
 
     def settings(self) -> Settings:
         """The plan's settings with the interface's source address."""
@@ -271,7 +271,7 @@ class VirtualRouter:
     def advertise(self, priority: int) -> None:
         """Send one advert with this priority to the group or to each peer."""
         source = self.place.source
-        if self.wire is None or not source:
+        if self.socket is None or not source:
             self.counters["advert_not_sent"] += 1
             return
         signed = self._is_signed
@@ -285,7 +285,7 @@ class VirtualRouter:
             if self.plan.own.vmac:  # the macvlan is down before the first advert and after the last: send below it
                 refused = self._announcer.send(self.plan.interface, self.place.index, (ready,))
             else:
-                refused = self.wire.send(ready, source, destination)
+                refused = self.socket.send(ready, source, destination)
             if refused is not None:
                 self.counters[f"send_{errno.errorcode.get(refused, str(refused))}"] += 1
                 continue

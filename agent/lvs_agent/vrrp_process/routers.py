@@ -38,7 +38,7 @@ from ..vrrp.events import (
 )
 from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
-from . import resuming, succession
+from . import renamed, resuming
 from .instance import VirtualRouter
 from .mastership import Mastership, Ports
 from .notices import Notices
@@ -87,7 +87,7 @@ class Routers:
             lambda seconds, call: loop.wake("packet filter", loop.now() + seconds, lambda _now: call()),
         )
         self.routers: Dict[str, VirtualRouter] = {}
-        self.wires = AdvertSockets(loop, self._on_advert)
+        self.sockets = AdvertSockets(loop, self._on_advert)
         self.members: Dict[str, Tuple[str, ...]] = {}
         self.returning = Returning(loop, self.routers, self._deliver, tell)
         asked = self.returning.asked
@@ -147,7 +147,7 @@ class Routers:
     def reload(self, plan: plan_vrrp.Plan) -> None:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
-        names = succession.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
+        names = renamed.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
         self.gone = True
         for name in [name for name in self.routers if name not in names]:
             self._deliver(name, Shutdown())
@@ -166,7 +166,7 @@ class Routers:
             router.place = router.look(self.links)
             router.prepare(self.links)
         if changed:
-            self.wires.arrange(self.routers.values(), self.links)
+            self.sockets.arrange(self.routers.values(), self.links)
         for name in changed:
             router = self.routers[name]
             if router.settings() != router.router.settings:
@@ -223,10 +223,10 @@ class Routers:
         self.monitor.routes(wanted=plan.has_routes)
         for name in new:
             self.routers[name] = VirtualRouter(plan.instances[name], self.netlink, self.pacer, self.clock, self.tell)
-        self.wires.tell_unknown = plan.process.tell_unknown
+        self.sockets.tell_unknown = plan.process.tell_unknown
         for name in new:
             self._settle(self.routers[name])
-        self.wires.arrange(self.routers.values(), self.links)
+        self.sockets.arrange(self.routers.values(), self.links)
 
     def _start(self, new: Tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
@@ -302,7 +302,7 @@ class Routers:
         for router in changed:
             self._settle(router)
         if changed:
-            self.wires.arrange(self.routers.values(), self.links)
+            self.sockets.arrange(self.routers.values(), self.links)
         self._tracked()
         self.repairs.look()
 
@@ -401,7 +401,7 @@ class Routers:
         router.late(now)
         if router.router.state is State.BACKUP:
             # after a stall the master's adverts wait in the socket: read them before treating it as gone
-            self.wires.read(router)
+            self.sockets.read(router)
             group.rehearse({each: self.routers[each].router for each in self.members[name]}, name, self.loop.now())
         self._deliver(name, _EXPIRED)
 

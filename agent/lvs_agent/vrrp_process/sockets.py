@@ -28,7 +28,7 @@ PERIOD = 60.0
 _READ = 0x001  # EPOLLIN
 Key = Tuple[str, int, int]
 """Which socket: interface, family, IP protocol."""
-Hearers = Dict[int, List[Tuple["VirtualRouter", packet.Expect]]]
+Receivers = Dict[int, List[Tuple["VirtualRouter", packet.Expect]]]
 
 
 class AdvertSockets:
@@ -38,49 +38,49 @@ class AdvertSockets:
         self.unheard = 0  # packets for virtual routers that are not ours, and invalid packets
         self.tell_unknown = False
         self._loop, self._heard = loop, heard
-        self._wires: Dict[Key, AdvertSocket] = {}
-        self._hearers: Dict[Key, Hearers] = {}
+        self._sockets: Dict[Key, AdvertSocket] = {}
+        self._receivers: Dict[Key, Receivers] = {}
         self._buffers: Dict[Key, int] = {}
         self._told: Dict[Tuple[str, int], float] = {}
 
     def arrange(self, routers: Iterable[VirtualRouter], links: link.Links) -> None:
         """Open the sockets of these routers and join their multicast groups; close all others."""
         groups: Dict[Key, List[bytes]] = {}
-        self._hearers, self._buffers = {}, {}
+        self._receivers, self._buffers = {}, {}
         there = [router for router in routers if router.place.there]
         for router in there:
             for key in router.keys:
                 groups.setdefault(key, []).extend(() if router.plan.peers else (router.plan.group,))
                 self._buffers[key] = max(self._buffers.get(key, 0), router.plan.receive_buffer)
-                by_vrid = self._hearers.setdefault(key, {})
+                by_vrid = self._receivers.setdefault(key, {})
                 by_vrid.setdefault(router.plan.settings.vrid, []).append((router, router.expect()))
-        for key, wire in list(self._wires.items()):
-            if key not in groups or _index(links, key[0]) != wire.index:
-                self._loop.forget(wire.fileno())
-                wire.close()
-                del self._wires[key]
+        for key, opened in list(self._sockets.items()):
+            if key not in groups or _index(links, key[0]) != opened.index:
+                self._loop.forget(opened.fileno())
+                opened.close()
+                del self._sockets[key]
         for key, wanted in groups.items():
-            with_wire = self._open(key, links)
-            if with_wire is not None:
+            member = self._open(key, links)
+            if member is not None:
                 try:
-                    with_wire.join(wanted)
+                    member.join(wanted)
                 except OSError as error:
                     log.error("%s: no membership of the VRRP group: %s", key[0], error.strerror)
         for router in routers:
-            router.wire = self._wires.get(router.keys[0]) if router.place.there else None
+            router.socket = self._sockets.get(router.keys[0]) if router.place.there else None
 
     def _open(self, key: Key, links: link.Links) -> Optional[AdvertSocket]:
-        have, index = self._wires.get(key), _index(links, key[0])
+        have, index = self._sockets.get(key), _index(links, key[0])
         if have is not None or index is None:
             return have
         try:
-            wire = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key] or RECEIVE_BUFFER)
+            opened = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key] or RECEIVE_BUFFER)
         except OSError as error:
             log.error("%s: no VRRP socket: %s", key[0], error.strerror)
             return None
-        self._wires[key] = wire
-        self._loop.watch(wire.fileno(), _READ, lambda _events: self._read(key))
-        return wire
+        self._sockets[key] = opened
+        self._loop.watch(opened.fileno(), _READ, lambda _events: self._read(key))
+        return opened
 
     def read(self, router: VirtualRouter) -> None:
         """Handle the packets that are waiting for a router."""
@@ -88,20 +88,21 @@ class AdvertSockets:
             self._read(key)
 
     def _read(self, key: Key) -> None:
-        wire = self._wires.get(key)
-        if wire is None:
+        opened = self._sockets.get(key)
+        if opened is None:
             return
-        arrived, now = wire.receive(PER_TURN), self._loop.now()  # timers start at the arrival, not after the evaluation
+        arrived = opened.receive(PER_TURN)
+        now = self._loop.now()  # timers start at the arrival, not after the evaluation
         for item in arrived:
             vrid = None if isinstance(item, packet.Discard) else _vrid(item, key)
-            hearers = () if vrid is None else self._hearers.get(key, {}).get(vrid, ())
-            if not hearers or isinstance(item, packet.Discard):
+            receivers = () if vrid is None else self._receivers.get(key, {}).get(vrid, ())
+            if not receivers or isinstance(item, packet.Discard):
                 self.unheard += 1
                 if vrid is not None and self.tell_unknown:
                     self._log_unknown(key[0], vrid)
                 continue
-            for router, expect in hearers:
-                heard = router.judge(item, expect, now) if router.ear == key[0] else None
+            for router, expect in receivers:
+                heard = router.judge(item, expect, now) if router.receives_on == key[0] else None
                 if heard is not None:
                     self._heard(router, heard, now)
 

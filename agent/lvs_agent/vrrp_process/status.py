@@ -31,7 +31,7 @@ def report(routers: Routers) -> Dict[str, Any]:
         "tracking": routers.tracking.status(),
         "notify_fifo": routers.notices.status(),
         "lateness_seconds": round(routers.loop.lateness, 6),
-        "packets_for_others": routers.wires.unheard,
+        "packets_for_others": routers.sockets.unheard,
         "reloads": routers.reloads,
     }
 

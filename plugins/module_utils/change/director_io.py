@@ -81,7 +81,7 @@ class Director:
 
     def __init__(self, change: Change, expected: Expected, interfaces: Tuple[str, ...]) -> None:
         self.change = change
-        self.eyes = Observer(expected, interfaces)
+        self.observer = Observer(expected, interfaces)
         self._first_file = self._first_service = False
 
     def now(self) -> float:
@@ -90,7 +90,7 @@ class Director:
 
     def look(self, seconds: float) -> View:
         """Observe the director, see Observer.look."""
-        return self.eyes.look(seconds)
+        return self.observer.look(seconds)
 
     def apply(self) -> None:
         """Write the new file, then reload, start or stop the engines."""
@@ -273,7 +273,7 @@ def begin(change: Change, expected: Expected, interfaces: Tuple[str, ...], times
 
 def baseline(director: Director) -> View:
     """The state before the change. It is observed long enough to receive a VRRP advert."""
-    director.look(max(2 * watch.LOOK, director.eyes.expected.advert_int + 0.3))
+    director.look(max(2 * watch.LOOK, director.observer.expected.advert_int + 0.3))
     return director.look(watch.LOOK)
 
 

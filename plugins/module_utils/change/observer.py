@@ -56,10 +56,10 @@ class Observer:
         self._seen: Dict[Tuple[str, str, str], float] = {}
         self._heard: Dict[Tuple[str, str], float] = {}
         self._loop = Loop(lambda _late: None)
-        self._wires: List[SegmentListener] = []
+        self._listeners: List[SegmentListener] = []
         for name in dict.fromkeys(interfaces):
             try:
-                self._wires.append(SegmentListener(self._loop, name, expected.addresses, ASK, self._log(name)))
+                self._listeners.append(SegmentListener(self._loop, name, expected.addresses, ASK, self._log(name)))
             except OSError:
                 continue  # no host can answer on an interface that does not exist
 
@@ -85,10 +85,10 @@ class Observer:
         engine, deaths, ill, instances = engine_view()
         own, table = own_addresses(), text_of(IP_VS)
         holders = {
-            f"{address} {wire.segment.interface}": self._holders(address, wire.segment.interface, now - recent)
+            f"{address} {listener.segment.interface}": self._holders(address, listener.segment.interface, now - recent)
             | ({SELF} if address in own else NOBODY)
             for address in self.expected.addresses
-            for wire in self._wires
+            for listener in self._listeners
         }
         return View(
             engine,
@@ -116,8 +116,8 @@ class Observer:
 
     def close(self) -> None:
         """Stop listening."""
-        for wire in self._wires:
-            wire.close()
+        for listener in self._listeners:
+            listener.close()
 
 
 class Probe:

@@ -246,14 +246,6 @@ def sorry_forwarding(virtual_server: model.VirtualServer) -> model.Forwarding:
     return virtual_server.sorry_server_lvs_method or forwarding(virtual_server)
 
 
-def settings(real_server: model.RealServer) -> dict[str, object]:
-    """What a real server's block says, without its weight and with only the family of its address.
-
-    These are equal for most servers of a virtual server, so what follows from them need not be computed again.
-    """
-    return {**vars(real_server), "address": ":" in real_server.address, "weight": None}
-
-
 def real_server_port(virtual_server: model.VirtualServer, real_server: model.RealServer) -> int:
     """The port of a real server in the IPVS table. With DR and TUN, or if none is set, it is that of the virtual
     server."""

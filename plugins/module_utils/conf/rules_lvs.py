@@ -307,7 +307,7 @@ REAL_RULES = (
     thresholds_fit,
     *CHECK_RULES,
 )
-"""Whether these find something depends only on the virtual server and on effective.settings of the real server."""
+"""Whether these find something depends only on the virtual server and on `settings()` of the real server."""
 
 
 def real_servers_are_sound(
@@ -317,7 +317,7 @@ def real_servers_are_sound(
     sound = None
     for real in reals:
         servers_are_not_the_service(context, server, real)
-        settings = effective.settings(real)
+        settings = real.settings()
         if settings != sound:
             before = len(context.findings), len(context.left_out)
             for rule in REAL_RULES:

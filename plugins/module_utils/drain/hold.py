@@ -70,11 +70,11 @@ def followed(document: model.Document) -> Set[str]:
 def numbers(found: Sequence[PoolEntry], others: Set[str], asked: Asked) -> Dict[str, int]:
     """The number to write to each file so that only this server is taken out. others: files that must not be
     written."""
-    mine = [seat for seat in found if asked.means(seat.place[1], seat.place[0])]
-    others = others | {watch.path for seat in found if seat not in mine for watch in seat.watches}
+    mine = [entry for entry in found if asked.means(entry.place[1], entry.place[0])]
+    others = others | {watch.path for entry in found if entry not in mine for watch in entry.watches}
     made: Dict[str, int] = {}
-    for path in dict.fromkeys(watch.path for seat in mine for watch in seat.watches if watch.path not in others):
-        uses = [(seat.weight, watch) for seat in mine for watch in seat.watches if watch.path == path]
+    for path in dict.fromkeys(watch.path for entry in mine for watch in entry.watches if watch.path not in others):
+        uses = [(entry.weight, watch) for entry in mine for watch in entry.watches if watch.path == path]
         good = [number for number in (_number(*use) for use in uses) if all(_out(number, *use) for use in uses)]
         if good:
             made[path] = good[0]
@@ -88,9 +88,9 @@ def doubts(
 
     rows: its current entries in the kernel's table. files: the files that keep it out.
     """
-    for seat in found:
-        service, destination = seat.place
-        if not asked.means(destination, service) or any(watch.path in files for watch in seat.watches):
+    for entry in found:
+        service, destination = entry.place
+        if not asked.means(destination, service) or any(watch.path in files for watch in entry.watches):
             continue
         name = f"{service or 'a group'} -> {destination}"
         if lasting:

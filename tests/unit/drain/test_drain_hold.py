@@ -34,7 +34,7 @@ def follows(name, weight=""):
 def test_where_the_servers_of_a_file_stand():
     group = "virtual_server_group G {\n 192.0.2.1 80\n}\n"
     found = document(("192.0.2.80 80", {1: "weight 3", 2: ""}), ("group G", {1: ""}), ("fwmark 5", {1: ""}), more=group)
-    assert [(seat.place, seat.weight) for seat in hold.pool_entries(found)] == [
+    assert [(entry.place, entry.weight) for entry in hold.pool_entries(found)] == [
         ((WEB, "10.0.0.1:80"), 3),
         ((WEB, "10.0.0.2:80"), 1),
         ((None, "10.0.0.1:0"), 1),
@@ -82,11 +82,11 @@ def test_the_number_that_holds_a_server_out(services, more, numbers):
     found = document(*services, more=more)
     pool_entries = list(hold.pool_entries(found))
     assert hold.numbers(pool_entries, hold.followed(found), Asked(("10.0.0.1",))) == numbers
-    for seat in pool_entries:
-        for watch in seat.watches:  # as the agent's own check, proved beside keepalived, takes it
+    for entry in pool_entries:
+        for watch in entry.watches:  # as the agent's own check, proved beside keepalived, takes it
             if watch.path in numbers:
                 outcome = FileCheck(*watch).judge(f"{numbers[watch.path]}\n")
-                assert not outcome.ok or seat.weight + outcome.delta <= 0
+                assert not outcome.ok or entry.weight + outcome.delta <= 0
 
 
 ROW = Row(WEB, "10.0.0.1:80", 0, 0, 0)

@@ -59,7 +59,7 @@ class Night(World):
         self.start(name)
 
     def link(self, name, up):
-        self.pool_entries[name].linked = up
+        self.nodes[name].linked = up
         self.give(name, FaultCleared(LINK) if up else FaultRaised(LINK))
 
     def fault(self, kind, one, other):

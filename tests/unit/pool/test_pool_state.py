@@ -55,7 +55,9 @@ def play(pool: Pool, events: str):
 def pool_entries(pool: Pool, events: str) -> str:
     """The table as text: a:1 b:0 and s!1 for the sorry server."""
     state, _told = play(pool, events)
-    return " ".join(f"{seat.server}{'!' if seat.sorry else ':'}{seat.weight}" for seat in table_entries(pool, state))
+    return " ".join(
+        f"{entry.server}{'!' if entry.sorry else ':'}{entry.weight}" for entry in table_entries(pool, state)
+    )
 
 
 AB = (server("a", 3), server("b", 2))
@@ -321,7 +323,7 @@ def test_a_held_server_stays_over_a_reload_and_goes_when_the_floor_does() -> Non
     state, _told = play(pool, "a- b- c-")
     failed = {key: frozenset("c") for key in "abc"}
     state, told = reload(state, pool, failed)
-    assert ([seat.server for seat in table_entries(pool, state)], told) == (["c"], ())
+    assert ([entry.server for entry in table_entries(pool, state)], told) == (["c"], ())
     state, told = reload(state, Pool(ABC), failed)
     assert (table_entries(pool, state), told) == ((), (ServerDown("c"), QuorumDown(0, 1)))
 
@@ -329,7 +331,7 @@ def test_a_held_server_stays_over_a_reload_and_goes_when_the_floor_does() -> Non
 def test_a_server_that_comes_back_rises_to_its_weight() -> None:
     pool = Pool((server("a", 100), server("b", 2)), slow_start=40.0)
     state, _told = begin(pool, {})
-    assert [seat.weight for seat in table_entries(pool, state, 0.0)] == [100, 2]
+    assert [entry.weight for entry in table_entries(pool, state, 0.0)] == [100, 2]
     state, _told = step(pool, state, [Verdict("a", "c", up=False)], 50.0)
     state, told = step(pool, state, [Verdict("a", "c", up=True)], 100.0)
     assert told == (ServerUp("a"),)
@@ -353,7 +355,10 @@ def test_a_server_that_is_undrained_rises_to_its_weight(slow_start, fails, weigh
     state = begin_slow_start(play(pool, fails)[0], ["a"], 100.0)
     assert list(state.rising) == ["a"] * bool(weights)
     found = [
-        seat.weight for now in (100.0, 120.0, 140.0) for seat in table_entries(pool, state, now) if seat.server == "a"
+        entry.weight
+        for now in (100.0, 120.0, 140.0)
+        for entry in table_entries(pool, state, now)
+        if entry.server == "a"
     ]
     assert found == weights
 
@@ -390,4 +395,4 @@ def test_a_longer_slow_start_does_not_begin_again_what_is_over() -> None:
     state = finish_slow_start(pool, state, 10.0)
     longer = Pool(pool.servers, slow_start=40.0)
     state, _told = reload(state, longer, {})
-    assert [(seat.server, seat.weight) for seat in table_entries(longer, state, 18.0)] == [("a", 100), ("b", 25)]
+    assert [(entry.server, entry.weight) for entry in table_entries(longer, state, 18.0)] == [("a", 100), ("b", 25)]

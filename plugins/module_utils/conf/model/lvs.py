@@ -51,6 +51,13 @@ class RealServer(Declared):
     )
     checks: tuple[object, ...] = key(Checks(), "health checks, which must all succeed", many=True)
 
+    def settings(self) -> dict[str, object]:
+        """What the block says, without its weight and with only the family of its address.
+
+        These are equal for most servers of a virtual server, so what follows from them need not be computed again.
+        """
+        return {**vars(self), "address": ":" in self.address, "weight": None}
+
 
 @declared
 class VirtualServer(Declared):

@@ -1,0 +1,85 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads and writes the kernel's IPVS table for the checker. Errors are logged and kept for the status, never raised."""
+
+from __future__ import annotations
+
+import logging
+from typing import TYPE_CHECKING, Callable, List, Optional, Set, Tuple
+
+from ..control import events
+from ..ipvs.diff import Verb
+from ..ipvs.netlink_io import Ipvs
+from ..namespaces_io import inside
+
+if TYPE_CHECKING:
+    from ..ipvs.diff import Change
+    from ..ipvs.table import ServiceKey, Table
+
+log = logging.getLogger("checker")
+
+RECONCILE = 10.0
+"""Seconds between two comparisons with the kernel's table when no verdict changes."""
+
+
+class KernelTable:
+    """The socket to IPVS, which `dump` opens when there is none."""
+
+    def __init__(self, namespace: Callable[[], Optional[str]]) -> None:
+        """namespace: returns the name of the table's network namespace, None for that of the process."""
+        self._namespace = namespace
+        self.ipvs: Optional[Ipvs] = None
+        self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
+        self.refused: Tuple[str, ...] = ()
+        """What the kernel refused at the last update, one text per change."""
+        self.away = ""
+        """Why the table cannot be accessed; '' when it can."""
+        self.to_remove: Set[ServiceKey] = set()
+        """Services that only an earlier configuration has, until the kernel has removed them."""
+
+    def apply(self, changes: Tuple[Change, ...]) -> int:
+        """Send these changes; return how many the kernel accepted. A refusal is logged once."""
+        if self.ipvs is None or not changes:
+            self.refused = ()
+            return 0
+        try:
+            failures = self.ipvs.apply(changes)
+        except OSError as error:
+            self.lost(error)
+            return 0
+        texts = tuple(failure.text for failure in failures)
+        for text in texts:
+            if text not in self.refused:
+                log.error(events.TABLE_REFUSED, text)
+        self.refused = texts
+        self.to_remove -= {change.service.key for change in changes if change.verb is Verb.DEL_SERVICE} - {
+            failure.change.service.key for failure in failures
+        }
+        self.counters["changes"] += len(changes) - len(failures)
+        self.counters["refused"] += len(failures)
+        return len(changes) - len(failures)
+
+    def dump(self, keys: Optional[List[ServiceKey]] = None) -> Optional[Table]:
+        """The kernel's table, or only these services; None if it cannot be accessed, which is logged once."""
+        try:
+            if self.ipvs is None:
+                with inside(self._namespace()):
+                    self.ipvs = Ipvs()
+            table = self.ipvs.dump(keys)
+        except OSError as error:
+            self.lost(error)
+            return None
+        if self.away:
+            log.info("the kernel's table is back in reach")
+            self.away = ""
+        return table
+
+    def lost(self, error: OSError) -> None:
+        """Close the socket after an error; the next dump opens another."""
+        if self.ipvs is not None:
+            self.ipvs.close()
+            self.ipvs = None
+        text = str(error)
+        if text != self.away:
+            log.error("no table in the kernel: %s; checks go on, tried again every %g s", text, RECONCILE)
+            self.away = text
