@@ -12,7 +12,7 @@ DEPARTURES: Dict[str, str] = {
     "T08": PHYSICAL,
     "T18": "the installed base verifies the checksum with the pseudo-header; `v3_checksum_as_v2` sends the RFC's form",
     "T19": "keepalived's files name any IPv6 address first: the order is the file's, and a warning is given at load",
-    "R16": "a list that differs is told and heard, as in version 3 and by keepalived since 2.3.3: address lists are "
+    "R16": "another list is logged, then accepted, as in version 3 and by keepalived since 2.3.3: address lists are "
     "changed one router after the other",
     "A01": PHYSICAL,
     "A06": PHYSICAL,

@@ -87,7 +87,7 @@ class Forwarding(Declared):
 
 @declared
 class AddressPort(Declared):
-    """An address and a port (None: any port)."""
+    """An address and an optional port."""
 
     address: str
     port: Optional[int] = None

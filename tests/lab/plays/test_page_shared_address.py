@@ -48,6 +48,7 @@ def cluster(tmp_path_factory):
     for name in ("r1", "r2"):
         made.ssh(name, "systemctl start web")
     yield made
+    print(made.ssh("d1", "journalctl -u lvs-agent", check=False).stdout)
     made.down()
 
 

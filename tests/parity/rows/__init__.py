@@ -20,7 +20,7 @@ SUBJECTS: Dict[str, Tuple[Row, ...]] = {
     "Other things that are tracked": tracking.ROWS,
     "Several instances and groups": groups.ROWS,
     "Another router": elections.ROWS,
-    "Who is told": notices.ROWS,
+    "Notifications": notices.ROWS,
     "Reloads": reloads.ROWS,
     "Virtual and real servers": servers.ROWS,
 }

@@ -44,8 +44,8 @@ OTHER_BLOCK = OnPurpose(
 )
 
 ROWS = (
-    Row("unknown-word", "A word that nobody knows, in an instance", vrrp("no_such_word 5")),
-    Row("unknown-block", "A block that nobody knows", "no_such_block {\n    one 1\n    two {\n    }\n}\n" + vrrp()),
+    Row("unknown-word", "An unknown keyword, in an instance", vrrp("no_such_word 5")),
+    Row("unknown-block", "An unknown block", "no_such_block {\n    one 1\n    two {\n    }\n}\n" + vrrp()),
     Row("unclosed-block", "A closing brace is missing at the end", vrrp().rstrip().removesuffix("}")),
     Row("brace-too-many", "There is one closing brace too many", vrrp() + "}\n"),
     Row(
@@ -62,7 +62,7 @@ ROWS = (
     ),
     Row(
         "unknown-block-inside",
-        "A block that nobody knows in an instance",
+        "An unknown block in an instance",
         vrrp(addresses="10.0.0.100/24\n}\nno_such_block {\none 1"),
         differs=OTHER_BLOCK,
     ),

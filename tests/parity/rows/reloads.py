@@ -129,7 +129,7 @@ ROWS = (
         vrrp(),
         quiet=3,
     ),
-    change("unknown-word", "A word that nobody knows", vrrp(), vrrp("no_such_word")),
+    change("unknown-word", "An unknown keyword", vrrp(), vrrp("no_such_word")),
     change("unclosed", "A closing brace is missing", vrrp(), vrrp().rstrip().removesuffix("}")),
     change(
         "address-wrong",

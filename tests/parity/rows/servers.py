@@ -208,7 +208,7 @@ _ROWS: Tuple[Row, ...] = (
     ),
     Row(
         "scheduler-unknown",
-        "A scheduler that nobody knows",
+        "An unknown scheduler",
         virtual(servers=real(21, check="")).replace("lvs_sched rr", "lvs_sched none"),
         differs=OnPurpose(
             "refused unless the kernel has it: keepalived uses wlc, which moves the clients of a hashing scheduler",

@@ -92,7 +92,7 @@ ROWS = (
     Row("test-good", "-t with a file that is right", vrrp(), ("$ENGINE -t >/dev/null 2>&1; echo $?",), plain=True),
     Row(
         "test-bad",
-        "-t with a word that nobody knows",
+        "-t with an unknown keyword",
         vrrp("no_such_word"),
         ("$ENGINE -t >/dev/null 2>&1; echo $?",),
         plain=True,
@@ -102,11 +102,9 @@ ROWS = (
         "-t with a file that is not there",
         "",
         ('rm "$conf"; $ENGINE -t >/dev/null 2>&1; echo $?',),
-        differs=OnPurpose("a file that cannot be read is no good file", ("said",)),
+        differs=OnPurpose("a file that cannot be read is not valid", ("said",)),
     ),
-    Row(
-        "unknown-option", "An option that nobody knows", vrrp(), ("$ENGINE --no-such-option >/dev/null 2>&1; echo $?",)
-    ),
+    Row("unknown-option", "An unknown option", vrrp(), ("$ENGINE --no-such-option >/dev/null 2>&1; echo $?",)),
     Row(
         "config-id",
         "Lines for another director (@other), and for this one by -i",

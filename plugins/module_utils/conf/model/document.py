@@ -24,7 +24,7 @@ from .vrrp import VrrpInstance, VrrpSyncGroup
 
 @declared
 class Document(Declared):
-    """Everything one keepalived.conf says, not where it was written. Several blocks of one kind keep their order."""
+    """Everything one keepalived.conf says. Several blocks of one kind keep their order."""
 
     linkbeat_use_polling: Optional[bool] = key(
         Flag(), "ask the driver for the link state of all interfaces", ignored="the kernel's link state is used"

@@ -59,7 +59,7 @@ class SimpletcpCheck(TlsCheck):
 
 @declared
 class FtpCheck(TlsCheck):
-    """FTP_CHECK { ... }: a login is taken, and a file is there."""
+    """FTP_CHECK { ... }: the login succeeds, and a file exists."""
 
     keyword: ClassVar[str] = "FTP_CHECK"
 

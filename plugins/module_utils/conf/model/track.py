@@ -84,7 +84,7 @@ class BfdInstance(Declared):
 
 @declared
 class TrackGroup(Declared):
-    """track_group NAME { ... }: instances that depend on the interfaces of static things in this group."""
+    """track_group NAME { ... }: instances that depend on the interfaces of its static addresses, routes, rules."""
 
     name: str
     group: Optional[tuple[str, ...]] = key(NameList(), "names of the instances", required=True)
