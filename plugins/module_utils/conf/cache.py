@@ -14,6 +14,7 @@ If the text cannot be divided like this, it is parsed as a whole.
 from __future__ import annotations
 
 import re
+import zlib
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 
 from . import model
@@ -266,7 +267,7 @@ def _cut(text: str, indent: str) -> Iterator[tuple[int, str, bool]]:
             continue
         together.append(part)
         size += length
-        if size > _LARGE or not hash(part) & _TOGETHER:
+        if size > _LARGE or not zlib.crc32(part.encode("utf-8", "replace")) & _TOGETHER:
             piece = f"{end}\n".join(together) + end
             yield lines, piece, False
             lines += piece.count("\n") + 1
