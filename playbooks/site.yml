@@ -34,7 +34,12 @@
         name: lvs.cluster.director
         tasks_from: look
       vars:
-        director_known: "{{ site_check.directors[inventory_hostname] | default({}) }}"
+        # The check has read the inventory. `vars` of import_playbook are not in there, and may say something else.
+        director_known: >-
+          {{ site_check.directors[inventory_hostname] | default({})
+          if director_state == 'present' and director_config | default(lvs_cluster | default(none)) == site_checked else {} }}
+        site_checked: >-
+          {{ hostvars[inventory_hostname].director_config | default(hostvars[inventory_hostname].lvs_cluster | default(none)) }}
 
     # Directors that hold addresses now are changed last. In a cluster where no director holds any, the future masters are.
     - name: Put the directors in order

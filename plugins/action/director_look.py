@@ -44,7 +44,7 @@ class ActionModule(KeepalivedConfig):
             args.update(digest=digest(octets(made.text)), needs=known["needs"], version=version)
         args.pop("description", None)
         try:
-            args["scripts"] = director_scripts.with_content(self, args.get("scripts"))
+            args["scripts"] = director_scripts.with_content(self, args.get("scripts"), variables)
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result

@@ -28,7 +28,7 @@ class ActionModule(KeepalivedConfig):
                 args["config"] = self._bring(made.text)
         args.pop("description", None)
         try:
-            args["scripts"] = with_content(self, args.get("scripts"))
+            args["scripts"] = with_content(self, args.get("scripts"), task_vars or {})
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
@@ -37,14 +37,27 @@ class ActionModule(KeepalivedConfig):
         return result
 
 
-def with_content(action: ActionBase, scripts: t.Any) -> list[t.Any]:
+def with_content(action: ActionBase, scripts: t.Any, variables: t.Mapping[str, t.Any]) -> list[t.Any]:
     """The scripts with the content of their `src`, and with their `dest`. Raises AnsibleError and OSError."""
     found = []
     for said in scripts or ():
         if isinstance(said, dict) and said.get("src"):
-            path = pathlib.Path(action._find_needle("files", str(said["src"])))  # type: ignore[no-untyped-call]  # noqa: SLF001
+            path = _find(action, str(said["src"]), variables.get("inventory_dir"))
             text = path.read_bytes().decode("utf-8", "surrogateescape")
             found.append({"dest": f"/etc/keepalived/{path.name}", **said, "content": text})
         else:
             found.append(said)
     return found
+
+
+def _find(action: ActionBase, src: str, inventory_dir: str | None) -> pathlib.Path:
+    """Search like `copy`, then beside the inventory, because the collection's playbooks are not in the user's folder."""
+    try:
+        return pathlib.Path(action._find_needle("files", src))  # type: ignore[no-untyped-call]  # noqa: SLF001
+    except AnsibleError as error:
+        if not inventory_dir:
+            raise
+        path = pathlib.Path(str(inventory_dir), "files", src)
+        if not path.is_file():
+            raise AnsibleError(f"{path} does not exist. {error}") from None
+        return path

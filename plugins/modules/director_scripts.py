@@ -29,7 +29,8 @@ options:
     suboptions:
       src:
         description:
-          - The path of the script on the controller, which is searched for like in M(ansible.builtin.copy).
+          - The path of the script on the controller, which is searched for like in M(ansible.builtin.copy), and then in
+            C(files) beside the inventory.
           - Each script needs either O(scripts[].src) or O(scripts[].content).
         type: path
       content:

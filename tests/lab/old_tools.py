@@ -117,6 +117,7 @@ def direct_routing(cluster):
         write(cluster, name, "/etc/rc.local", LO_SCRIPT, "755")
         cluster.ssh(name, "/etc/rc.local")
     write(cluster, "d1", "/etc/ipvsadm.rules", TABLE)
+    cluster.ssh("d1", "update-rc.d -f ipvsadm remove; update-rc.d ipvsadm defaults")  # as Debian's package leaves it
     cluster.ssh(
         "d1", "modprobe ip_vs; ipvsadm -R </etc/ipvsadm.rules; ip address add 10.9.0.80/24 dev eth0 label eth0:0"
     )

@@ -82,7 +82,8 @@ argument_specs:
       director_scripts:
         description:
           - Check and notify scripts to install before the configuration that uses them. Each has C(src) (searched
-            in C(files) beside the playbook) or C(content). C(dest) is its name in C(/etc/keepalived) by default,
+            in C(files) beside the inventory, or beside a playbook that names the role) or C(content).
+            C(dest) is its name in C(/etc/keepalived) by default,
             C(owner) and C(group) are C(root), and C(mode) is C("0755").
           - The play fails before the configuration changes if the director would not run one of them, for example
             because of C(enable_script_security) and a folder that others can write to.

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import pages
 import pytest
+import yaml
 from cluster import Cluster
 from netns import becomes, wait
 from pages import HOWTO, shown, typed
@@ -119,6 +120,14 @@ def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, u
         said = cluster.ssh(name, "/etc/keepalived/check-uplink.sh; /usr/local/libexec/lvs/notify.sh").stdout
         assert said == "check\nnotify\n"
     becomes(lambda: serves(cluster, "192.0.2.80", NEAR), {"r1", "r2"}, SETTLED)
+
+
+def test_a_description_in_vars_of_the_import_is_not_taken_for_unchanged(user):
+    variables = yaml.safe_load(shown("dr", "lvs_cluster:"))
+    variables["lvs_cluster"]["virtual_servers"][0]["delay_loop"] = 17
+    (user.folder / "own.yml").write_text(yaml.safe_dump([{"import_playbook": "lvs.cluster.site", "vars": variables}]))
+    assert "delay_loop 17" in user.type("ansible-playbook -i inventory.yml own.yml --check --diff --limit d1")
+    assert "Install" not in user.type(f"{SITE} --limit d1"), "an unchanged director is still skipped"
 
 
 def test_the_drills_of_the_page_run(cluster, user):
