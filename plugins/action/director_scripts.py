@@ -51,7 +51,7 @@ def with_content(action: ActionBase, scripts: t.Any, variables: t.Mapping[str, t
 
 
 def _find(action: ActionBase, src: str, inventory_dir: str | None) -> pathlib.Path:
-    """Search like `copy`, then beside the inventory, because the collection's playbooks are not in the user's folder."""
+    """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
     try:
         return pathlib.Path(action._find_needle("files", src))  # type: ignore[no-untyped-call]  # noqa: SLF001
     except AnsibleError as error:
