@@ -57,8 +57,10 @@ SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 def cluster(tmp_path_factory):
     made = Cluster.up(tmp_path_factory.mktemp("pages") / "lab", mixed(HOSTS, "d2", "r2"), ttl=7200)
     for name in ("r1", "r2"):
-        for port in (80, 8080):
-            made.ssh(name, f"systemd-run -q --unit=web{port} /usr/local/sbin/web {name} 0.0.0.0 {port}")
+        made.ssh(
+            name, "cd /etc/systemd/system; cp web.service nginx.service; systemctl start nginx"
+        )  # a drill names it
+        made.ssh(name, f"systemd-run -q /usr/local/sbin/web {name} 0.0.0.0 8080")
     for name in ("d1", "d2"):
         made.ssh(name, f"ip route add 198.51.100.0/24 via {NEAR}")
     yield made
