@@ -46,6 +46,7 @@ def in_guest(agent: str) -> None:
 
 def main() -> None:
     """Install the agent, time it here, and start the guest."""
+    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # a guest is much slower when it is spread over processors
     with tempfile.TemporaryDirectory() as folder:
         agent, saved = packaged.agent(Path(folder)), Path(folder, "saved")
         saved.write_text(TABLE)

@@ -197,6 +197,7 @@ def main() -> int:
     if "LAB" in os.environ:
         measure(int(runs), int(servers))
         return 0
+    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # a guest is much slower when it is spread over processors
     runner = ROOT / "tests" / "lab" / "uml" / "uml-run"
     limit = str(60 + 240 * int(runs))
     words = ["-t", limit, "-m", "1G", "-C", str(ROOT), "--", sys.executable, __file__, runs, servers]

@@ -42,14 +42,12 @@ def checker(last, failed=False):
         plan=planned,
         states=states,
         moment=100.0,
-        counters={"changes": 1},
+        table=SimpleNamespace(counters={"changes": 1}, refused=(), away=""),
         drains=silent,
         notices=silent,
         sync=silent,
         announcements=None,
         loads=silent,
-        refused=(),
-        away="",
     )
 
 
