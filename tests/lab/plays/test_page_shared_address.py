@@ -94,7 +94,7 @@ def test_a_director_is_taken_out_and_returns(cluster):
 
 def test_the_drill_writes_its_report_and_both_serve_again(cluster, user):
     (drill,) = typed(PAGE, "lvs.cluster.drill", "drill_probe_host=client1")
-    print(user.type(drill))
+    print(user.type(f"{drill} -e drill_interval=0.25"))  # the usual rate leaves emulated directors no time for the play
     assert [json.loads(path.read_text()) for path in user.folder.rglob("*.json")]
     becomes(lambda: serving(cluster), {"d1", "d2"}, SETTLED)
 
