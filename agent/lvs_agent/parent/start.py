@@ -164,10 +164,11 @@ def _preparing(identity: str, chosen: Options, planner: _Planner) -> Callable[[C
     """The function that writes the table of an accepted configuration for the next start."""
 
     def prepare(config: Config) -> None:
-        if planner.last is None or not chosen.checkers:
+        planned = planner(config.document) if chosen.checkers else None  # the last plan may be that of a refused file
+        if planned is None:
             return
         inputs = {**config.inputs, f"{prepared_table.IDLE}{chosen.journal}": ""}
-        made = prepared_table.prepare(config.document, planner.last, inputs)
+        made = prepared_table.prepare(config.document, planned, inputs)
         path, left = prepared_table_io.path_of(os.path.dirname(chosen.journal)), handover.path_of(chosen.socket_path)
         if made is not None:
             asked, report, batches = made
