@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drill.observe import O
 
 from .control import events
 from .loop import Loop
+from .parent import messages
 from .parent.child_loop import follow_parent
 from .plan import segment as plan_segment
 
@@ -42,13 +43,13 @@ Row = Dict[str, str]
 
 
 def run(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
-    """Run the segment process until ("stop",), SIGTERM, or the parent's end."""
+    """Run the segment process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
     watcher = Watcher(loop, document)
 
     follow_parent(channel, loop, watcher.configure, watcher.status)
     watcher.configure(document)
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     loop.run()
     watcher.stop()
     return 0
@@ -72,9 +73,9 @@ class Watcher:
         self._schedule(0.2)
 
     def _schedule(self, seconds: float) -> None:
-        self.loop.wake("look", self.loop.now() + seconds, lambda _now: self._look())
+        self.loop.wake("look", self.loop.now() + seconds, lambda _now: self._observe())
 
-    def _look(self) -> None:
+    def _observe(self) -> None:
         if self._pid:
             return
         reader, writer = os.pipe()

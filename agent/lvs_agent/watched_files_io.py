@@ -12,7 +12,7 @@ import contextlib
 import ctypes
 import os
 import struct
-from typing import Dict, Iterable, List
+from typing import Collection, Dict, Iterable, List, Optional
 
 MOST = 128
 """The most bytes to read; a number is shorter."""
@@ -101,3 +101,34 @@ def initialise(path: str, value: int, *, overwrite: bool) -> None:
         os.write(descriptor, b"%d\n" % value)
     finally:
         os.close(descriptor)
+
+
+class Texts:
+    """The contents of files after their writers closed them."""
+
+    def __init__(self) -> None:
+        self._watch: Optional[Watch] = None
+        self._texts: Dict[str, str] = {}
+        self._looked = 0.0
+
+    def configure(self, paths: Collection[str]) -> None:
+        """Track these files from now on."""
+        if self._watch is None and paths:
+            self._watch = Watch()
+        self._texts = {path: self._texts[path] if path in self._texts else read(path) for path in paths}
+        if self._watch is not None:
+            self._watch.configure(paths)
+
+    def text(self, path: str, now: float) -> str:
+        """The content of one file. Changes are collected once per `now`, for all files."""
+        if self._watch is not None and now != self._looked:
+            self._looked = now
+            for changed in {*self._watch.configure(self._texts), *self._watch.changed()}:
+                self._texts[changed] = read(changed)
+        return self._texts[path]
+
+    def close(self) -> None:
+        """Close the watch."""
+        if self._watch is not None:
+            self._watch.close()
+            self._watch = None

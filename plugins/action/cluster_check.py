@@ -43,12 +43,12 @@ class ActionModule(ActionBase):
                 changed=False, facts_of=[host for host in known.every_director() if _wants_facts(known, host)]
             )
             return result
-        wishes: dict[str, t.Any] = {}
+        memberships: dict[str, t.Any] = {}
         directors: dict[str, t.Any] = {}
         if args["directors"] is None:
             out = cluster_view.check_all(known)
             if not out.errors:
-                wishes, unknown = cluster_view.all_wishes(out.documents, known)
+                memberships, unknown = cluster_view.all_memberships(out.documents, known)
                 out.errors.extend(unknown)
                 try:
                     directors = _directors(out, known)
@@ -72,7 +72,7 @@ class ActionModule(ActionBase):
                 clusters=known.clusters(),
                 directors=directors,
                 local_nodes=cluster_view.local_nodes(out.documents, known),
-                real_servers=wishes,
+                real_servers=memberships,
             )
         return result
 

@@ -24,7 +24,7 @@ class ActionModule(ActionBase):
             try:
                 host = str(task_vars["inventory_hostname"])
                 leaves = args.get("state") == "absent"
-                args["clusters"] = [] if leaves else cluster_view.wishes(host, inventory.of_task(task_vars))
+                args["clusters"] = [] if leaves else cluster_view.memberships(host, inventory.of_task(task_vars))
             except ValueError as error:
                 result.update(failed=True, msg=str(error))
                 return result

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.inventory import Inventory
 
-Wish = t.Dict[str, t.Any]
+Membership = t.Dict[str, t.Any]
 
 
 class Outcome(t.NamedTuple):
@@ -107,20 +107,20 @@ def check_all(inventory: Inventory) -> Outcome:
     return whole
 
 
-def wishes(host: str, inventory: Inventory) -> list[Wish]:
+def memberships(host: str, inventory: Inventory) -> list[Membership]:
     """The real server settings of a host for each cluster, in the format of the module real_server.
 
     Raises ValueError if a description has errors, or if information is missing, such as the host's address.
     """
     inventory.all_directors()
-    return _wishes(
+    return _memberships(
         host, [(name, each, document(each, inventory)) for name, each in inventory.clusters().items()], inventory
     )
 
 
-def all_wishes(
+def all_memberships(
     documents: t.Mapping[str, model.Document], inventory: Inventory
-) -> tuple[dict[str, list[Wish]], list[str]]:
+) -> tuple[dict[str, list[Membership]], list[str]]:
     """The real server settings of all real servers and directors, and errors about missing information.
 
     Hosts that set real_server_virtual_ipaddress themselves are left out.
@@ -130,7 +130,7 @@ def all_wishes(
         for name, hosts in inventory.clusters().items()
     ]
     servers = inventory.groups.get(inventory.real_servers_group, ())
-    found: dict[str, list[Wish]] = {}
+    found: dict[str, list[Membership]] = {}
     unknown: list[str] = []
     for host in dict.fromkeys([*servers, *inventory.every_director()]):
         variables = inventory.variables(host)
@@ -138,17 +138,19 @@ def all_wishes(
             found[host] = []
         elif not variables.get("real_server_virtual_ipaddress"):
             try:
-                found[host] = _wishes(host, clusters, inventory)
+                found[host] = _memberships(host, clusters, inventory)
             except ValueError as error:  # a director without a known address is rarely also a real server
                 unknown += [str(error)] if host in servers else []
     return found, unknown
 
 
-def _wishes(host: str, clusters: t.Iterable[tuple[str, list[str], model.Document]], inventory: Inventory) -> list[Wish]:
+def _memberships(
+    host: str, clusters: t.Iterable[tuple[str, list[str], model.Document]], inventory: Inventory
+) -> list[Membership]:
     addresses = inventory.addresses(host)
     if not addresses:
         raise ValueError(f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory")
-    found: list[Wish] = []
+    found: list[Membership] = []
     for name, directors, served in clusters:
         services = real_server_plan.services(served, addresses)
         director = host in directors

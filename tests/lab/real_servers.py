@@ -156,7 +156,7 @@ ANSWERS: Dict[int, Callable[[bytes], bytes]] = {
 
 
 class Datagrams:
-    """UDP on these addresses: an echo on port 7, and port 9, which takes everything and says nothing. InvalidValue name servers:
+    """UDP on these addresses: an echo on port 7, and port 9, which takes everything and says nothing. Bad name servers:
     92 says what is no answer, 93 answers another question, 94 fails.
     """
 
@@ -184,7 +184,7 @@ class Datagrams:
             opened.close()
 
 
-class SuspectValue:
+class FaultyServers:
     """Servers that a check must not take for healthy, each on a port of its own, on every address.
 
     hang: accepts and says nothing; rude: accepts and closes; garbage: speaks no HTTP; drip: a header that never

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ast
+import graphlib
 import pathlib
 from typing import Iterator, List, Tuple
 
@@ -13,6 +14,7 @@ import pytest
 ROOT = pathlib.Path(__file__).parents[2]
 AGENT = ROOT / "agent" / "lvs_agent"
 CONF = ROOT / "plugins" / "module_utils" / "conf"
+COLLECTION = "ansible_collections.lvs.cluster."
 PROCESSES = {
     "cli",
     "parent",
@@ -33,7 +35,6 @@ WORLDLY = {"socket", "time", "subprocess", "select", "selectors", "asyncio", "th
 IO_FILES = {
     "loop.py",
     "segment_process.py",
-    "cli/main.py",
     "cli/operate.py",
     "parent/channel.py",
     "parent/daemon.py",
@@ -108,6 +109,30 @@ def test_packages_do_not_know_the_language(package: str) -> None:
         if "module_utils" in module
     ]
     assert not found
+
+
+def imported_files(path: pathlib.Path) -> Iterator[pathlib.Path]:
+    """The project's files that a file imports, also for typing only or inside a function."""
+    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        if not isinstance(node, ast.ImportFrom):
+            continue
+        module = node.module or ""
+        if node.level:
+            place = path.parents[node.level - 1].joinpath(*module.split("."))
+        elif module.startswith(COLLECTION):
+            place = ROOT.joinpath(*module[len(COLLECTION) :].split("."))
+        else:
+            continue
+        for name in node.names:
+            candidates = (place / f"{name.name}.py", place / name.name / "__init__.py", place.with_suffix(".py"))
+            yield next((each for each in candidates if each.exists()), place / "__init__.py")
+
+
+def test_no_files_import_one_another_in_a_circle() -> None:
+    files = [*AGENT.rglob("*.py"), *(ROOT / "plugins").rglob("*.py")]
+    graph = {path: set(imported_files(path)) for path in files}
+    assert graph[AGENT / "parent" / "daemon.py"] >= {AGENT / "loop.py", AGENT / "parent" / "messages.py"}
+    graphlib.TopologicalSorter(graph).prepare()  # raises CycleError with the files
 
 
 def test_scapy_is_never_in_the_agent() -> None:

@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
 
 from ..control.handover import ORPHAN
 from ..loop import Loop
+from ..parent import messages
 from ..parent.child_loop import follow_parent, keep_what_is_made
 from ..plan import bfd as plan_bfd
 from ..plan import process as plan_process
@@ -24,13 +25,13 @@ if TYPE_CHECKING:
 
 
 def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
-    """Run the BFD process until ("stop",), SIGTERM or the parent's end; then end the sessions administratively."""
+    """Run the BFD process until Stop, SIGTERM or the parent's end; then end the sessions administratively."""
     loop = Loop()
     scheduling = real_time(plan_process.plan_bfd(effective.global_defs(document)))
 
     def settled(states: Mapping[str, int]) -> None:
-        channel.send(("states", {name: str(up) for name, up in states.items()}))  # for the next BFD process
-        channel.send(("bfd_states", dict(states)))
+        channel.send(messages.States({name: str(up) for name, up in states.items()}))  # for the next BFD process
+        channel.send(messages.BfdStates(dict(states)))
 
     sessions = BfdSessions(loop, lambda _name, _up: None, settled)
 
@@ -45,7 +46,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
         without_parent=lambda: loop.wake("orphaned", loop.now() + ORPHAN, lambda _now: loop.stop()),
     )
     configure(document, presumed=bool(resume))
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     keep_what_is_made()
     loop.run()
     sessions.close()

@@ -48,6 +48,7 @@ from ..ipvs.netlink_io import Ipvs, load_module
 from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
+from ..parent import messages
 from ..parent.child_loop import follow_parent, keep_what_is_made
 from ..parent.title_io import rename
 from ..plan import checks as plan_checks
@@ -111,7 +112,7 @@ def release(told: Mapping[str, str]) -> None:
 def run(
     channel: Channel, document: model.Document, resume: Mapping[str, str], planned: Optional[plan_checks.Plan] = None
 ) -> int:
-    """Run the checker child until ("stop",), SIGTERM, or the parent's end; return the exit status.
+    """Run the checker child until Stop, SIGTERM, or the parent's end; return the exit status.
 
     planned: an existing plan; blocks of the document that are unchanged since are not planned again.
     """
@@ -128,30 +129,35 @@ def run(
         gc.disable()
         checker.reload(document)
         keep_what_is_made()
-        channel.send(("states", checker.handover()))
+        channel.send(messages.States(checker.handover()))
 
-    checker.tell = lambda happened: channel.send(("happened", happened))
-    checker.runner.paths.changed = checker.timeouts.changed = lambda: channel.send(("states", checker.handover()))
+    def answer(request: messages.Request) -> None:
+        said = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
+        channel.send(messages.Answer(request.number, said))
+
+    checker.tell = lambda happened: channel.send(messages.Event(happened))
+    checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
+        messages.States(checker.handover())
+    )
     follow_parent(
         channel,
         loop,
         reload,
         checker.status,
         handlers={
-            "journal": checker.drains.open,
-            "drain": lambda number, *words: channel.send(("answer", number, checker.drain(words))),
-            "announce": lambda number, kind: channel.send(("answer", number, checker.announce(kind))),
-            "vrrp": checker.hear,
-            "settled": lambda: channel.send(("to", "peers", ("settled", checker.settled()))),
-            "bfd_states": checker.runner.hear,
+            messages.Journal: lambda message: checker.drains.open(message.path),
+            messages.Request: answer,
+            messages.VrrpStates: lambda message: checker.hear(message.states),
+            messages.AskSettled: lambda _message: channel.send(messages.Settled(checker.settled())),
+            messages.BfdStates: lambda message: checker.runner.hear(message.states),
         },
-        first={"journal", "vrrp"},
+        first={messages.Journal, messages.VrrpStates},
         without_parent=handover.outliving(loop, channel.kept),
     )
     checker.start(resume)
-    channel.send(("states", checker.handover()))
+    channel.send(messages.States(checker.handover()))
     keep_what_is_made()
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     loop.run()
     checker.stop()
     scripts.close()
@@ -204,7 +210,7 @@ class Checker:
         """
         self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
         self._set_process()
-        self.runner.paths.opened.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
+        self.runner.context.paths.opened.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
         self.sync.asked = bool(resume.get("sync"))
         self.timeouts.configure(resume.get(TIMEOUTS, ""))
         load_module()
@@ -229,7 +235,7 @@ class Checker:
             self.states[name], effects = pool_state.begin(service.pool, failed, kept=kept)
             if service.pool.following is not None:
                 shares = plan_checks.known_shares(service, before or {})
-                self.states[name] = self.loads.adopt(service, self.states[name], shares, self.loop.now())
+                self.states[name] = self.loads.resume(service, self.states[name], shares, self.loop.now())
             told_of.append((service, effects))
         self._sync_table(have)
         for service, effects in told_of:  # after the table is set: logging may take long
@@ -298,7 +304,7 @@ class Checker:
             from .presence import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it
 
             made = Presence(self.loop, lambda names: self.runner.resume(lambda key: key.service in names))
-            self.runner.suspended = lambda key: key.service in made.resting
+            self.runner.context.suspended = lambda key: key.service in made.resting
             self.presence = made
         if self.presence is not None:
             self.presence.configure(awaits)
@@ -331,7 +337,7 @@ class Checker:
         services = [tuple(vars(key).values()) for key in own]
         return {
             "services": json.dumps(services),
-            ACCEPT_LOCAL: json.dumps(self.runner.paths.opened),
+            ACCEPT_LOCAL: json.dumps(self.runner.context.paths.opened),
             TIMEOUTS: self.timeouts.handover(),
             "sync": "asked" if self.sync.asked else "",
             ANNOUNCES: "yes" if self.announcements is not None else "",
@@ -379,7 +385,7 @@ class Checker:
         self.notices.configure(self.document, default_user(self.document))
         self.drains.watch(effective.global_defs(self.document).maintenance_dir)
         secure = effective.global_defs(self.document).enable_script_security
-        self.runner.forbidden = insecure if secure else None
+        self.runner.context.forbidden = insecure if secure else None
         glob = effective.global_defs(self.document)
         if glob.announce_table is not None and self.announcements is None:
             from .announcements_io import Announcements  # noqa: PLC0415 - it imports pyroute2, and few need it
@@ -446,7 +452,26 @@ class Checker:
 
     def status(self) -> str:
         """The status of all checks and pools, as JSON."""
-        return checker_status.report(self)
+        rest: Dict[str, Any] = {
+            "counters": {
+                **self.table.counters,
+                "checks": self.runner.context.runs,
+                "not_made": dict(self.runner.context.not_made),
+                "lateness": round(self.loop.lateness, 4),
+            },
+            "drains": self.drains.status(),
+            "pipes": self.notices.status(),
+            "refused": [*self.table.refused, *([self.sync.refused] if self.sync.refused else [])],
+            "sync_daemons": self.sync.status(),
+            "kernel": self.table.away or "ok",
+        }
+        announced = self.announcements.status() if self.announcements is not None else None
+        if announced is not None:
+            rest["announced"] = announced
+            rest["refused"] += [announced["refused"]] if announced["refused"] else []
+        pools = ((service, self.states[name]) for name, service in self.plan.services.items())
+        results = self.runner.results()
+        return checker_status.report(pools, results, self.loads, rest, now=self.loop.now(), moment=self.moment)
 
     # -- verdicts --------------------------------------------------------------
 
@@ -519,7 +544,7 @@ class Checker:
 
     def settled(self) -> bool:
         """Whether every check that is not suspended has a result."""
-        rests = self.runner.suspended
+        rests = self.runner.context.suspended
         return all(state.has_run or (rests is not None and rests(key)) for key, state, _last in self.runner.results())
 
     def _down_by_files(self) -> FrozenSet[Any]:

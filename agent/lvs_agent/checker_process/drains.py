@@ -65,10 +65,10 @@ class Drains:
         """Watch this maintenance directory; None: the file sets none."""
         self.folder = folder
         self.files = self._files()
-        self.loop.wake("maintenance", self.loop.now() + LOOK if folder else None, self._look)
+        self.loop.wake("maintenance", self.loop.now() + LOOK if folder else None, self._read_folder)
 
-    def _look(self, now: float) -> None:
-        self.loop.wake("maintenance", now + LOOK, self._look)
+    def _read_folder(self, now: float) -> None:
+        self.loop.wake("maintenance", now + LOOK, self._read_folder)
         files = self._files()
         if files != self.files:
             for name in sorted(files ^ self.files):

@@ -28,7 +28,7 @@ class Loads:
     def __init__(self) -> None:
         self._known: Dict[Tuple[str, str], load.Load] = {}
 
-    def adopt(
+    def resume(
         self, service: Service, state: pool_state.State, shares: Mapping[str, int], now: float
     ) -> pool_state.State:
         """Start with the shares in the kernel's table, so that a restart changes no weight. 0: it is drained."""

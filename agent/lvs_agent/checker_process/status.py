@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 from json.encoder import encode_basestring_ascii as _quoted
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, Optional, Tuple
 
 from ..checks.bfd import BfdCheck
 from ..checks.track_file import FileCheck
@@ -17,42 +17,30 @@ if TYPE_CHECKING:
     from ..checks.scheduler import State
     from ..checks.task import Last
     from ..plan.checks import Service
-    from .child import Checker
     from .loads import Loads
 
 _WORDS = {True: "true", False: "false"}
 
 
-def report(checker: Checker) -> str:
+def report(
+    pools: Iterable[Tuple[Service, pool_state.State]],
+    results: Iterable[Tuple[Any, State, Optional[Last]]],
+    loads: Loads,
+    rest: Mapping[str, Any],
+    *,
+    now: float,
+    moment: float,
+) -> str:
     """The whole status as JSON. Ages and times are in seconds; `weight` is the one wanted in the table, null if absent.
+
+    rest: the keys besides `services`. moment: the time for which slow-start weights were last computed.
 
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
-    now = checker.loop.now()
     checks: Dict[Any, List[str]] = {}
-    for key, state, last in checker.runner.results():
+    for key, state, last in results:
         checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now))
-    services = ",".join(
-        _service(service, checker.states[name], checks, checker.moment, checker.loads)
-        for name, service in checker.plan.services.items()
-    )
-    rest: Dict[str, Any] = {
-        "counters": {
-            **checker.table.counters,
-            "checks": checker.runner.runs,
-            "not_made": dict(checker.runner.not_made),
-            "lateness": round(checker.loop.lateness, 4),
-        },
-        "drains": checker.drains.status(),
-        "pipes": checker.notices.status(),
-        "refused": [*checker.table.refused, *([checker.sync.refused] if checker.sync.refused else [])],
-        "sync_daemons": checker.sync.status(),
-        "kernel": checker.table.away or "ok",
-    }
-    announced = checker.announcements.status() if checker.announcements is not None else None
-    if announced is not None:
-        rest["announced"] = announced
-        rest["refused"] += [announced["refused"]] if announced["refused"] else []
+    services = ",".join(_service(service, state, checks, moment, loads) for service, state in pools)
     return f'{{"services":[{services}],{_json(rest)[1:]}'
 
 

@@ -30,7 +30,7 @@ class BfdTask(Task):
 
     def start(self, now: float) -> None:
         """Evaluate the session's last reported state."""
-        up = self.runner.bfd_sessions.get(self.check.instance)
+        up = self.context.bfd_sessions.get(self.check.instance)
         if up is not None and (bool(up) is not self.state.up or not self.state.has_run):
             self.started = now
             self.end(Outcome(bool(up), self.check.instance))

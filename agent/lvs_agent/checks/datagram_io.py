@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any, Optional
 
 from .outcome import Outcome
 from .stream_io import bind
-from .task import Key, Task
+from .task import Task
 
 if TYPE_CHECKING:
+    from .context_io import Context, Key
     from .exchange import Exchange
-    from .runner_io import Runner
     from .scheduler import Schedule, State
 
 _LONGEST = 65535
@@ -31,10 +31,10 @@ class DatagramTask(Task):
 
     __slots__ = ("exchange", "sock")
 
-    def __init__(self, runner: Runner, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
         self.sock: Optional[socket.socket] = None
         self.exchange: Optional[Exchange] = None
-        super().__init__(runner, key, schedule, check, state)
+        super().__init__(context, key, schedule, check, state)
 
     def start(self, now: float) -> None:
         """Send the datagram."""
@@ -51,7 +51,7 @@ class DatagramTask(Task):
                 sock.setsockopt(socket.IPPROTO_IPV6, _IPV6_RECVERR, 1)
             else:
                 sock.setsockopt(socket.IPPROTO_IP, _IP_RECVERR, 1)
-            bind(sock, end, self.runner.paths)
+            bind(sock, end, self.context.paths)
             sock.connect((end.address, 0 if self.check.protocol else end.port))
             sock.send(exchange.request())
         except OSError as error:

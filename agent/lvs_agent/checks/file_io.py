@@ -4,9 +4,6 @@
 
 from __future__ import annotations
 
-from typing import Collection, Dict, Optional
-
-from ..watched_files_io import Watch, read
 from .task import Task
 
 
@@ -18,7 +15,7 @@ class FileTask(Task):
     def start(self, now: float) -> None:
         """Read and evaluate the file."""
         self.started = now
-        self.end(self.check.judge(self.runner.texts.text(self.check.path, now)))
+        self.end(self.check.judge(self.context.texts.text(self.check.path, now)))
 
     def _due(self, now: float) -> None:
         """Run it even if the virtual server's checks are suspended, as in keepalived."""
@@ -30,34 +27,3 @@ class FileTask(Task):
 
     def abandon(self) -> None:
         """Nothing is in progress."""
-
-
-class Texts:
-    """The contents of files after their writers closed them."""
-
-    def __init__(self) -> None:
-        self._watch: Optional[Watch] = None
-        self._texts: Dict[str, str] = {}
-        self._looked = 0.0
-
-    def configure(self, paths: Collection[str]) -> None:
-        """Track these files from now on."""
-        if self._watch is None and paths:
-            self._watch = Watch()
-        self._texts = {path: self._texts[path] if path in self._texts else read(path) for path in paths}
-        if self._watch is not None:
-            self._watch.configure(paths)
-
-    def text(self, path: str, now: float) -> str:
-        """The content of one file. Changes are collected once per `now`, for all files."""
-        if self._watch is not None and now != self._looked:
-            self._looked = now
-            for changed in {*self._watch.configure(self._texts), *self._watch.changed()}:
-                self._texts[changed] = read(changed)
-        return self._texts[path]
-
-    def close(self) -> None:
-        """Close the watch."""
-        if self._watch is not None:
-            self._watch.close()
-            self._watch = None

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional
 from ..run_as import run_as
 from .misc import TERM_PATIENCE
 from .outcome import Outcome
-from .task import Key, Task
+from .task import Task
 
 if TYPE_CHECKING:
     from ..loop import Loop
-    from .runner_io import Runner
+    from .context_io import Context, Key
     from .scheduler import Schedule, State
 
 REAP_EVERY = 1.0
@@ -33,11 +33,11 @@ class ScriptTask(Task):
 
     __slots__ = ("ending", "pidfd", "process")
 
-    def __init__(self, runner: Runner, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
         self.process: Optional[subprocess.Popen[bytes]] = None
         self.pidfd = -1
         self.ending = False
-        super().__init__(runner, key, schedule, check, state)
+        super().__init__(context, key, schedule, check, state)
 
     def start(self, now: float) -> None:
         """Start the script."""
@@ -65,7 +65,7 @@ class ScriptTask(Task):
 
     def _forbidden(self, identity: Mapping[str, Any]) -> Optional[str]:
         """Why this script must not run as root; None if it may, or if another user runs it."""
-        forbidden = self.runner.forbidden
+        forbidden = self.context.forbidden
         if forbidden is None or os.geteuid() != 0 or identity.get("user", 0) != 0:
             return None
         return forbidden(self.check.argv[0])

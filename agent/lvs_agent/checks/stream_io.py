@@ -9,19 +9,18 @@ import errno
 import os
 import select
 import socket
-from typing import TYPE_CHECKING, Any, List, Optional
+from typing import TYPE_CHECKING, Any, Optional
 
 from ..text import octets
 from .http import HttpCheck
 from .outcome import Conversation, Outcome
 from .path_io import Paths
-from .task import Key, Task
+from .task import Task
 from .tcp import CONNECTED, TcpCheck
 
 if TYPE_CHECKING:
-    from ..loop import Loop
+    from .context_io import Context, Key
     from .endpoint import Endpoint
-    from .runner_io import Runner
     from .scheduler import Schedule, State
 
 MOST_TIMEOUTS = 12
@@ -49,7 +48,7 @@ class StreamTask(Task):
 
     __slots__ = ("accepted", "asks", "family", "heard", "limit", "outbox", "plain", "sock", "talk", "target", "timeout")
 
-    def __init__(self, runner: Runner, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
         self.sock: Optional[socket.SocketType] = None
         self.talk: Optional[Conversation] = None
         self.outbox = b""
@@ -60,7 +59,7 @@ class StreamTask(Task):
         self.asks = isinstance(check, HttpCheck)
         self.accepted = CONNECTED if isinstance(check, TcpCheck) else None  # then a connection is sufficient
         self.plain = not (end.fwmark or end.bind_if or end.bindto or end.bind_port or end.toward)
-        super().__init__(runner, key, schedule, check, state)
+        super().__init__(context, key, schedule, check, state)
 
     def start(self, now: float) -> None:
         """Start to connect; the event loop reports the result."""
@@ -71,7 +70,7 @@ class StreamTask(Task):
             return
         try:
             if not self.plain:
-                bind(sock, self.check.endpoint, self.runner.paths)
+                bind(sock, self.check.endpoint, self.context.paths)
             if self.asks:
                 # The request follows at once, so the handshake's last acknowledgement can be sent with it (tcp(7)).
                 # That saves a packet, and wakes the server only once.
@@ -92,7 +91,7 @@ class StreamTask(Task):
         self.started = now
         self.sock = sock
         self.limit = now + self.timeout
-        self.runner.connecting.add(self)
+        self.context.connecting.add(self)
 
     def watch(self) -> None:
         """Let the event loop report events of the socket and the time limit, unless the attempt is over."""
@@ -155,7 +154,7 @@ class StreamTask(Task):
                 self.close(Outcome(False, os.strerror(failed)))
                 return
         try:
-            talk = self.talk = self.runner.converse(self.check, self.state.step)
+            talk = self.talk = self.context.converse(self.check, self.state.step)
         except OSError as error:  # also ssl.SSLError
             self.close(Outcome(False, f"TLS: {error}"))
             return
@@ -225,35 +224,6 @@ class StreamTask(Task):
             sock.close()
             self.sock = self.talk = None
             self.outbox = b""
-
-
-class Connecting:
-    """The attempts that started in this iteration of the loop.
-
-    With many checks, most servers have accepted by its end. One poll(2) finds them, and a TCP_CHECK of such a server
-    needs neither epoll nor a timer.
-    """
-
-    def __init__(self, loop: Loop) -> None:
-        self._loop = loop
-        self._tasks: List[StreamTask] = []
-
-    def add(self, task: StreamTask) -> None:
-        """Add a task that has started to connect."""
-        if not self._tasks:
-            self._loop.afterwards(self._continue)
-        self._tasks.append(task)
-
-    def _continue(self) -> None:
-        tasks = {task.sock.fileno(): task for task in self._tasks if task.sock is not None}
-        self._tasks.clear()
-        poll = select.poll()
-        for fd in tasks:
-            poll.register(fd, select.POLLOUT)
-        for fd, bits in poll.poll(0):  # poll's bits have the same values as epoll's
-            tasks[fd].ready(bits)
-        for task in tasks.values():
-            task.watch()
 
 
 def bind(sock: socket.SocketType, end: Endpoint, paths: Paths) -> None:

@@ -15,14 +15,11 @@ from .scheduler import Schedule, State, judge, put_off
 from .tcp import CONNECTED
 
 if TYPE_CHECKING:
+    from .context_io import Context, Key
     from .outcome import Outcome
-    from .runner_io import Runner
 
 PER_SECOND = 64
 """Start times are rounded up to this many steps per second, so that one wake-up serves all checks of a step."""
-
-Key = Any
-"""The owner's key for a check; hashable."""
 
 
 class Last(NamedTuple):
@@ -39,11 +36,11 @@ _last = partial(tuple.__new__, Last)
 class Task:
     """One check. Subclasses implement the attempts: `start`, `late` and `abandon`."""
 
-    __slots__ = ("check", "key", "last", "loop", "runner", "schedule", "started", "state")
+    __slots__ = ("check", "context", "key", "last", "loop", "schedule", "started", "state")
 
-    def __init__(self, runner: Runner, key: Key, schedule: Schedule, check: Any, state: State) -> None:
-        self.runner = runner
-        self.loop = runner.loop
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+        self.context = context
+        self.loop = context.loop
         self.key = key
         self.schedule = schedule
         self.check = check
@@ -70,7 +67,7 @@ class Task:
         self.loop.wake(self, math.ceil(self.state.due * PER_SECOND) / PER_SECOND, self._due)
 
     def _due(self, now: float) -> None:
-        suspended = self.runner.suspended
+        suspended = self.context.suspended
         if suspended is not None and suspended(self.key):
             self.state = put_off(self.schedule, self.state, now)
             self.wait()
@@ -89,20 +86,20 @@ class Task:
         before, started = self.state, self.started if self.started is not None else now
         after = self.state = judge(self.schedule, before, outcome.ok, started, now)
         self.last = _last((outcome, now, now - started))
-        self.runner.runs += 1
+        self.context.runs += 1
         self.wait()
         if outcome is CONNECTED and before.up and before.has_run:
             return  # nothing changed
         if outcome.warning:
-            self.runner.warn(self.key, self.check.name, outcome.warning)
+            self.context.warn(self.key, self.check.name, outcome.warning)
         said = outcome.weight is not None or outcome.delta is not None or outcome.said is not None
         said = said or (self.schedule.log_all_failures and not outcome.ok and before.up)
         if after.up is not before.up or after.has_run is not before.has_run or said:
-            self.runner.told(self.key, before, after, outcome)
+            self.context.told(self.key, before, after, outcome)
 
     def put_off(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
-        self.runner.complain(self.check.name, error)
+        self.context.complain(self.check.name, error)
         self.state = put_off(self.schedule, self.state, self.loop.now())
         self.wait()
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands that send requests to the running agent: status, takeover, standby, drain, undrain, withdraw, announce."""
+"""Commands that send requests to the running agent: status, reload, restart, takeover, drain and others."""
 
 from __future__ import annotations
 
@@ -137,6 +137,24 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
         return DONE
     finally:
         print(screen.RESTORE if drawn else "", end="", flush=True)
+
+
+def reload(kind: str, arguments: List[str]) -> int:
+    """Run reload or restart; exit status 2 and the findings if the file is refused."""
+    text, done = {
+        "reload": ("Read the file again; a file with errors changes nothing.", "reloaded"),
+        "restart": (
+            "Run the program that lies on disk now; what is served goes on. A file with errors changes nothing.",
+            "restarting",
+        ),
+    }[kind]
+    answer = ask({"command": kind}, asking(kind, text).parse_args(arguments).socket)
+    if answer is None:
+        return UNREADABLE
+    for line in answer["findings"]:
+        print(line, file=sys.stderr)
+    print(done if answer["ok"] else "refused: the running configuration stays")
+    return DONE if answer["ok"] else REFUSED
 
 
 def mastership(kind: str, arguments: List[str]) -> int:

@@ -43,13 +43,13 @@ def main(arguments: List[str]) -> int:
         return ERRORS
     proofs = prove(config.document)
     if options.format == "json":
-        print(json.dumps([_told(proof) for proof in proofs], indent=1))
+        print(json.dumps([_as_json(proof) for proof in proofs], indent=1))
     else:
         print("\n".join(_lines(options.file, proofs, sys.stdout.isatty() and "NO_COLOR" not in os.environ)))
     return STAYS_GREEN if any(proof.green for proof in proofs) else SEES_ALL
 
 
-def _told(proof: Proof) -> Dict[str, Any]:
+def _as_json(proof: Proof) -> Dict[str, Any]:
     return {
         "check": described(proof.check),
         "servers": [{"real_server": server, "virtual_server": service} for server, service in proof.servers],

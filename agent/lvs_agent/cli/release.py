@@ -4,16 +4,30 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, List
 
 from ..checker_process import child as checker_child
 from ..control import handover
 from ..parent import engines_io as engines
 from ..vrrp_process import child as vrrp_child
 from ..vrrp_process import static_objects
+from .check import OK, UNREADABLE, read
+from .operate import asking
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+
+def main(arguments: List[str]) -> int:
+    """Run `lvs-agent release`."""
+    p = asking("release", "Take FILE's virtual addresses off this host, where no process of the agent serves them.")
+    p.add_argument("file")
+    options = p.parse_args(arguments)
+    config = read(options.file)
+    if config is None or config.document is None:
+        return UNREADABLE
+    print(release(config.document, options.socket))
+    return OK
 
 
 def release(document: model.Document, socket_path: str) -> str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import contextlib
 import os
 import sys
-from typing import TYPE_CHECKING, Callable, List, Optional
+from typing import TYPE_CHECKING, List, Optional
 
 from .. import KEEPALIVED_VERSION, __version__
 from ..parent.signal_numbers import SIGNALS
@@ -19,8 +19,6 @@ if TYPE_CHECKING:
     from types import SimpleNamespace
 
 NOT_WRITABLE, SERVES_ANYHOW = 3, 5
-Check = Callable[[List[str], int], int]
-"""The function of `check`; its second argument is the status for mistakes that keepalived only reports."""
 VERSION = f"""\
 {KEEPALIVED_VERSION}
 
@@ -30,19 +28,19 @@ configure options: --enable-snmp --enable-snmp-rfcv2 --enable-snmp-rfcv3 --enabl
 """
 
 
-def keepalived(arguments: List[str], check: Check) -> int:
+def keepalived(arguments: List[str]) -> int:
     """Answer -v as keepalived does, on stderr; pass everything else to `run`."""
     try:
         asked = any(option is not None and option.name == "version" for option, _value in split(arguments))
     except OptionError:
         asked = False  # `run` reports the error
     if not asked:
-        return run(arguments, check)
+        return run(arguments)
     sys.stderr.write(VERSION)
     return 0
 
 
-def run(arguments: List[str], check: Check) -> int:
+def run(arguments: List[str]) -> int:
     """Run the agent, or what the options request instead; return the exit status."""
     place = next((number for number, word in enumerate(arguments) if word in GENHASH), None)
     if place is not None:
@@ -57,7 +55,7 @@ def run(arguments: List[str], check: Check) -> int:
         print(int(SIGNALS[options.signum]))
         return 0
     if options.config_test is not None:
-        return _test(check, options.file, options.config_id, options.config_test)
+        return _test(options.file, options.config_id, options.config_test)
     return _serve(options)
 
 
@@ -86,8 +84,10 @@ def _serve(options: SimpleNamespace) -> int:
     return status
 
 
-def _test(check: Check, path: str, config_id: Optional[str], log: str) -> int:
+def _test(path: str, config_id: Optional[str], log: str) -> int:
     """`run -t`: like `check`; findings go to the log file, if given."""
+    from .check import check  # noqa: PLC0415 - `keepalived -v` answers without the language
+
     words = [path, *(["--config-id", config_id] if config_id else [])]
     if not log:
         return check(words, SERVES_ANYHOW)

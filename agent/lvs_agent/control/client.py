@@ -13,12 +13,12 @@ import json
 import select
 import socket
 import struct
-from typing import TYPE_CHECKING, Any, Dict, Union
+from typing import TYPE_CHECKING, Any, Callable, Dict, Union
 
 from ..text import octets
 
 if TYPE_CHECKING:
-    from .unix import Server
+    from ..loop import Loop
 
 LONGEST_REQUEST = 65536
 """The longest request in bytes."""
@@ -31,44 +31,57 @@ _SEND_BUFFER = 8 << 20
 _SO_SNDBUFFORCE = 32
 _CREDENTIALS = struct.Struct("=iII")  # struct ucred: pid, uid, gid
 
+Answer = Callable[[Union[Dict[str, Any], str]], None]
+Handler = Callable[[Dict[str, Any], Answer], None]
+"""Called with the request and a function that it passes the answer to, once, at once or later."""
+
 
 class Client:
     """One client. waits: a request is being answered; root: whether the peer is root."""
 
-    def __init__(self, server: Server, sock: socket.socket) -> None:
+    def __init__(
+        self,
+        loop: Loop,
+        sock: socket.socket,
+        handler: Handler,
+        drop: Callable[[Client], None],
+        on_unread: Callable[[], None],
+    ) -> None:
+        """drop: closes a connection. on_unread: called when an answer has to wait, because the client does not read."""
         sock.setblocking(False)
-        self.server, self.sock, self.number = server, sock, sock.fileno()
+        self.sock, self.number = sock, sock.fileno()
+        self._loop, self._handler, self._drop, self._on_unread = loop, handler, drop, on_unread
         self.inbox, self.outbox = bytearray(), bytearray()
         self.waits, self.mistakes = False, 0
         self.root = is_root(sock)
         if self.root:
             with contextlib.suppress(OSError):  # to send a status of megabytes at once
                 sock.setsockopt(socket.SOL_SOCKET, _SO_SNDBUFFORCE, _SEND_BUFFER)
-        self.since = server.loop.now()
+        self.since = loop.now()
         self._rest()
 
     def _rest(self) -> None:
         """Watch the socket for the next event, with a time limit."""
-        self.since = self.server.loop.now()
+        self.since = self._loop.now()
         events = select.EPOLLOUT if self.outbox else 0 if self.waits else select.EPOLLIN
-        self.server.loop.watch(self.number, events, self.ready)
+        self._loop.watch(self.number, events, self.ready)
         self._due(None if self.waits and not self.outbox else IDLE)
 
     def _due(self, seconds: Union[float, None]) -> None:
-        when = None if seconds is None else self.server.loop.now() + seconds
-        self.server.loop.wake(("control idle", self.number), when, lambda _now: self.server.drop(self))
+        when = None if seconds is None else self._loop.now() + seconds
+        self._loop.wake(("control idle", self.number), when, lambda _now: self._drop(self))
 
     def closed(self) -> None:
         """Cancel the timers of a closed connection."""
         self._due(None)
-        self.server.loop.wake(("control next", self.number), None, lambda _now: None)
+        self._loop.wake(("control next", self.number), None, lambda _now: None)
 
     def ready(self, events: int) -> None:
         """Handle an event of the socket: readable, writable, or closed."""
         if events & select.EPOLLOUT:
             self.flush()
         elif self.waits:  # the client has closed the connection before the answer
-            self.server.drop(self)
+            self._drop(self)
         else:
             self.read()
 
@@ -81,7 +94,7 @@ class Client:
         except OSError:
             part = b""
         if not part:
-            self.server.drop(self)
+            self._drop(self)
             return
         self.inbox += part
         self.next()
@@ -107,7 +120,7 @@ class Client:
         self.waits = True
         if isinstance(request, dict) and isinstance(request.get("command"), str):
             self._rest()
-            self.server.handler(request, self.answer)
+            self._handler(request, self.answer)
             return
         self.mistakes += 1
         wrong = 'not a request: send one line of JSON such as {"command": "status"}'
@@ -120,7 +133,7 @@ class Client:
         """Send an error and close the connection."""
         with contextlib.suppress(OSError):
             self.sock.send(octets(json.dumps({"ok": False, "error": why}) + "\n"))
-        self.server.drop(self)
+        self._drop(self)
 
     def answer(self, document: Union[Dict[str, Any], str]) -> None:
         """Send an answer. document: an object, or text that is already JSON."""
@@ -137,14 +150,14 @@ class Client:
             while self.outbox:
                 del self.outbox[: self.sock.send(self.outbox[:_CHUNK])]
         except BlockingIOError:
-            self.server.unread()
+            self._on_unread()
         except OSError:
-            self.server.drop(self)
+            self._drop(self)
         if self.sock.fileno() < 0:
             return
         self._rest()
         if not self.outbox and self.inbox:  # in the next loop iteration, after other clients
-            self.server.loop.wake(("control next", self.number), self.server.loop.now(), self.next)
+            self._loop.wake(("control next", self.number), self._loop.now(), self.next)
 
 
 def is_root(sock: socket.socket) -> bool:

@@ -11,11 +11,11 @@ import json
 import logging
 import os
 import time
-from typing import Dict, Tuple
+from typing import Mapping, Tuple
 
 log = logging.getLogger("lvs-agent")
 
-MastershipRequests = Dict[str, Tuple[str, float]]
+MastershipRequests = Mapping[str, Tuple[str, float]]
 
 
 class RequestsFile:

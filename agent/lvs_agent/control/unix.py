@@ -17,10 +17,10 @@ import select
 import socket
 import stat
 import struct
-from typing import TYPE_CHECKING, Any, Callable, Dict, Optional, Union
+from typing import TYPE_CHECKING, Any, Dict, Optional
 
 from ..text import octets
-from .client import Client
+from .client import Client, Handler
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -32,10 +32,6 @@ MOST_UNREAD = 64 << 20
 """The most bytes of unread answers; beyond that the client that has not read for longest is disconnected."""
 _CHUNK = 1 << 20
 _TIMEVAL = struct.Struct("@ll")
-
-Answer = Callable[[Union[Dict[str, Any], str]], None]
-Handler = Callable[[Dict[str, Any], Answer], None]
-"""Called with the request and a function that it passes the answer to, once, at once or later."""
 
 
 class Server:
@@ -98,7 +94,7 @@ class Server:
             sock, _address = self.sock.accept()
         except OSError:
             return
-        client = Client(self, sock)
+        client = Client(self.loop, sock, self.handler, self.drop, self._limit_unread)
         same = [each for each in self.clients if each.root is client.root]
         self.clients.add(client)
         if len(same) >= CLIENTS:
@@ -108,7 +104,7 @@ class Server:
             else:
                 client.refuse(f"{CLIENTS} clients wait for answers already; try again")
 
-    def unread(self) -> None:
+    def _limit_unread(self) -> None:
         """Disconnect the clients that have not read for longest, while more than MOST_UNREAD bytes wait."""
         while sum(len(each.outbox) for each in self.clients) > MOST_UNREAD:
             self.drop(min((each for each in self.clients if each.outbox), key=_since))

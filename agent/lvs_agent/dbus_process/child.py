@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import logging
-from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Optional
+from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional
 
 from jeepney.auth import AuthenticationError, Authenticator
 from jeepney.bus_messages import DBus
@@ -15,6 +15,7 @@ from jeepney.wrappers import new_method_return
 
 from ..control import lasting
 from ..loop import Loop
+from ..parent import messages
 from ..parent.child_loop import follow_parent
 from ..plan import dbus as plan_dbus
 from ..plan import runnable
@@ -35,7 +36,7 @@ _OWNED = (1, 4)
 
 
 def run(channel: Channel, document: model.Document) -> int:
-    """Run the D-Bus process until ("stop",), SIGTERM, or the parent's end."""
+    """Run the D-Bus process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
     service = Service(loop, channel.send)
 
@@ -48,13 +49,13 @@ def run(channel: Channel, document: model.Document) -> int:
         loop,
         service.configure,
         handlers={
-            "looked": lambda status: service.looked(json.loads(status)),
-            "happened": happened,
-            "done": service.done,
+            messages.Status: lambda message: service.looked(json.loads(message.text)),
+            messages.Event: lambda message: happened(message.what),
+            messages.Done: lambda message: service.done(message.number),
         },
     )
     service.configure(document)
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     loop.run()
     service.close()
     return 0
@@ -63,7 +64,7 @@ def run(channel: Channel, document: model.Document) -> int:
 class Service:
     """The D-Bus service. `tell` sends to the parent."""
 
-    def __init__(self, loop: Loop, tell: Callable[[object], None]) -> None:
+    def __init__(self, loop: Loop, tell: messages.Send) -> None:
         self._tell = tell
         self._connection = lasting.Connection(loop, "D-Bus", connect, self._connected, self._take, self._lost)
         self._there = objects.Objects("", {})
@@ -88,7 +89,7 @@ class Service:
         self._connection.configure("the system bus", anew=anew)
         if self._serves and not first:
             self._send(objects.signal(self._there, "VrrpReloaded"))
-        self._tell(("look",))
+        self._tell(messages.AskStatus())
 
     # -- the bus -------------------------------------------------------------------
 
@@ -148,7 +149,7 @@ class Service:
         if isinstance(answer, objects.Request):
             self._number += 1
             self._waiting[self._number] = call
-            self._tell(("ask", self._number, answer.what, answer.router))
+            self._tell(messages.Perform(self._number, answer.what, answer.router))
         elif not call.header.flags & MessageFlag.no_reply_expected:
             self._send(answer)
 
@@ -188,8 +189,7 @@ class Service:
 
     def _report(self) -> None:
         self._tell(
-            (
-                "states",
+            messages.States(
                 {
                     "state": "serving" if self._serves else "away",
                     "where": self._name,

@@ -16,6 +16,7 @@ import struct
 from typing import TYPE_CHECKING, Any, Callable, Collection, List, Tuple
 
 from .document_delta import apply_delta, delta
+from .messages import Message, Ping, Pong, Reload, Send
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -38,19 +39,19 @@ class Channel:
         self._document = document
         self._inbox = bytearray()
         self._outbox = bytearray()
-        self._early: List[object] = []
+        self._early: List[Message] = []
         self._loop: Loop | None = None
         self._on_ready: Callable[[int], None] = lambda _events: None
         self.kept = ""
         """The handover file, by which the next parent finds the child."""
         self.alive = False
-        """Set by every ("pong",). The parent clears it, sends a ping, and checks it one watchdog period later."""
+        """Set by every Pong. The parent clears it, sends a ping, and checks it one watchdog period later."""
 
     def fileno(self) -> int:
         """The descriptor; -1 once closed."""
         return self._socket.fileno()
 
-    def send(self, message: object) -> None:
+    def send(self, message: Message) -> None:
         """Queue one message and write as much as possible at once. `receive` reports a closed peer."""
         body = pickle.dumps(message, protocol=pickle.HIGHEST_PROTOCOL)
         self._outbox += _LENGTH.pack(len(body))
@@ -58,8 +59,8 @@ class Channel:
         self._flush()
 
     def reload(self, document: Any) -> None:
-        """Send a new document as a delta; the peer's handler gets ("reload", document)."""
-        self.send(("reload", delta(self._document, document)))
+        """Send a new document as a delta; the peer's handler gets the whole one."""
+        self.send(Reload(delta(self._document, document)))
         self._document = document
 
     def _flush(self) -> None:
@@ -76,7 +77,7 @@ class Channel:
         if self._loop is not None and self.fileno() >= 0:
             self._loop.watch(self.fileno(), select.EPOLLIN | (select.EPOLLOUT if self._outbox else 0), self._on_ready)
 
-    def receive(self) -> List[object]:
+    def receive(self) -> List[Message]:
         """All complete messages that have arrived. Raises EOFError if the peer has closed the connection."""
         try:
             while True:
@@ -90,14 +91,14 @@ class Channel:
             raise EOFError from None
         return self._complete()
 
-    def last_words(self) -> List[object]:
+    def unread(self) -> List[Message]:
         """The messages of a closed peer that were not read yet."""
         with contextlib.suppress(EOFError, OSError):
             return self.receive()
         return self._complete()
 
-    def _complete(self) -> List[object]:
-        messages: List[object] = []
+    def _complete(self) -> List[Message]:
+        messages: List[Message] = []
         while len(self._inbox) >= _LENGTH.size:
             end = _LENGTH.size + _LENGTH.unpack_from(self._inbox)[0]
             if len(self._inbox) < end:
@@ -106,8 +107,8 @@ class Channel:
             del self._inbox[:end]
         return messages
 
-    def before(self, kinds: Collection[str], on_message: Callable[[object], None]) -> None:
-        """Read messages that arrived before `attach`: pass these kinds to `on_message` now, and keep the others for the
+    def before(self, kinds: Collection[type], on_message: Send) -> None:
+        """Read messages that arrived before `attach`: pass these types to `on_message` now, and keep the others for the
         handler of `attach`, in order and before newer ones.
         """
         try:
@@ -115,23 +116,23 @@ class Channel:
         except EOFError:
             return  # reported again when the channel is attached
         for message in said:
-            if isinstance(message, tuple) and message[0] in kinds:
+            if type(message) in kinds:
                 on_message(message)
             else:
                 self._early.append(message)
 
-    def attach(self, loop: Loop, on_message: Callable[[object], None], on_gone: Callable[[], None]) -> None:
-        """Read the channel on this event loop. ("ping",) is answered here, so an answer proves that the loop runs."""
+    def attach(self, loop: Loop, on_message: Send, on_gone: Callable[[], None]) -> None:
+        """Read the channel on this event loop. Ping is answered here, so an answer proves that the loop runs."""
 
-        def hand(messages: List[object]) -> None:
+        def hand(messages: List[Message]) -> None:
             for message in messages:
-                if message == ("ping",):
-                    self.send(("pong",))
-                elif message == ("pong",):
+                if isinstance(message, Ping):
+                    self.send(Pong())
+                elif isinstance(message, Pong):
                     self.alive = True
-                elif isinstance(message, tuple) and message[0] == "reload":
-                    self._document = apply_delta(self._document, message[1])
-                    on_message(("reload", self._document))
+                elif isinstance(message, Reload):
+                    self._document = apply_delta(self._document, message.document)
+                    on_message(Reload(self._document))
                 else:
                     on_message(message)
 

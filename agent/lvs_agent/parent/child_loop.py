@@ -8,12 +8,14 @@ import gc
 import signal
 from typing import TYPE_CHECKING, Any, Callable, Collection, Mapping, Optional
 
+from .messages import AskStatusPart, Message, Reload, Reloaded, StatusPart, Stop
+
 if TYPE_CHECKING:
     from ..loop import Loop
     from .channel import Channel
 
-Handlers = Mapping[str, Callable[..., object]]
-"""Functions by the first item of a message, called with the other items."""
+Handlers = Mapping[type, Callable[[Any], object]]
+"""Functions by the type of a message, called with the message."""
 
 
 def follow_parent(
@@ -23,27 +25,26 @@ def follow_parent(
     status: Optional[Callable[[], object]] = None,
     *,
     handlers: Optional[Handlers] = None,
-    first: Collection[str] = (),
+    first: Collection[type] = (),
     without_parent: Optional[Callable[[], None]] = None,
 ) -> None:
-    """Handle the parent's messages on this loop; ("stop", ...) and SIGTERM end the loop.
+    """Handle the parent's messages on this loop; Stop and SIGTERM end the loop.
 
-    reload: applies a new document. status: gives the child's status. handlers: for other messages; one for `stop` is
-    called before the loop ends. first: kinds of messages to handle now if they were sent before the child started.
+    reload: applies a new document. status: gives the child's status. handlers: for other messages; one for Stop is
+    called before the loop ends. first: types of messages to handle now if they were sent before the child started.
     without_parent: called when the parent is gone; by default the loop ends.
     """
     own = handlers or {}
 
-    def on_message(message: object) -> None:
-        kind, *rest = message if isinstance(message, tuple) else (None,)
-        if kind == "reload":
-            reload(rest[0])
-            channel.send(("reloaded",))
-        elif kind == "status" and status is not None:
-            channel.send(("status", rest[0], status()))
-        elif kind in own:
-            own[kind](*rest)
-        if kind == "stop":
+    def on_message(message: Message) -> None:
+        if isinstance(message, Reload):
+            reload(message.document)
+            channel.send(Reloaded())
+        elif isinstance(message, AskStatusPart) and status is not None:
+            channel.send(StatusPart(message.number, status()))
+        elif type(message) in own:
+            own[type(message)](message)
+        if isinstance(message, Stop):
             loop.stop()
 
     if first:

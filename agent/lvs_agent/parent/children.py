@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Declares the child processes: what each runs, when it is wanted, and which messages it gets before it starts.
+"""Declares the child processes: what each runs, when it is wanted, and which messages of others it gets.
 
 The parent knows them by these declarations alone. A child's modules are imported in it, when it starts, so that a file
 that does not need them starts faster.
@@ -8,9 +8,8 @@ that does not need them starts faster.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Mapping, Tuple
+from typing import TYPE_CHECKING, Callable, Mapping, Tuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
 
@@ -19,36 +18,15 @@ from ..plan import dbus as plan_dbus
 from ..plan import peers as plan_peers
 from ..plan import snmp as plan_snmp
 from ..plan.life import VRRP_PARTS
+from . import messages as m
+from .child import ChildKind
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..plan.checks import Plan
     from .channel import Channel
-    from .child import Body
     from .options import Options
-
-
-def _nothing() -> None:
-    """Import nothing ahead."""
-
-
-@dataclass(frozen=True)
-class ChildKind:
-    """One kind of child process; there is at most one process of each."""
-
-    name: str
-    run: Body
-    """Its main function."""
-    wanted: Callable[[Any, Options], bool]
-    """Whether a document and the options need it."""
-    hears: Tuple[str, ...] = ()
-    """The facts of `Parent.facts` that it gets before it starts, and again when they change."""
-    observes: bool = False
-    """It reports events to others and serves no traffic: no start, reload, watchdog or status waits for it, and it ends
-    last, because the end is an event too."""
-    prepare: Callable[[], None] = _nothing
-    """Imports its modules before the fork, once for all its restarts."""
 
 
 def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKind, ...]:
@@ -68,14 +46,17 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
 
         return vrrp_child.run(channel, document, carried, keep="vrrp" in chosen.keep)
 
+    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled)
+    to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver)
+    to_vrrp = (m.MastershipRequests, m.Returned, m.GiveWay, m.Advertise, m.Announce)
     return (
-        ChildKind("checker", checker, _has_virtual_servers, hears=("journal", "vrrp", "bfd_states")),
+        ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True),
         ChildKind("bfd", _bfd, _has_bfd_alone),
-        ChildKind("peers", _peers, _has_peers, hears=("mastership_requests", "vrrp")),
-        ChildKind("vrrp", vrrp, _has_vrrp, hears=("mastership_requests",), prepare=_import_vrrp),
+        ChildKind("peers", _peers, _has_peers, to_peers),
+        ChildKind("vrrp", vrrp, _has_vrrp, to_vrrp, advertises=True, states_as=m.VrrpStates, prepare=_import_vrrp),
         ChildKind("segment", _segment, _has_segment_watch),
-        ChildKind("snmp", snmp, _has_snmp, observes=True),
-        ChildKind("dbus", _dbus, _has_dbus, observes=True),
+        ChildKind("snmp", snmp, _has_snmp, (m.Event,), observes=True),
+        ChildKind("dbus", _dbus, _has_dbus, (m.Event,), observes=True),
     )
 
 

@@ -18,29 +18,30 @@ import os
 import signal
 import sys
 import time
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional
 
 from .. import __version__
 from ..control import events, files, requests, systemd, unix
 from ..control.exposition import Listener
-from ..control.handover import CLAIM
+from ..control.handover import CLAIM, path_of
 from ..control.mastership_requests import RequestsFile
-from ..control.relay import Relay
 from ..loop import Loop
 from ..plan.life import Life
-from . import life_io
+from . import life_io, messages, observers
 from . import signal_numbers as signums
 from . import status as parent_status
 from .child import Child, tell_bug
 from .dumps_io import Dumps
 from .handover import Handover
-from .observers import Observers
+from .relay import Relay
+from .supervisor import Hooks, Supervisor
 from .title_io import Title, rename
 
 if TYPE_CHECKING:
+    from ..control.client import Answer
     from ..reading import Config
-    from .children import ChildKind
-    from .options import Callbacks, Options
+    from .callbacks import Callbacks
+    from .options import Options
 
 log = logging.getLogger("lvs-agent")
 
@@ -61,7 +62,7 @@ class Parent:
         """`reread` reads the file again."""
         self.options, self.config, self._reread, self._callbacks = options, config, reread, callbacks
         self.loop = Loop()
-        self.children = {kind.name: Child(self, kind) for kind in callbacks.kinds}
+        self.children = {kind.name: Child(self.loop, kind, options.scripts_umask) for kind in callbacks.kinds}
         self.server: Optional[unix.Server] = None
         self.relay = Relay()
         self.exposition = Listener(self.loop, self._expose)
@@ -70,14 +71,20 @@ class Parent:
         self.loaded_at = time.time()
         self.reloads = {"accepted": 0, "refused": 0}
         self.last_refusal: List[str] = []
-        self.statuses = parent_status.Statuses(self)
+        self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status)
         self.status = self.statuses.ask
-        self.services = callbacks.services
-        self.dumps = Dumps(self)
-        self.observers = Observers(self)
-        self._bfd_states: Dict[str, int] = {}
-        """The known states of BFD sessions (1 or 0), whichever process runs them."""
-        self.handover = Handover(self)
+        self.dumps = Dumps(self.status, lambda: self.config.document, callbacks.services, options.status_file)
+        self.handover = Handover(self.loop, path_of(options.socket_path), self.children, lambda: self.config.sha256)
+        hooks = Hooks(
+            lambda: self.config.document, callbacks.sweep, self._after_fork, self._on_message, self._on_end, self.stop
+        )
+        facts = (
+            messages.Journal(options.journal),
+            messages.VrrpStates({}),
+            messages.BfdStates({}),
+            messages.MastershipRequests(self.mastership_requests.requests),
+        )
+        self.supervisor = Supervisor(self.loop, options, self.children, self.handover, hooks, facts)
         self.life, self.title = callbacks.life(config.document), Title()
         self.timetable = life_io.Timetable(self.loop, self.reload)
         self._restarting = False
@@ -96,7 +103,7 @@ class Parent:
         self._watch_signals()
         files.write_pid(self.options.pid_file, os.getpid())
         self._maintain_socket(0.0)
-        self.handover.look()
+        self.handover.read()
         if not self.handover.succeeds:  # a restart is no start for the clients
             life_io.run("startup_script", self.life.startup, self.life.startup_limit, self.options.scripts_umask)
         self.timetable.configure(self.life)
@@ -119,7 +126,7 @@ class Parent:
             *self.options.child_pid_files.values(),
         ):
             files.remove(path)
-        self.handover.write_kept()
+        self.handover.write_kept(self.options.keep)
         life_io.run("shutdown_script", self.life.shutdown, self.life.shutdown_limit, self.options.scripts_umask)
         log.info("stopped")
         return 0
@@ -157,19 +164,11 @@ class Parent:
         self.exposition.configure(self._callbacks.metrics(self.config.document))
         if self.server is not None:
             self.server.admit(self._callbacks.socket_group(self.config.document))
-        for child in self.children.values():
-            wanted = child.kind.wanted(self.config.document, self.options)
-            if wanted and not child.wanted:
-                child.start()
-            elif wanted and child.channel is not None:
-                child.reload(self.config.document)
-            elif not wanted and child.wanted:
-                child.reload(self.config.document)  # so that it handles its parts as removed from the file
-                child.stop()
+        self.supervisor.apply(self.config.document)
         self.loop.wake("prepared table", self.loop.now() + PREPARE_AFTER, self._prepare_table)
-        self.child_ready()
+        self._report_ready()
 
-    def child_ready(self) -> None:
+    def _report_ready(self) -> None:
         """Report READY to the service manager once all needed children are ready."""
         self.handover.let_begin()
         if self.stopping or not all(c.ready for c in self.children.values() if c.wanted and not c.kind.observes):
@@ -177,32 +176,34 @@ class Parent:
         names = ", ".join(c.name for c in self.children.values() if c.wanted) or "nothing to run in this file"
         systemd.notify("READY=1", f"STATUS=serving: {names}")
 
-    def facts(self, kind: ChildKind) -> List[Tuple[str, object]]:
-        """What a child of this kind gets to know before it starts: messages by the names in `hears`."""
-        known: Dict[str, object] = {
-            "journal": self.options.journal,
-            "vrrp": self.children["vrrp"].states if "vrrp" in self.children else {},
-            "bfd_states": self._bfd_states,
-            "mastership_requests": self.mastership_requests.requests,
-        }
-        return [(name, known[name]) for name in kind.hears]
+    def _on_message(self, child: Child, message: messages.Message) -> None:
+        if isinstance(message, messages.Ready):
+            self._report_ready()
+        elif isinstance(message, messages.StatusPart):
+            self.statuses.collect(message.number, child.name, message.part)
+        elif isinstance(message, messages.Answer):
+            self.relay.answered(message.number, message.document)
+        elif isinstance(message, messages.MastershipRequests):
+            self.mastership_requests.keep(message.requests)
+        elif isinstance(message, messages.AskStatus):
+            self.status(lambda text: child.send(messages.Status(text)))
+        elif isinstance(message, messages.Perform):
+            self._perform(message, lambda: child.send(messages.Done(message.number)))
 
-    def tell_all(self, name: str, fact: object) -> None:
-        """Tell the children that hear it a fact that changed."""
-        for child in self.children.values():
-            if name in child.kind.hears:
-                self.hand(child.name, (name, fact))
+    def _perform(self, request: messages.Perform, done: Callable[[], None]) -> None:
+        if request.what == "RELOAD":
+            done()  # before the reload, as in keepalived
+            self.loop.wake("asked reload", self.loop.now(), lambda _now: self._hang_up())
+        elif request.what == "GARP":
+            self.supervisor.pass_on(messages.Announce(request.router))
+            done()
+        else:
+            self.dumps.write(request.what, done)
 
-    def hand(self, name: str, message: object) -> None:
-        """Send a message to a child, if it runs."""
-        child = self.children.get(name)
-        if child is not None and child.channel is not None:
-            child.channel.send(message)
-
-    def tell_bfd_states(self, states: Dict[str, int]) -> None:
-        """Keep the states of BFD sessions and pass them on."""
-        self._bfd_states = states
-        self.tell_all("bfd_states", states)
+    def _on_end(self, name: str) -> None:
+        """Answer the requests to a child that has ended without it."""
+        self.relay.lost(name)
+        self.statuses.lost(name)
 
     def _watchdog(self, period: float) -> None:
         """Notify the service manager's watchdog, but only while every child's event loop responds."""
@@ -217,7 +218,7 @@ class Parent:
                 log.error("no sign of life from: %s", ", ".join(late))
             for channel in channels:
                 channel.alive = False
-                channel.send(("ping",))
+                channel.send(messages.Ping())
             self.loop.wake("watchdog", now + period, due)
 
         for child in self.children.values():
@@ -225,7 +226,7 @@ class Parent:
                 child.channel.alive = True
         due(self.loop.now())
 
-    def leave_in_child(self) -> None:
+    def _after_fork(self) -> None:
         """Close the parent's sockets in a newly forked child."""
         if self.server is not None:
             self.server.close(unlink=False)
@@ -240,7 +241,7 @@ class Parent:
         if self._callbacks.prepare_table is None or self.stopping or os.fork():
             return
         try:
-            self.leave_in_child()
+            self._after_fork()
             os.nice(19)
             self._callbacks.prepare_table(self.config)
         except Exception as error:  # noqa: BLE001 - the next start does without
@@ -248,44 +249,28 @@ class Parent:
         finally:
             os._exit(0)
 
-    def sweep(self, name: str, document: Any) -> None:
-        """Remove what a document set whose VRRP child has ended, except what the present document sets too."""
-        if name == "vrrp" and document is not None:
-            try:
-                child = self.children[name]
-                self._callbacks.sweep(document, self.config.document if child.wanted else None, child.states)
-            except Exception as error:  # noqa: BLE001 - the other children go on
-                tell_bug("parent", error)
-
     # -- signals ---------------------------------------------------------------
 
     def _watch_signals(self) -> None:
         self.loop.on_signal(signal.SIGCHLD, self._reap)
         self.loop.on_signal(signal.SIGTERM, self.stop)
         self.loop.on_signal(signal.SIGINT, (lambda: None) if self.options.ignore_sigint else self.stop)
-        self.loop.on_signal(signal.SIGHUP, self.hang_up)
+        self.loop.on_signal(signal.SIGHUP, self._hang_up)
         for name in signums.DUMPS:
             self.loop.on_signal(signums.SIGNALS[name], self.dumps.signalled(name))
         signal.signal(signal.SIGPIPE, signal.SIG_IGN)
 
-    def hang_up(self) -> None:
+    def _hang_up(self) -> None:
         """Reload, unless the agent is stopping."""
         if not self.stopping:
             self.reload()
 
     def _reap(self) -> None:
-        while True:
-            try:
-                pid, status = os.waitpid(-1, os.WNOHANG)
-            except ChildProcessError:
-                pid = 0
-            if pid == 0:
-                break
-            for child in self.children.values():
-                if child.pid == pid:
-                    child.died(status)
-        if self.stopping and not self.observers.are_left() and not any(c.pid for c in self.children.values()):
-            self.loop.stop()
+        self.supervisor.reap()
+        if self.stopping:
+            observers.stop_if_alone(self.children.values())
+            if not any(child.pid for child in self.children.values()):
+                self.loop.stop()
 
     def stop(self) -> None:
         """Stop gracefully; children that do not end in time (`life.patience`) are killed."""
@@ -329,10 +314,10 @@ class Parent:
             self.timetable.configure(self.life)
             self._apply_roles()
             log.info(events.RELOADED, self.options.file)
-        self.child_ready()
+        self._report_ready()
         return list(config.rendered)
 
-    def restart(self, answer: unix.Answer) -> None:
+    def restart(self, answer: Answer) -> None:
         """Replace this process by the program now on disk; the children serve until it has started its own. The file is
         read first, and one with errors changes nothing.
         """
@@ -347,7 +332,7 @@ class Parent:
 
     # -- control socket --------------------------------------------------------
 
-    def answer(self, request: Dict[str, Any], answer: unix.Answer) -> None:
+    def answer(self, request: Dict[str, Any], answer: Answer) -> None:
         """Answer one request on the control socket."""
         command = request["command"]
         if command == "status":
@@ -368,7 +353,7 @@ class Parent:
             known = ", ".join(sorted(["ping", "places", "reload", "restart", "status", *requests.CHILDREN]))
             answer({"ok": False, "error": f"no command {command!r}; there are: {known}"})
 
-    def _relay_to_child(self, command: str, request: Dict[str, Any], answer: unix.Answer) -> None:
+    def _relay_to_child(self, command: str, request: Dict[str, Any], answer: Answer) -> None:
         """Pass a request on to the child that answers it."""
         name, read = requests.CHILDREN[command]
         try:
@@ -376,14 +361,20 @@ class Parent:
         except ValueError as error:
             answer({"ok": False, "error": str(error)})
             return
-        child = self.children.get(name)
-        self.relay.ask(name, child.channel if child is not None else None, kind, words, answer)
+        channel = self.children[name].channel if name in self.children else None
+        self.relay.ask(name, channel.send if channel is not None else None, kind, words, answer)
 
-    def lost(self, name: str) -> None:
-        """Clean up after a child's end: requests to it are answered without it."""
-        self.relay.lost(name)
-        self.handover.let_begin()
-        self.statuses.lost(name)
+    def _own_status(self) -> Dict[str, Any]:
+        config = {
+            "file": self.options.file,
+            "sha256": self.config.sha256,
+            "loaded_at": self.loaded_at,
+            "warnings": len(self.config.rendered),
+            "reloads": dict(self.reloads),
+            "last_refusal": self.last_refusal,
+        }
+        watchers = observers.watchers(self.children.values(), self.exposition, self.options.pid_file)
+        return parent_status.report(config, self.children.values(), watchers, self.loop.now())
 
     def _expose(self, take: Callable[[str], None]) -> None:
         def told(answer: str) -> None:

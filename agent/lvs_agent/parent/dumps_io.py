@@ -18,7 +18,7 @@ from .dumps_checker import file_name
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .daemon import Parent
+    from ..plan.checks import Service
 
 log = logging.getLogger("lvs-agent")
 
@@ -26,8 +26,15 @@ log = logging.getLogger("lvs-agent")
 class Dumps:
     """Writes the dump that belongs to a signal's name. Statistics count from when they were last cleared."""
 
-    def __init__(self, parent: Parent) -> None:
-        self._parent = parent
+    def __init__(
+        self,
+        status: Callable[[Callable[[str], None]], None],
+        document: Callable[[], model.Document],
+        services: Callable[[], Mapping[str, Service]],
+        status_file: str,
+    ) -> None:
+        """status: passes the status as JSON to a function. document, services: give what is served now."""
+        self._status, self._document, self._services, self._status_file = status, document, services, status_file
         self._cleared: Dict[str, Dict[str, int]] = {}
 
     def signalled(self, name: str) -> Callable[[], None]:
@@ -41,7 +48,7 @@ class Dumps:
             self._write(name, json.loads(status))
             done()
 
-        self._parent.status(answered)
+        self._status(answered)
 
     def _data(self, document: model.Document, status: Mapping[str, Any]) -> Dict[str, str]:
         """The contents of the files for DATA by path: one for each running part and one for the parent."""
@@ -50,7 +57,7 @@ class Dumps:
         if status.get("vrrp"):
             found[glob.state_dump_file or _place(file_name(document, "keepalived.data"))] = dumps.data(document, status)
         if status.get("checker"):
-            text = dumps_checker.checkers(document, status, self._parent.services(), host)
+            text = dumps_checker.checkers(document, status, self._services(), host)
             found[_place(file_name(document, "keepalived_check.data"))] = text
         if document.bfd_instances:
             text = dumps_checker.sessions(document, status, host)
@@ -59,7 +66,7 @@ class Dumps:
         return found
 
     def _write(self, name: str, status: Mapping[str, Any]) -> None:
-        document = self._parent.config.document
+        document = self._document()
         glob = effective.global_defs(document)
         if name == "DATA":
             for path, text in self._data(document, status).items():
@@ -74,7 +81,7 @@ class Dumps:
             _replace(glob.stats_dump_file or _place("keepalived.stats"), dumps.stats(document, status, self._cleared))
             if name == "STATS_CLEAR":
                 self._cleared = dumps.counts(status)
-        _replace(self._parent.options.status_file, json.dumps(status, indent=1))
+        _replace(self._status_file, json.dumps(status, indent=1))
 
 
 def _place(name: str) -> str:

@@ -8,12 +8,14 @@ The new VRRP process is fully initialised before the old one is ended, so that n
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Dict, Optional
+from typing import TYPE_CHECKING, Callable, Collection, Dict, Mapping, Optional
 
 from ..control import handover
+from .messages import Begin
 
 if TYPE_CHECKING:
-    from .daemon import Parent
+    from ..loop import Loop
+    from .child import Child, ChildKind
 
 log = logging.getLogger("lvs-agent")
 
@@ -24,9 +26,9 @@ TABLE_PATIENCE = 30.0
 class Handover:
     """What a parent takes over from the previous parent, and leaves to the next one."""
 
-    def __init__(self, parent: Parent) -> None:
-        self._parent = parent
-        self.path = handover.path_of(parent.options.socket_path)
+    def __init__(self, loop: Loop, path: str, children: Mapping[str, Child], sha256: Callable[[], str]) -> None:
+        """sha256: gives the digest of the file that is served."""
+        self._loop, self.path, self._children, self._sha256 = loop, path, children, sha256
         self._orphans: Dict[str, handover.Orphan] = {}
         """Children of the previous parent that serve until ours start."""
         self._left: Dict[str, str] = {}
@@ -34,10 +36,12 @@ class Handover:
         self._advertises: Optional[handover.Orphan] = None
         """The old VRRP process, which is ended when ours is ready."""
 
-    def look(self) -> None:
+    def read(self) -> None:
         """Read the previous parent's handover file."""
-        self._orphans = handover.read(self.path, self._parent.config.sha256)
-        self._left = handover.told("checker", self.path)
+        self._orphans = handover.read(self.path, self._sha256())
+        for child in self._children.values():
+            if child.kind.fills_table:
+                self._left = handover.told(child.name, self.path)
 
     @property
     def succeeds(self) -> bool:
@@ -51,58 +55,58 @@ class Handover:
             handover.end(orphan, keep=False)
         self._orphans = {}
 
-    def take_over_from(self, name: str) -> Dict[str, str]:
-        """Return the states to continue from, and end the old process of that name. An old VRRP process that advertises
+    def take_over_from(self, kind: ChildKind) -> Dict[str, str]:
+        """Return the states to continue from, and end the old process of that kind. An old VRRP process that advertises
         serves until ours is ready.
         """
-        orphan = self._orphans.pop(name, None)
-        if orphan is None and name == "checker":
+        orphan = self._orphans.pop(kind.name, None)
+        if orphan is None and kind.fills_table:
             left, self._left = self._left, {key: text for key, text in self._left.items() if key != "prepared"}
             return left
         if orphan is None:
             return {}
-        if name == "vrrp" and orphan.served:
+        if kind.advertises and orphan.served:
             self._advertises = orphan
         else:
-            _end(name, orphan, keep=name != "vrrp")
+            _end(kind.name, orphan, keep=not kind.advertises)
         return dict(orphan.states)
 
     def let_begin(self) -> None:
         """Tell a prepared VRRP child to begin, after ending the old one that still advertises. At a first start it
         waits for the kernel's table, because a director with the address but no table refuses clients.
         """
-        child, checker = self._parent.children.get("vrrp"), self._parent.children.get("checker")
-        if child is None or not child.prepared or child.channel is None:
+        child = next((each for each in self._children.values() if each.prepared), None)
+        if child is None:
             return
         before, self._advertises = self._advertises, None
         if before is not None:
-            _end("vrrp", before, keep=True)
-        elif checker is not None and checker.fresh and child.fresh:
-            loop, ends = self._parent.loop, child.started + TABLE_PATIENCE
+            _end(child.name, before, keep=True)
+        elif child.fresh and any(each.fresh for each in self._children.values() if each.kind.fills_table):
+            loop, ends = self._loop, child.started + TABLE_PATIENCE
             if loop.now() < ends:
                 loop.wake("table", ends, lambda _now: self.let_begin())
                 return
             log.warning("the kernel's table is not there after %g s: virtual routers begin without it", TABLE_PATIENCE)
         child.prepared = False
-        child.channel.send(("begin", before is not None))
+        child.send(Begin(after_another=before is not None))
 
     def write_handover(self) -> None:
         """Write the running children to the handover file for the next parent."""
         serving = dict(self._orphans)
-        for each in self._parent.children.values():
+        for each in self._children.values():
             if each.pid:
                 serving[each.name] = handover.Orphan(each.pid, handover.born(each.pid), each.states)
         self._write(serving)
 
-    def write_kept(self) -> None:
+    def write_kept(self, keep: Collection[str]) -> None:
         """Write what a stop leaves in the kernel (-I, -V), so that the next agent recognises it as its own."""
-        children, keep = self._parent.children, self._parent.options.keep
+        children = self._children
         if keep:
             self._write({name: handover.Orphan(0, -1, children[name].states) for name in keep if name in children})
 
     def _write(self, children: Dict[str, handover.Orphan]) -> None:
         try:
-            handover.write(self.path, self._parent.config.sha256, children)
+            handover.write(self.path, self._sha256(), children)
         except OSError as error:
             log.warning("cannot write %s: %s; a restart will not be without a gap", self.path, error.strerror)
 

@@ -142,11 +142,11 @@ class Timetable:
     def configure(self, planned: life.Life) -> None:
         """Use this plan from now on."""
         self._plan = planned
-        self._look(0.0)
+        self._check_timetable(0.0)
 
-    def _look(self, _now: float) -> None:
+    def _check_timetable(self, _now: float) -> None:
         if not self._plan.timetable:
-            self._loop.wake("timetable", None, self._look)
+            self._loop.wake("timetable", None, self._check_timetable)
             return
         try:
             found = os.stat(self._plan.timetable)
@@ -158,7 +158,7 @@ class Timetable:
             self._read()
         if self._due is not None and time.time() >= self._due.at:
             self._now(self._due)
-        self._loop.wake("timetable", self._loop.now() + LOOK, self._look)
+        self._loop.wake("timetable", self._loop.now() + LOOK, self._check_timetable)
 
     def _read(self) -> None:
         before, self._due = self._due, None

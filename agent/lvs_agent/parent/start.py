@@ -24,8 +24,9 @@ from ..plan import whole as planning
 from ..reading import Config, Unreadable, load
 from . import children, life_io
 from . import engines_io as engines
+from .callbacks import Callbacks
 from .daemon import BECOME, Parent
-from .options import Callbacks, Options
+from .options import Options
 
 if TYPE_CHECKING:
     from types import SimpleNamespace

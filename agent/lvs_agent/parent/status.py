@@ -7,13 +7,15 @@ from __future__ import annotations
 import json
 import os
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Set
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Set
 
 from .. import __file__ as package
 from .. import __version__
+from .messages import AskStatusPart
 
 if TYPE_CHECKING:
-    from .daemon import Parent
+    from ..loop import Loop
+    from .child import Child
 
 PROGRAM = os.path.dirname(os.path.dirname(os.path.realpath(package)))
 """The folder of the running version."""
@@ -28,9 +30,10 @@ def joined(own: Mapping[str, Any], parts: Mapping[str, Any]) -> str:
     return f"{json.dumps(own, separators=(',', ':'))[:-1]}{''.join(told)}}}"
 
 
-def report(parent: Parent) -> Dict[str, Any]:
+def report(
+    config: Mapping[str, Any], children: Iterable[Child], watchers: Mapping[str, Any], now: float
+) -> Dict[str, Any]:
     """The parent's own part of the status."""
-    now = parent.loop.now()
     processes = {
         c.name: {
             "pid": c.pid or None,
@@ -38,23 +41,16 @@ def report(parent: Parent) -> Dict[str, Any]:
             "deaths": c.record.total,
             "uptime": round(now - c.started, 3) if c.pid else None,
         }
-        for c in parent.children.values()
+        for c in children
         if c.wanted
     }
     return {
         "version": __version__,
         "program": PROGRAM,
         "pid": os.getpid(),
-        "config": {
-            "file": parent.options.file,
-            "sha256": parent.config.sha256,
-            "loaded_at": parent.loaded_at,
-            "warnings": len(parent.config.rendered),
-            "reloads": dict(parent.reloads),
-            "last_refusal": parent.last_refusal,
-        },
+        "config": config,
         "processes": processes,
-        "watchers": parent.observers.watchers(),
+        "watchers": watchers,
     }
 
 
@@ -71,8 +67,9 @@ class _Pending:
 class Statuses:
     """Requests the children's parts and combines them."""
 
-    def __init__(self, parent: Parent) -> None:
-        self._parent, self._loop = parent, parent.loop
+    def __init__(self, loop: Loop, children: Mapping[str, Child], own: Callable[[], Dict[str, Any]]) -> None:
+        """own: gives the parent's part."""
+        self._loop, self._children, self._own = loop, children, own
         self._pending: Dict[int, _Pending] = {}
         self._last = 0
 
@@ -81,11 +78,11 @@ class Statuses:
         time is marked `silent`.
         """
         self._last += 1
-        number, children = self._last, self._parent.children.values()
+        number, children = self._last, self._children.values()
         channels = {c.name: c.channel for c in children if c.channel and c.wanted and not c.kind.observes}
-        self._pending[number] = _Pending(report(self._parent), {}, set(channels), done)
+        self._pending[number] = _Pending(self._own(), {}, set(channels), done)
         for channel in channels.values():
-            channel.send(("status", number))
+            channel.send(AskStatusPart(number))
         self._loop.wake(("status", number), self._loop.now() + PATIENCE, lambda _now: self._finish(number))
         if not channels:
             self._finish(number)

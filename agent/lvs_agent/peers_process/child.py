@@ -8,6 +8,7 @@ import logging
 from typing import TYPE_CHECKING, Any, Mapping
 
 from ..loop import Loop
+from ..parent import messages
 from ..parent.child_loop import follow_parent
 from ..plan import peers as plan_peers
 from . import status
@@ -20,7 +21,7 @@ log = logging.getLogger("peers")
 
 
 def run(channel: Channel, document: Any, _carried: Mapping[str, str]) -> int:
-    """Run the peers process until ("stop",), SIGTERM, or the parent's end."""
+    """Run the peers process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
     directors = Directors(loop, channel.send)
 
@@ -36,15 +37,15 @@ def run(channel: Channel, document: Any, _carried: Mapping[str, str]) -> int:
         configure,
         lambda: status.report(directors),
         handlers={
-            "vrrp": directors.hear,
-            "settled": lambda settled: directors.settled(settled=settled),
-            "returning": directors.returning,
-            "taking_over": directors.taking_over,
-            "mastership_requests": directors.requested,
+            messages.VrrpStates: lambda message: directors.hear(message.states),
+            messages.Settled: lambda message: directors.settled(settled=message.settled),
+            messages.Returning: lambda _message: directors.returning(),
+            messages.TakingOver: lambda _message: directors.taking_over(),
+            messages.MastershipRequests: lambda message: directors.requested(message.requests),
         },
     )
     configure(document)
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     loop.run()
     directors.close()
     return 0

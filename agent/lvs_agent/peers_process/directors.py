@@ -13,8 +13,9 @@ import json
 import logging
 import os
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Dict, FrozenSet, Iterable, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, List, Mapping, Optional, Tuple
 
+from ..parent import messages
 from ..peers import reach, returning, two_masters
 from ..peers.quiet import Quiet
 from ..peers.quiet_io import Rules
@@ -47,7 +48,7 @@ HELD = 3.0
 class Directors:
     """The link to all other directors. `tell` sends to the parent process."""
 
-    def __init__(self, loop: Loop, tell: Callable[[object], None]) -> None:
+    def __init__(self, loop: Loop, tell: messages.Send) -> None:
         self.loop, self.tell = loop, tell
         self.plan: Optional[Plan] = None
         self.here = Said()
@@ -125,9 +126,9 @@ class Directors:
 
     # this director
 
-    def hear(self, states: Dict[str, str]) -> None:
+    def hear(self, states: Mapping[str, str]) -> None:
         """Take the states of the virtual routers."""
-        before, self._states = self._masters(), states
+        before, self._states = self._masters(), dict(states)
         self.sharing.follow(states)
         if self._masters().keys() - before.keys():
             self.taking_over()
@@ -181,7 +182,7 @@ class Directors:
         if self._since is not None:
             self._look_for_daemon()
         if not self.here.settled:
-            self.tell(("to", "checker", ("settled",)))
+            self.tell(messages.AskSettled())
         self._compare_reach(now)
         if now - self._sampled >= samples.EVERY and not self.here.master and self._since is None:
             self._sampled = now
@@ -233,7 +234,7 @@ class Directors:
             what = "gives way to one that reaches more" if gives else "reaches as many as the others again"
             log.warning("this director reaches %d of %d ping nodes: %s", self.here.reached, len(self.plan.nodes), what)
         if gives or before.gives_way:
-            self.tell(("to", "vrrp", ("give_way", gives)))
+            self.tell(messages.GiveWay(gives))
 
     def _judge(self, now: float) -> None:
         if self._since is None:
@@ -277,7 +278,7 @@ class Directors:
             )
         if serving:
             self._be_quiet()
-        self.tell(("to", "vrrp", ("returned", bool(serving))))
+        self.tell(messages.Returned(switch=bool(serving)))
         self._allowed_at = self.loop.now()
         self._end_return()
         self._ask_later(serving)
@@ -370,9 +371,10 @@ class Directors:
         silent = name not in self.both_master
         found = two_masters.compare(self.both_master.get(name, {}), ours.keys(), theirs, now, was_silent=silent)
         self.both_master[name] = found.both
-        for message, routers in (("advertise", found.advertise), ("announce", found.announce)):
-            for router in routers:
-                self.tell(("to", "vrrp", (message, router)))
+        for router in found.advertise:
+            self.tell(messages.Advertise(router))
+        for router in found.announce:
+            self.tell(messages.Announce(router))
 
     def _on_state(self, name: str, said: Said) -> None:
         now, before = self.loop.now(), self.peers[name]

@@ -89,7 +89,7 @@ def checks_of(
             continue
         if isinstance(declared, model.BfdCheck):
             followed = BfdCheck(declared.name or "")
-            yield CheckKey(service, server, followed), (_told(real, declared), followed)
+            yield CheckKey(service, server, followed), (_bfd_schedule(real, declared), followed)
             continue
         if position not in schedules:
             schedules[position] = _schedule(real, declared)
@@ -129,7 +129,7 @@ def _schedule(real: Real, declared: model.Check) -> Schedule:
     )
 
 
-def _told(real: Real, declared: model.BfdCheck) -> Schedule:
+def _bfd_schedule(real: Real, declared: model.BfdCheck) -> Schedule:
     """The schedule of a BFD_CHECK: no interval or retries, because states are reported."""
     given = (each.alpha for each in (declared, real.server, real.block))
     alpha = next((each for each in given if each is not None), False)

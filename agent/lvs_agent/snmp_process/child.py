@@ -22,6 +22,7 @@ from ..checker_process.traffic import Counted
 from ..checker_process.traffic_io import Statistics
 from ..control.lasting import Connection
 from ..loop import Loop
+from ..parent import messages
 from ..parent.child_loop import Handlers, follow_parent
 from ..plan import checks as plan_checks
 from ..plan import runnable
@@ -57,14 +58,17 @@ Want = Callable[["model.Document"], plan_snmp.Wanted]
 
 
 def run(channel: Channel, document: model.Document, want: Want, planned: Optional[plan_checks.Plan]) -> int:
-    """Run the SNMP process until ("stop",), SIGTERM, or the parent's end."""
+    """Run the SNMP process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
     subagent = Subagent(loop, channel.send, want)
 
-    handlers: Handlers = {"looked": subagent.looked, "happened": subagent.happened}
+    handlers: Handlers = {
+        messages.Status: lambda message: subagent.looked(message.text),
+        messages.Event: lambda message: subagent.happened(message.what),
+    }
     follow_parent(channel, loop, subagent.configure, handlers=handlers)
     subagent.configure(document, planned)
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     loop.run()
     subagent.close()
     return 0
@@ -73,7 +77,7 @@ def run(channel: Channel, document: model.Document, want: Want, planned: Optiona
 class Subagent:
     """Answers the master agent from the last status. `tell` sends to the parent."""
 
-    def __init__(self, loop: Loop, tell: Callable[[object], None], want: Want) -> None:
+    def __init__(self, loop: Loop, tell: messages.Send, want: Want) -> None:
         self.loop, self._tell, self._want = loop, tell, want
         self.wanted = plan_snmp.Wanted()
         self.world: Optional[World] = None
@@ -172,7 +176,7 @@ class Subagent:
         said = {"state": state, "where": self.wanted.socket, "trouble": refused or self._connection.trouble}
         if said != self._said:
             self._said = said
-            self._tell(("states", said))
+            self._tell(messages.States(said))
 
     # -- answers -----------------------------------------------------------------
 
@@ -182,7 +186,7 @@ class Subagent:
         if now >= self._good_until:
             if not self._looking:
                 self._looking = now
-                self._tell(("look",))
+                self._tell(messages.AskStatus())
                 self.loop.wake("snmp answer", now + PATIENCE, lambda _now: self._send_answers())
             return
         self._send_answers()

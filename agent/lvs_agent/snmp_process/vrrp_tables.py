@@ -42,7 +42,7 @@ def scope(text: Optional[str]) -> int:
     return _SCOPES.get(0 if text is None else number(text, "rt_scopes"), 0)
 
 
-def _told(block: Any) -> bool:
+def _has_notify(block: Any) -> bool:
     """Whether it has any notify script."""
     names = ("notify_master", "notify_backup", "notify_fault", "notify_stop", "notify")
     return any(getattr(block, name) is not None for name in names)
@@ -52,7 +52,7 @@ GROUPS = (
     Column(2, Kind.OCTETS, lambda g: g.block.name),
     Column(3, Kind.INTEGER, lambda g: state(g.now["state"])),
     Column(4, Kind.INTEGER, lambda g: effective.vrrp_smtp_alert(g.world.document, g.block)),
-    Column(5, Kind.INTEGER, lambda g: _told(g.block)),
+    Column(5, Kind.INTEGER, lambda g: _has_notify(g.block)),
     Column(6, Kind.OCTETS, lambda g: command(g.block.notify_master)),
     Column(7, Kind.OCTETS, lambda g: command(g.block.notify_backup)),
     Column(8, Kind.OCTETS, lambda g: command(g.block.notify_fault)),
@@ -107,7 +107,7 @@ INSTANCES = (
     Column(18, Kind.OCTETS, _group_of),
     Column(19, Kind.GAUGE, lambda r: int(effective.garp(r.world.document, r.block).master_delay)),
     Column(20, Kind.INTEGER, lambda r: effective.vrrp_smtp_alert(r.world.document, r.block)),
-    Column(21, Kind.INTEGER, lambda r: _told(r.block)),
+    Column(21, Kind.INTEGER, lambda r: _has_notify(r.block)),
     Column(22, Kind.OCTETS, lambda r: command(r.block.notify_master)),
     Column(23, Kind.OCTETS, lambda r: command(r.block.notify_backup)),
     Column(24, Kind.OCTETS, lambda r: command(r.block.notify_fault)),

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The VRRP child process, from start to exit.
 
-It stops gracefully (adverts with priority 0, addresses removed) on "stop", on SIGTERM, and when the parent is gone and
+It stops gracefully (adverts with priority 0, addresses removed) on Stop, on SIGTERM, and when the parent is gone and
 no new one takes over. SIGKILL and an unhandled exception leave everything in the kernel for the next VRRP process.
 """
 
@@ -23,6 +23,7 @@ from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink, batch
 from ..loop import Loop
 from ..notify.scripts import Scripts
+from ..parent import messages
 from ..parent.child_loop import follow_parent, keep_what_is_made
 from ..parent.title_io import rename
 from ..plan import runnable
@@ -40,7 +41,7 @@ log = logging.getLogger("lvs-agent")
 
 
 def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *, keep: bool = False) -> int:
-    """Serve until ("stop", keep), SIGTERM or the parent's end; return 0 after a graceful stop.
+    """Serve until Stop, SIGTERM or the parent's end; return 0 after a graceful stop.
 
     keep: leave addresses, routes and rules in the kernel.
     """
@@ -54,9 +55,9 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
 
     stays = [keep]
 
-    def begin(handed: bool) -> None:
-        routers.begin(handed=handed)
-        channel.send(("ready",))
+    def begin(message: messages.Begin) -> None:
+        routers.begin(handed=message.after_another)
+        channel.send(messages.Ready())
 
     follow_parent(
         channel,
@@ -64,23 +65,23 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
         lambda document: routers.reload(plan_vrrp.plan(runnable.here(document, log.warning))),
         lambda: {**status.report(routers), "process": {"pid": os.getpid(), **scheduling}},
         handlers={
-            "begin": begin,
-            "stop": stays.append,
-            "returned": lambda switch: routers.returning.returned(switch=switch),
-            "give_way": lambda gives: routers.returning.give_way(gives=gives),
-            "advertise": routers.advertise,
-            "announce": routers.announce,
-            "mastership": routers.mastership.ask,
-            "mastership_requests": routers.mastership.resume,
+            messages.Begin: begin,
+            messages.Stop: lambda message: stays.append(message.keep),
+            messages.Returned: lambda message: routers.returning.returned(switch=message.switch),
+            messages.GiveWay: lambda message: routers.returning.give_way(gives=message.gives),
+            messages.Advertise: lambda message: routers.advertise(message.router),
+            messages.Announce: lambda message: routers.announce(message.router),
+            messages.Request: lambda message: routers.mastership.ask(message.number, *message.words),
+            messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
         },
-        first={"mastership_requests"},
+        first={messages.MastershipRequests},
         without_parent=handover.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
     keep_what_is_made()
     # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.
     scheduling = real_time(plan.process)
-    channel.send(("prepared",))  # "begin" follows when the previous process has ended and the IPVS table is set
+    channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     routers.stop(keep=stays[-1])
     scripts.wait()

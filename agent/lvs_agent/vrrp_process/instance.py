@@ -25,6 +25,7 @@ from .place import Place, look, text
 from .reasons import Reasons
 
 if TYPE_CHECKING:
+    from ..parent import messages
     from ..plan.vrrp import Instance
     from ..vrrp.socket_io import AdvertSocket
     from .pacing import Pacer
@@ -46,7 +47,7 @@ class VirtualRouter:
         netlink: Netlink,
         pacer: Pacer,
         clock: Callable[[], float],
-        tell: Callable[[object], None] = lambda _message: None,
+        tell: messages.Send = lambda _message: None,
     ) -> None:
         self.plan, self.clock = plan, clock
         self.place = Place()

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Sequence, Tuple
 
 from ..control import events
+from ..parent import messages
 from ..vrrp import planned
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
 from ..vrrp.router import State
@@ -41,7 +42,7 @@ class Ports:
     groups: Callable[[], Mapping[str, Tuple[str, ...]]]
     members: Callable[[str], Tuple[str, ...]]
     give: Callable[[str, Event], None]
-    tell: Callable[[object], None]
+    tell: messages.Send
     asked: Callable[[Sequence[str]], None] = lambda _names: None
     """Called with the instances of each accepted request."""
 
@@ -103,7 +104,7 @@ class Mastership:
         else:
             self._request(chosen, kind, now + seconds)
         longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
-        self._look(number, kind, chosen, now + longest + 1.0, now)
+        self._await_switch(number, kind, chosen, now + longest + 1.0, now)
 
     def status(self) -> Dict[str, Dict[str, Any]]:
         """JSON-able."""
@@ -158,16 +159,16 @@ class Mastership:
         self._tell()
 
     def _tell(self) -> None:
-        self.ports.tell(("mastership_requests", dict(self.mastership_requests)))
+        self.ports.tell(messages.MastershipRequests(dict(self.mastership_requests)))
 
     # result
 
-    def _look(self, number: int, kind: str, names: List[str], patience: float, now: float) -> None:
+    def _await_switch(self, number: int, kind: str, names: List[str], patience: float, now: float) -> None:
         routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
         moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
         if moving and now < patience:
             self.loop.wake(
-                ("asked", number), now + LOOK, lambda later: self._look(number, kind, names, patience, later)
+                ("asked", number), now + LOOK, lambda later: self._await_switch(number, kind, names, patience, later)
             )
             return
         states = {name: router.state.value for name, router in routers.items()}
@@ -180,7 +181,7 @@ class Mastership:
         self._answer(number, {"ok": False, "error": _failure_text(kind, failed), "instances": states})
 
     def _answer(self, number: int, answer: Dict[str, Any]) -> None:
-        self.ports.tell(("answer", number, answer))
+        self.ports.tell(messages.Answer(number, answer))
 
 
 def _failure_text(kind: str, names: Sequence[str]) -> str:

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from typing import Callable, Optional
+from typing import Optional
 
+from ..parent import messages
 from ..plan.happened import AdvertRefused
 from ..vrrp.packet import Discard
 from ..vrrp.router import OWNER
@@ -19,7 +20,7 @@ PERIOD = 0.1
 class Reasons:
     """For one virtual router; `tell` passes refused packets on to SNMP."""
 
-    def __init__(self, tell: Callable[[object], None]) -> None:
+    def __init__(self, tell: messages.Send) -> None:
         self._tell = tell
         self._heard: Optional[int] = None  # the priority of the last advert
         self._refused_at = float("-inf")
@@ -40,7 +41,7 @@ class Reasons:
             self.protocol_error = cause.value
         if cause in _TOLD and now - self._refused_at >= PERIOD:
             self._refused_at = now
-            self._tell(("happened", AdvertRefused(name, cause.value, source)))
+            self._tell(messages.Event(AdvertRefused(name, cause.value, source)))
 
     def became_master(self, priority: int) -> str:
         """Determine why it became MASTER; `priority` is its own."""

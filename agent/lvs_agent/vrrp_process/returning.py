@@ -12,6 +12,7 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterable, Mapping
 
+from ..parent import messages
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import OWNER, State
@@ -40,7 +41,7 @@ class Returning:
         loop: Loop,
         routers: Mapping[str, VirtualRouter],
         give: Callable[[str, Event], None],
-        tell: Callable[[object], None],
+        tell: messages.Send,
     ) -> None:
         self._loop, self._routers, self._give, self._tell = loop, routers, give, tell
         self.wait = 0.0
@@ -69,7 +70,7 @@ class Returning:
 
     def _ask_peers(self, now: float) -> None:
         if self._until:
-            self._tell(("to", "peers", ("returning",)))
+            self._tell(messages.Returning())
             self._loop.wake("returning", now + AGAIN, self._ask_peers)
 
     def _timed_out(self, name: str) -> None:
@@ -132,7 +133,7 @@ class Returning:
 
         def tell(_now: float) -> None:
             if name in self._routers and self._routers[name].router.deadline == router.deadline:
-                self._tell(("to", "peers", ("taking_over",)))
+                self._tell(messages.TakingOver())
 
         self._loop.wake(("preempts", name), router.deadline - min(AHEAD, 2 * router.active_adver_interval), tell)
 

@@ -17,6 +17,7 @@ from ..control import events
 from ..link import debounce
 from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink
+from ..parent import messages
 from ..plan import vrrp as plan_vrrp
 from ..vrrp import group, track
 from ..vrrp.batching import next_wake
@@ -63,13 +64,12 @@ _GROUP_NOTICES = {State.MASTER: Notice.MASTER, State.BACKUP: Notice.BACKUP, Stat
 _FEW, _A_SECOND = 200, 20_000
 """Up to _FEW tracked objects each verdict is handled at once; with more, _A_SECOND of them are handled per second."""
 _READ, _WRITE = 0x001, 0x004  # EPOLLIN, EPOLLOUT
-Tell = Callable[[object], None]
 
 
 class Routers:
     """All virtual routers of this host. `tell` sends to the parent, `clock` gives seconds since the epoch."""
 
-    def __init__(self, loop: Loop, tell: Tell, scripts: Scripts, clock: Callable[[], float]) -> None:
+    def __init__(self, loop: Loop, tell: messages.Send, scripts: Scripts, clock: Callable[[], float]) -> None:
         self.loop, self.tell, self.scripts, self.clock = loop, tell, scripts, clock
         self.netlink, self.monitor = Netlink(), Monitor()
         self.pacer = Pacer(loop, Announcer())
@@ -77,9 +77,9 @@ class Routers:
         self.heard: link.Links = {}  # as the kernel reports them
         self.links: link.Links = {}  # after debouncing
         self.plan = plan_vrrp.Plan()
-        self.notices = Notices(self._run, lambda happened: tell(("happened", happened)))
+        self.notices = Notices(self._run, lambda happened: tell(messages.Event(happened)))
         self.tracking = Tracking(
-            loop, self._run, self._verdicts_changed, lambda states: tell(("bfd_states", dict(states)))
+            loop, self._run, self._verdicts_changed, lambda states: tell(messages.BfdStates(dict(states)))
         )
         self.filter = Filter(
             self._start_job,
@@ -250,7 +250,7 @@ class Routers:
         self._gathering = True
         self.tracking.configure(self.plan.tracking, presumed=presumed)
         self.filter.configure(self.plan.guard, presumed=presumed)
-        self._look()
+        self._track_interfaces()
         self._gathering = False
 
     # interfaces
@@ -295,7 +295,7 @@ class Routers:
         self._read_messages()
         self.static_objects.look(self.heard)
         self._count(self.loop.now())
-        self._look()
+        self._track_interfaces()
         for router in self.routers.values():
             router.listen(self.links)
         changed = [router for router in self.routers.values() if router.look(self.links) != router.place]
@@ -347,7 +347,7 @@ class Routers:
     def _effective(self, router: VirtualRouter) -> Tuple[int, Tuple[str, ...]]:
         return track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
 
-    def _look(self) -> None:
+    def _track_interfaces(self) -> None:
         """Pass the state of tracked interfaces to the tracking."""
         tracked = (each for plan in self.plan.instances.values() for each in plan.tracked)
         self.tracking.look(self.links, {each.name for each in tracked if each.kind == "interface"})
@@ -456,7 +456,7 @@ class Routers:
 
     def _report(self) -> None:
         states = {name: router.router.state.value for name, router in self.routers.items()}
-        self.tell(("states", {**states, **self.static_objects.told}))
+        self.tell(messages.States({**states, **self.static_objects.told}))
 
     # notifications
 

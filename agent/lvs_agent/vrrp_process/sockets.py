@@ -41,7 +41,7 @@ class AdvertSockets:
         self._sockets: Dict[Key, AdvertSocket] = {}
         self._receivers: Dict[Key, Receivers] = {}
         self._buffers: Dict[Key, int] = {}
-        self._told: Dict[Tuple[str, int], float] = {}
+        self._logged_at: Dict[Tuple[str, int], float] = {}
 
     def arrange(self, routers: Iterable[VirtualRouter], links: link.Links) -> None:
         """Open the sockets of these routers and join their multicast groups; close all others."""
@@ -108,9 +108,9 @@ class AdvertSockets:
 
     def _log_unknown(self, interface: str, vrid: int) -> None:
         """Log adverts for a virtual router that is not configured on this interface, once per PERIOD."""
-        now, last = self._loop.now(), self._told.get((interface, vrid))
+        now, last = self._loop.now(), self._logged_at.get((interface, vrid))
         if last is None or now - last >= PERIOD:
-            self._told[interface, vrid] = now
+            self._logged_at[interface, vrid] = now
             log.info("%s: adverts for the virtual router %d, which is not configured there", interface, vrid)
 
 

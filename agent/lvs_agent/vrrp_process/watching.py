@@ -37,7 +37,7 @@ class Files:
         self._loop, self._tell = loop, tell
         self._plans: Mapping[str, TrackFile] = {}
         self._watch: Optional[files.Watch] = None
-        self._told: Set[str] = set()
+        self._reported: Set[str] = set()
 
     def configure(self, plans: Mapping[str, TrackFile], *, initialise: bool) -> None:
         """Track these files from now on. initialise: create new ones that have an init_file."""
@@ -49,18 +49,18 @@ class Files:
                     log.error("track_file %s: %s cannot be made: %s", name, plan.path, error.strerror)
         before, self._plans = self._plans, plans
         new = {name for name, plan in plans.items() if name not in before or before[name].path != plan.path}
-        self._told = (self._told & plans.keys()) - new
+        self._reported = (self._reported & plans.keys()) - new
         if plans and self._watch is None:
             self._watch = files.Watch()
             if self._watch.fileno() >= 0:
                 self._loop.watch(self._watch.fileno(), _READ, lambda _events: self._on_change())
-        self._look(self._loop.now())
+        self._read_files(self._loop.now())
         self._read({plans[name].path for name in new})
 
-    def _look(self, now: float) -> None:
+    def _read_files(self, now: float) -> None:
         if self._watch is not None:
             self._read(self._watch.configure(plan.path for plan in self._plans.values()))
-        self._loop.wake("track_file", now + EVERY if self._plans else None, self._look)
+        self._loop.wake("track_file", now + EVERY if self._plans else None, self._read_files)
 
     def _on_change(self) -> None:
         if self._watch is not None:
@@ -72,8 +72,8 @@ class Files:
             if plan.path not in paths:
                 continue
             number = parse(files.read(plan.path))
-            if number is not None or name not in self._told:
-                self._told.add(name)
+            if number is not None or name not in self._reported:
+                self._reported.add(name)
                 self._tell("file", name, number or 0)
 
 

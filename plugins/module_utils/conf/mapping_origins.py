@@ -60,9 +60,11 @@ class Origins(NamedTuple):
     def moved(self, finding: Finding) -> PathFinding:
         """The finding with a path in the mapping instead of a line."""
         path = self.path(finding.line, finding.column, finding.source_line)
-        return PathFinding(finding.level, finding.code, self._told(finding.message), self._told(finding.help), path)
+        return PathFinding(
+            finding.level, finding.code, self._with_paths(finding.message), self._with_paths(finding.help), path
+        )
 
-    def _told(self, text: str) -> str:
+    def _with_paths(self, text: str) -> str:
         return _LINE.sub(lambda found: self._named(int(found.group(1))) or found.group(), text)
 
     def _named(self, line: int) -> str:

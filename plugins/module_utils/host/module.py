@@ -30,7 +30,7 @@ def runner(module: AnsibleModule) -> linux_io.Run:
     return run
 
 
-Wishes = Mapping[str, Optional[Want]]
+Wants = Mapping[str, Optional[Want]]
 """The settings that each owner needs, by its name. None: the owner needs none any more."""
 
 
@@ -48,7 +48,7 @@ def read_record(module: AnsibleModule) -> Record:
         raise
 
 
-def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wishes], **results: Any) -> None:
+def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], **results: Any) -> None:
     """Apply the settings of several owners, then exit the module. Does not return.
 
     If there are several stages, only the last one is applied and shown, as if the earlier ones had already been
@@ -56,7 +56,7 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wishes], 
     """
     run = runner(module)
     try:
-        targets = [with_owners(record, wishes) for wishes in stages]
+        targets = [with_owners(record, wants) for wants in stages]
         facts = linux_io.read_facts(run, sorted({one for target in targets for one in concerned(record, target)}))
         for target in targets[:-1]:
             record, facts = settled(plan(record, target, facts), facts)
@@ -73,9 +73,9 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wishes], 
     module.exit_json(changed=differs, diff=show.diffs(planned), **results)
 
 
-def differs(run: linux_io.Run, record: Record, wishes: Wishes) -> bool:
+def differs(run: linux_io.Run, record: Record, wants: Wants) -> bool:
     """Whether `settle_all` would change anything. Raises linux_io.HostError, RecordError and ConflictError."""
-    target = with_owners(record, wishes)
+    target = with_owners(record, wants)
     planned = plan(record, target, linux_io.read_facts(run, sorted(concerned(record, target))))
     return bool(planned.steps) or planned.after != record
 

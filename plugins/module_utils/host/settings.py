@@ -124,9 +124,9 @@ def with_owner(record: Record, owner: str, want: Optional[Want]) -> Record:
     return Record(owners, record.before)
 
 
-def with_owners(record: Record, wishes: Mapping[str, Optional[Want]]) -> Record:
+def with_owners(record: Record, wants: Mapping[str, Optional[Want]]) -> Record:
     """The record after several owners change their settings."""
-    for owner, want in wishes.items():
+    for owner, want in wants.items():
         record = with_owner(record, owner, want)
     return record
 

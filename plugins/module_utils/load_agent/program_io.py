@@ -366,7 +366,7 @@ class Server:
     def __init__(self, chosen: Settings, meter: Meter) -> None:
         self._settings, self._meter = chosen, meter
         self._open: Dict[str, int] = collections.Counter()
-        self._told: Set[str] = set()
+        self._logged: Set[str] = set()
         self._refused = 0
 
     async def meet(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -394,8 +394,8 @@ class Server:
             return False
         if any(own in network for network in self._settings.allow):
             return self._open.get(address, 0) < MOST_OF_ONE and sum(self._open.values()) < MOST_CLIENTS
-        if address not in self._told and len(self._told) < 100:
-            self._told.add(address)
+        if address not in self._logged and len(self._logged) < 100:
+            self._logged.add(address)
             log.warning("%s is not answered: --allow does not name it", address)
         return False
 

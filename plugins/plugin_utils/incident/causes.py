@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING
 
 from . import holders
 from .keepalived_lines import ENDED
-from .past import Past, clock, lasted
+from .time_text import clock, lasted
 
 if TYPE_CHECKING:
     from .happenings import Happening
+    from .past import Past
 
 NEAR = 3.0
 """The time in seconds within which a log line about a link or a script explains a later event."""

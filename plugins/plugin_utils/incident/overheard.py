@@ -9,7 +9,7 @@ import typing as t
 
 from .happenings import Happening
 from .packets import Advert, Holder, Session, Sync
-from .past import clock
+from .time_text import clock
 
 if t.TYPE_CHECKING:
     from .holders import Routers

@@ -12,7 +12,7 @@ import typing as t
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill_page import template
 
 from . import drawing
-from .past import clock, lasted
+from .time_text import clock, lasted
 
 TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 

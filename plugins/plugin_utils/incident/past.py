@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import bisect
-import datetime as dt
 import typing as t
 
 from . import holders
@@ -32,20 +31,6 @@ _SUBJECTS: t.Mapping[str, tuple[str, ...]] = {
     "line": (),
 }
 """The kinds of events that can be a cause, each with the fields that identify its subject."""
-
-
-def clock(at: float) -> str:
-    """The text for a time, with tenths of a second, in the controller's time zone."""
-    return dt.datetime.fromtimestamp(round(at, 1)).astimezone().strftime("%H:%M:%S.%f")[:-5]
-
-
-def lasted(seconds: float) -> str:
-    """The text for a duration."""
-    if seconds < 60:
-        return f"{seconds:.1f} s"
-    whole = round(seconds)
-    hours, minutes = whole // 3600, whole // 60 % 60
-    return f"{hours} h {minutes} min" if hours else f"{minutes} min {whole % 60} s"
 
 
 class Past:

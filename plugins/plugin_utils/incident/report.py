@@ -15,7 +15,8 @@ import zlib
 
 from . import causes, happenings, holders, overheard, packets, rows
 from .clocks import Clock
-from .past import Past, clock, lasted
+from .past import Past
+from .time_text import clock, lasted
 
 FORMAT = "lvs.cluster incident report"
 VERSION = 1

@@ -12,7 +12,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import ex
 
 from . import causes, holders
 from .happenings import WARNING, Happening
-from .past import Past, clock, lasted
+from .time_text import clock, lasted
+
+if t.TYPE_CHECKING:
+    from .past import Past
 
 MOST = 2000
 """The largest number of rows on a page. The page shows how many were left out."""

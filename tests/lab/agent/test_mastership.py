@@ -36,7 +36,7 @@ def test_no_request_fails(pair) -> None:
     assert pair.status("d1")["vrrp"]["mastership"] == {}
 
 
-def test_a_wish_survives_its_process_and_ends_in_time(pair) -> None:
+def test_a_request_survives_its_process_and_ends_in_time(pair) -> None:
     until = time.monotonic() + 25
     assert pair.ask("d1", command="standby", seconds=25)["ok"]
     os.kill(pair.directors["d1"].child("vrrp"), signal.SIGKILL)

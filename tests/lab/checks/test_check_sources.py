@@ -102,7 +102,7 @@ def checked(text: str, times: int) -> Tuple[List[Tuple[bool, str]], Dict[str, in
                 seen[last.at] = (last.outcome.ok, last.outcome.text)
     runner.stop()
     loop.close()
-    return list(seen.values()), dict(runner.not_made)
+    return list(seen.values()), dict(runner.context.not_made)
 
 
 def virtual(keyword: str, address: str, lines: Tuple[str, ...]) -> str:

@@ -19,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from delay import Delay, far
 from expressions import EXPRESSIONS
 from netns import SETTLED, settled, wait
-from real_servers import DIGEST, EXIM, UNBOUND, Daemon, Datagrams, Nginx, SuspectValue
+from real_servers import DIGEST, EXIM, UNBOUND, Daemon, Datagrams, FaultyServers, Nginx
 
 from lvs_agent.checks import genhash
 from lvs_agent.checks.endpoint import Endpoint
@@ -155,7 +155,7 @@ def servers():
     subprocess.run(["ip", "-batch", "-"], input="\n".join(addresses), text=True, check=True)
     homes = Path("/run/servers")
     here = [address.format(10) for address in FAMILIES.values()]
-    odd, datagrams = SuspectValue(), Datagrams(*here, "127.0.0.1", "::1")
+    odd, datagrams = FaultyServers(), Datagrams(*here, "127.0.0.1", "::1")
     subprocess.run(["modprobe", "sch_netem"], check=True)
     hosts = [far(name, *place) for name, place in FAR.items()]
     between = [

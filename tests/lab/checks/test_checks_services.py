@@ -162,7 +162,7 @@ class Watch:
         self.loop = Loop()
         self.runner = Runner(self.loop, lambda *_news: None, lambda: 0.0)
         self.warnings: List[str] = []
-        self.runner.warn = lambda key, _name, text: self.warnings.append(f"{self.names[key.service]}: {text}")
+        self.runner.context.warn = lambda key, _name, text: self.warnings.append(f"{self.names[key.service]}: {text}")
         self.since = 0.0
         self.runner.load(planned.checks, lambda _key: None)
         assert len(planned.checks) == len(names)

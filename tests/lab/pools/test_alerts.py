@@ -23,7 +23,7 @@ from typing import Callable, Dict, Iterator, List, Tuple
 
 import pytest
 from checker_directors import Director, both
-from real_servers import Datagrams, SuspectValue
+from real_servers import Datagrams, FaultyServers
 
 pytestmark = pytest.mark.uml(limit=200)
 
@@ -216,7 +216,7 @@ class Heard:
         self.director, self.home = director, director.folder
         self.sink = Sink(director)
         with director:
-            self.odd, self.datagrams = SuspectValue(), Datagrams("127.0.0.1")
+            self.odd, self.datagrams = FaultyServers(), Datagrams("127.0.0.1")
         self.seen: Dict[str, int] = defaultdict(int)
         (self.home / "told").mkdir(exist_ok=True)
         for name, text in (

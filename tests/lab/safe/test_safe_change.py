@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""InvalidValue changes of each kind, power cuts, upgrades of the engine and the way back, on lab hosts over ssh under 100 requests a second.
+"""Bad changes of each kind, power cuts, upgrades of the engine and the way back, on lab hosts over ssh under 100 requests a second.
 
 `make safe`. The tests follow one another: whatever a test changes for good is what the next one begins with.
 """

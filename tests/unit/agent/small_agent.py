@@ -13,9 +13,11 @@ from typing import TYPE_CHECKING, Any, List
 
 from lvs_agent.control import unix
 from lvs_agent.loop import Loop
-from lvs_agent.parent.children import ChildKind
+from lvs_agent.parent import messages
+from lvs_agent.parent.callbacks import Callbacks
+from lvs_agent.parent.child import ChildKind
 from lvs_agent.parent.daemon import Parent
-from lvs_agent.parent.options import Callbacks, Options
+from lvs_agent.parent.options import Options
 
 if TYPE_CHECKING:
     import pathlib
@@ -52,7 +54,7 @@ UNLUCKY, STUBBORN = 13, 66
 """A child does not survive the reload of the one, nor a stop with the other."""
 
 
-def body(channel, document, carried, *, last: str = "ready") -> int:
+def body(channel, document, carried, *, last: type = messages.Ready) -> int:
     """Serves its channel; the status tells what it was given. It reports one state, as the VRRP child does."""
     loop = Loop()
     mask = os.umask(0)
@@ -61,17 +63,17 @@ def body(channel, document, carried, *, last: str = "ready") -> int:
     began = document.serial
 
     def message(got: Any) -> None:
-        if got[0] == "status":
-            channel.send(("status", got[1], dict(told, began=began)))
-        elif got[0] == "reload":
-            if got[1].serial == UNLUCKY:
+        if isinstance(got, messages.AskStatusPart):
+            channel.send(messages.StatusPart(got.number, dict(told, began=began)))
+        elif isinstance(got, messages.Reload):
+            if got.document.serial == UNLUCKY:
                 raise ValueError("a bug")
-            told["serial"] = got[1].serial
-            channel.send(("reloaded",))
-        elif got[0] == "begin":
-            told["handed"], told["at"] = got[1], time.monotonic()
-            channel.send(("ready",))
-        elif got[0] == "stop":
+            told["serial"] = got.document.serial
+            channel.send(messages.Reloaded())
+        elif isinstance(got, messages.Begin):
+            told["handed"], told["at"] = got.after_another, time.monotonic()
+            channel.send(messages.Ready())
+        elif isinstance(got, messages.Stop):
             time.sleep(document.slow)
             if told["serial"] == STUBBORN:
                 raise ValueError("a bug")
@@ -81,9 +83,9 @@ def body(channel, document, carried, *, last: str = "ready") -> int:
         loop.wake("orphaned", loop.now() + document.lonely, lambda _now: loop.stop())
 
     channel.attach(loop, message, orphaned)
-    channel.send(("states", {"VI_1": "MASTER"}))
-    time.sleep(document.late * (2 if last == "ready" else 1))  # the checker after VRRP
-    channel.send((last,))
+    channel.send(messages.States({"VI_1": "MASTER"}))
+    time.sleep(document.late * (2 if last is messages.Ready else 1))  # the checker after VRRP
+    channel.send(last())
     loop.run()
     loop.close()
     return 0
@@ -101,9 +103,14 @@ class Agent:
         if self.pid == 0:
             callbacks = Callbacks(
                 (
-                    ChildKind("checker", body, lambda document, _options: bool(document.virtual_servers)),
                     ChildKind(
-                        "vrrp", partial(body, last="prepared"), lambda document, _options: bool(document.vrrp_instances)
+                        "checker", body, lambda document, _options: bool(document.virtual_servers), fills_table=True
+                    ),
+                    ChildKind(
+                        "vrrp",
+                        partial(body, last=messages.Prepared),
+                        lambda document, _options: bool(document.vrrp_instances),
+                        advertises=True,
                     ),
                 ),
                 self._sweep,

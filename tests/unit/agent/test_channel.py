@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 from lvs_agent.loop import Loop
+from lvs_agent.parent import messages
 from lvs_agent.parent.channel import Channel, pair
 
 
@@ -36,7 +37,12 @@ def turn_until(loop: Loop, done) -> None:
 
 def test_messages_arrive_whole_and_in_order(ends, loop) -> None:
     ours, theirs = ends
-    sent = [("journal", {"a": 1}), ("status", 7), ("big", b"x" * 3_000_000), ("stop",)]
+    sent = [
+        messages.States({"a": "1"}),
+        messages.AskStatusPart(7),
+        messages.Status("x" * 3_000_000),
+        messages.Stop(keep=False),
+    ]
     got: list = []
     theirs.attach(loop, got.append, lambda: None)
     ours.attach(loop, lambda message: None, lambda: None)
@@ -64,7 +70,7 @@ def test_a_ping_is_answered_by_the_other_loop_alone(ends, loop) -> None:
     seen: list = []
     theirs.attach(loop, seen.append, lambda: None)
     ours.attach(loop, seen.append, lambda: None)
-    ours.send(("ping",))
+    ours.send(messages.Ping())
     turn_until(loop, lambda: ours.alive)
     assert seen == []
 
@@ -102,17 +108,17 @@ def test_what_was_said_before_anybody_listened_comes_first_and_whole(ends, loop)
     ours, theirs = ends
     first: list = []
     got: list = []
-    ours.send(("answer", 1))
-    ours.send(("journal", "path"))
-    ours.send(("ping",))
-    ours.send(("answer", 2))
-    theirs.before({"journal"}, first.append)
-    assert first == [("journal", "path")]
-    ours.send(("answer", 3))  # readable before the early ones are due
+    ours.send(messages.Done(1))
+    ours.send(messages.Journal("path"))
+    ours.send(messages.Ping())
+    ours.send(messages.Done(2))
+    theirs.before({messages.Journal}, first.append)
+    assert first == [messages.Journal("path")]
+    ours.send(messages.Done(3))  # readable before the early ones are due
     theirs.attach(loop, got.append, lambda: None)
     ours.attach(loop, got.append, lambda: None)
     turn_until(loop, lambda: len(got) == 3 and ours.alive)
-    assert got == [("answer", 1), ("answer", 2), ("answer", 3)]
+    assert got == [messages.Done(1), messages.Done(2), messages.Done(3)]
 
 
 def block(port: int, weight: int = 1) -> model.VirtualServer:
@@ -131,8 +137,8 @@ def test_a_reload_carries_what_is_new(ends, loop) -> None:
     for document in (second, third, model.Document(), first):
         ours.reload(document)
     turn_until(loop, lambda: len(got) == 4)
-    assert got == [("reload", document) for document in (second, third, model.Document(), first)]
-    one, two = got[0][1].virtual_servers, got[1][1].virtual_servers
+    assert got == [messages.Reload(document) for document in (second, third, model.Document(), first)]
+    one, two = got[0].document.virtual_servers, got[1].document.virtual_servers
     assert all(any(kept is known for known in blocks) for kept in (one[0], *one[2:-1]))
     assert two[0] is one[1]
     ours.close()
@@ -142,20 +148,20 @@ def test_a_reload_carries_what_is_new(ends, loop) -> None:
 def test_what_was_said_before_is_handed_on_though_nothing_follows(ends, loop) -> None:
     ours, theirs = ends
     got: list = []
-    ours.send(("stop",))
-    theirs.before({"journal"}, got.append)
+    ours.send(messages.Stop(keep=False))
+    theirs.before({messages.Journal}, got.append)
     assert got == []
     theirs.attach(loop, got.append, lambda: None)
     turn_until(loop, lambda: got)
-    assert got == [("stop",)]
+    assert got == [messages.Stop(keep=False)]
 
 
 def test_a_first_word_that_is_longer_than_the_pipe_is_not_lost(ends, loop) -> None:
     ours, theirs = ends
     got: list = []
-    long = ("journal", b"x" * 3_000_000)
+    long = messages.Journal("x" * 3_000_000)
     ours.send(long)  # a part of it is in the pipe when the child looks
-    theirs.before({"journal"}, got.append)
+    theirs.before({messages.Journal}, got.append)
     theirs.attach(loop, got.append, lambda: None)
     ours.attach(loop, got.append, lambda: None)
     turn_until(loop, lambda: got)
@@ -165,8 +171,8 @@ def test_a_first_word_that_is_longer_than_the_pipe_is_not_lost(ends, loop) -> No
 def test_the_peer_went_before_anybody_listened(ends, loop) -> None:
     ours, theirs = ends
     gone: list = []
-    ours.send(("stop",))
+    ours.send(messages.Stop(keep=False))
     ours.close()
-    theirs.before({"journal"}, lambda message: None)
+    theirs.before({messages.Journal}, lambda message: None)
     theirs.attach(loop, lambda message: None, lambda: gone.append(1))
     turn_until(loop, lambda: gone)

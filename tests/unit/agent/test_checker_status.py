@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
-from lvs_agent.checker_process import status as checker_status
+from lvs_agent.checker_process.child import Checker
 from lvs_agent.checks import scheduler
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.task import Last
@@ -38,7 +38,7 @@ def checker(last, failed=False):
     silent = SimpleNamespace(status=list, refused="")
     return SimpleNamespace(
         loop=SimpleNamespace(now=lambda: 100.0, lateness=0.5),
-        runner=SimpleNamespace(results=lambda: iter(told), runs=7, not_made={"EMFILE": 2}),
+        runner=SimpleNamespace(results=lambda: iter(told), context=SimpleNamespace(runs=7, not_made={"EMFILE": 2})),
         plan=planned,
         states=states,
         moment=100.0,
@@ -69,7 +69,7 @@ RUN = {"check": "TCP_CHECK", "target": "[10.0.0.1]:80", "up": True, "has_run": T
     ],
 )
 def test_the_checkers_part_is_json(last, shown) -> None:
-    told = json.loads(checker_status.report(checker(last)))
+    told = json.loads(Checker.status(checker(last)))
     none = {"alive": True, "held": False, "slow_start": False, "weight": 1, "configured_weight": 1, "checks": []}
     assert told.pop("services") == [
         {

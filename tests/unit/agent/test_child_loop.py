@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Document, TrackFile
 
 from lvs_agent.loop import Loop
+from lvs_agent.parent import messages
 from lvs_agent.parent.channel import pair
 from lvs_agent.parent.child_loop import follow_parent
 
@@ -31,27 +32,29 @@ def ends(loop):
 def test_a_child_answers_and_ends_when_it_is_told(ends, loop):
     ours, theirs = ends
     heard = []
-    handlers = {"own": lambda *words: heard.append(words), "stop": lambda keep: heard.append(("stop", keep))}
+    handlers = {messages.Announce: heard.append, messages.Stop: heard.append}
     follow_parent(theirs, loop, heard.append, lambda: {"runs": True}, handlers=handlers)
     document = Document(track_files=(TrackFile(name="a"),))
     ours.reload(document)
-    for message in (("own", 1, 2), ("unknown", 3), "no message", ("status", 7), ("stop", True)):
+    own, stop = messages.Announce("VI_1"), messages.Stop(keep=True)
+    for message in (own, messages.Done(3), "no message", messages.AskStatusPart(7), stop):
         ours.send(message)
     loop.run()
-    assert heard == [document, (1, 2), ("stop", True)]
-    assert ours.receive() == [("reloaded",), ("status", 7, {"runs": True})]
+    assert heard == [document, own, stop]
+    assert ours.receive() == [messages.Reloaded(), messages.StatusPart(7, {"runs": True})]
 
 
 def test_what_was_said_first_is_handled_at_once(ends, loop):
     ours, theirs = ends
     heard = []
-    for message in (("later", 1), ("first", 2), ("stop", False)):
+    later, first = messages.Done(1), messages.Journal("path")
+    for message in (later, first, messages.Stop(keep=False)):
         ours.send(message)
-    handlers = {"first": heard.append, "later": heard.append}
-    follow_parent(theirs, loop, heard.append, handlers=handlers, first={"first"})
-    assert heard == [2]
+    handlers = {messages.Journal: heard.append, messages.Done: heard.append}
+    follow_parent(theirs, loop, heard.append, handlers=handlers, first={messages.Journal})
+    assert heard == [first]
     loop.run()
-    assert heard == [2, 1]
+    assert heard == [first, later]
 
 
 @pytest.mark.parametrize("outlives", [False, True])

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import json
 import re
-from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
@@ -62,6 +61,10 @@ STATUS = {
         "tracking": {"script look": {"verdict": "up"}, "interface eth0": {"verdict": "up"}},
     }
 }
+
+
+def dump(signal, status, document, folder):
+    Dumps(lambda then: then(json.dumps(status)), lambda: document, dict, str(folder / "status")).write(signal)
 
 
 @pytest.fixture
@@ -178,10 +181,8 @@ def test_without_a_vrrp_process(document) -> None:
 def test_a_dump_goes_to_the_file_that_is_named(tmp_path, monkeypatch, signal: str, word: str, usual: str) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
     for line, name in (("", usual), (f"{word} {tmp_path}/named", "named")):
-        config = SimpleNamespace(document=read(CONF.replace("router_id lb1", line), "k.conf").document)
-        options = SimpleNamespace(status_file=str(tmp_path / "status"))
-        parent = SimpleNamespace(config=config, options=options, status=lambda then: then(json.dumps(STATUS)))
-        Dumps(parent).write(signal)
+        document = read(CONF.replace("router_id lb1", line), "k.conf").document
+        dump(signal, STATUS, document, tmp_path)
         assert "VI_1" in (tmp_path / name).read_text()
         (tmp_path / name).unlink()
 
@@ -191,8 +192,5 @@ def test_a_dump_goes_to_the_file_that_is_named(tmp_path, monkeypatch, signal: st
 )
 def test_without_virtual_routers_their_files_are_not_written(tmp_path, monkeypatch, document, signal, vrrp) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
-    options = SimpleNamespace(status_file=str(tmp_path / "status"))
-    config = SimpleNamespace(document=document)
-    parent = SimpleNamespace(config=config, options=options, status=lambda then: then(json.dumps({"vrrp": vrrp})))
-    Dumps(parent).write(signal)
+    dump(signal, {"vrrp": vrrp}, document, tmp_path)
     assert not {"keepalived.data", "keepalived.stats", "keepalived.json"} & {path.name for path in tmp_path.iterdir()}

@@ -53,7 +53,7 @@ def started(text, *kernel):
     found = tuple(replace(each, weight=weight) for each, weight in zip(entry.destinations, kernel))
     have = {entry.service.key: entry._replace(destinations=found)}
     loads = Loads()
-    return loads, service, loads.adopt(service, fresh, plan_checks.known_shares(service, have), 0.0)
+    return loads, service, loads.resume(service, fresh, plan_checks.known_shares(service, have), 0.0)
 
 
 def test_a_restart_keeps_what_agents_said_and_only_that():

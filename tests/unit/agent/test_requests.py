@@ -12,7 +12,8 @@ from hypothesis import HealthCheck, given, settings, strategies
 
 from lvs_agent.control import requests
 from lvs_agent.control.mastership_requests import RequestsFile
-from lvs_agent.control.relay import Relay
+from lvs_agent.parent import messages
+from lvs_agent.parent.relay import Relay
 
 
 @pytest.mark.parametrize(
@@ -44,17 +45,12 @@ def test_nonsense(more, word) -> None:
         requests.CHILDREN["takeover"][1]({"command": "takeover", **more})
 
 
-class Channel(list):
-    def send(self, message: object) -> None:
-        self.append(message)
-
-
 def test_relay() -> None:
-    relay, channel, told = Relay(), Channel(), []
-    relay.ask("vrrp", channel, "mastership", ("end", ()), lambda answer: told.append(("one", answer)))
-    relay.ask("vrrp", channel, "mastership", ("x",), lambda answer: told.append(("two", answer)))
+    relay, channel, told = Relay(), [], []
+    relay.ask("vrrp", channel.append, "mastership", ("end", ()), lambda answer: told.append(("one", answer)))
+    relay.ask("vrrp", channel.append, "mastership", ("x",), lambda answer: told.append(("two", answer)))
     relay.ask("checker", None, "drain", (), lambda answer: told.append(("three", answer)))
-    assert channel == [("mastership", 1, "end", ()), ("mastership", 2, "x")]
+    assert channel == [messages.Request(1, "mastership", ("end", ())), messages.Request(2, "mastership", ("x",))]
     relay.answered(2, {"ok": True})
     relay.answered(2, {"ok": True})  # only once
     relay.lost("checker")
@@ -63,7 +59,7 @@ def test_relay() -> None:
     assert "died" in told[-1][1]["error"]
 
 
-def test_wishes_are_kept(tmp_path) -> None:
+def test_requests_are_kept(tmp_path) -> None:
     path, now = str(tmp_path / "mastership.json"), time.monotonic()
     keeper = RequestsFile(path)
     assert keeper.requests == {}
@@ -75,7 +71,7 @@ def test_wishes_are_kept(tmp_path) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{", '{"VI_1": 1}', '{"VI_1": ["standby", "x"]}'])
-def test_a_broken_file_of_wishes_is_no_wish(tmp_path, text) -> None:
+def test_a_broken_file_of_requests_is_no_request(tmp_path, text) -> None:
     (tmp_path / "mastership.json").write_text(text)
     assert RequestsFile(str(tmp_path / "mastership.json")).requests == {}
 

@@ -91,7 +91,7 @@ Kernel table  12 changes, 2 set right after others changed them
   master sync daemon on eth0, id 51"""
 
 
-def test_wishes_groups_drains_and_the_table() -> None:
+def test_requests_groups_drains_and_the_table() -> None:
     status: dict = copy.deepcopy(STATUS)
     status["vrrp"]["instances"]["VI_1"]["effective_priority"] = 254
     status["vrrp"]["groups"] = [{"name": "G", "state": "MASTER", "members": ["VI_1", "VI_2"]}]

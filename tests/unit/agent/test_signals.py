@@ -13,9 +13,11 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 from lvs_agent.loop import Loop
-from lvs_agent.parent.children import ChildKind
+from lvs_agent.parent import messages
+from lvs_agent.parent.callbacks import Callbacks
+from lvs_agent.parent.child import ChildKind
 from lvs_agent.parent.daemon import Parent
-from lvs_agent.parent.options import Callbacks, Options
+from lvs_agent.parent.options import Options
 from lvs_agent.parent.signal_numbers import REPORTS
 
 
@@ -23,13 +25,13 @@ def body(channel, _document, _carried) -> int:
     loop = Loop()
 
     def message(got) -> None:
-        if got[0] == "stop":
+        if isinstance(got, messages.Stop):
             loop.stop()
-        elif got[0] == "status":
-            channel.send(("status", got[1], {"pid": os.getpid()}))
+        elif isinstance(got, messages.AskStatusPart):
+            channel.send(messages.StatusPart(got.number, {"pid": os.getpid()}))
 
     channel.attach(loop, message, loop.stop)
-    channel.send(("ready",))
+    channel.send(messages.Ready())
     loop.run()
     return 0
 

@@ -191,8 +191,8 @@ def test_a_whole_check_between_connects():
 
 def test_beyond_its_last_step_a_check_only_connects():
     runner = Runner(Loop(), lambda *_news: None, lambda: 0.0)
-    assert runner.converse(PopCheck(END), 1) is ACCEPTED
-    assert runner.converse(PopCheck(END), 0) is not ACCEPTED
+    assert runner.context.converse(PopCheck(END), 1) is ACCEPTED
+    assert runner.context.converse(PopCheck(END), 0) is not ACCEPTED
     runner.loop.close()
 
 

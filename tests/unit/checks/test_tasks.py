@@ -69,11 +69,11 @@ def test_what_somebody_should_see_to_is_logged_once_a_day(loop, caplog, monkeypa
     monkeypatch.setattr(loop, "now", lambda: now[0])
     for seconds, lines in ((0.0, 1), (86399.0, 1), (1.0, 2)):
         now[0] += seconds
-        runner.warn("key", "SSL_GET", "the certificate ends in 3 days")
+        runner.context.warn("key", "SSL_GET", "the certificate ends in 3 days")
         assert [record.message for record in caplog.records].count(
             "SSL_GET of ? for ?: the certificate ends in 3 days"
         ) == lines
-    runner.warn("other", "SSL_GET", "the certificate ends in 3 days")
+    runner.context.warn("other", "SSL_GET", "the certificate ends in 3 days")
     assert len(caplog.records) == 3
 
 
@@ -90,7 +90,7 @@ def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop):
     schedule = Schedule(60.0, 0.01, retry=2, warmup=0.0, patient=True)
     runner.load({"check": (schedule, SmtpCheck(Endpoint("127.0.0.1", port)))}, lambda _key: None)
     loop.run()
-    assert (told, runner.runs) == ([False], 3)
+    assert (told, runner.context.runs) == ([False], 3)
     runner.stop()
 
 

@@ -118,12 +118,12 @@ def test_a_check_that_rests_is_not_made_and_then_at_once(loop: Loop):
     heard = []
     runner = Runner(loop, lambda _key, _before, after, _outcome: (heard.append(after.up), loop.stop()), lambda: 0.0)
     resting = {"check"}
-    runner.suspended = lambda key: key in resting
+    runner.context.suspended = lambda key: key in resting
     with socket.create_server(("127.0.0.1", 0)) as server:
         check = TcpCheck(Endpoint("127.0.0.1", server.getsockname()[1]))
         runner.load({"check": (Schedule(0.05, 0.05, 0, 0.0, alpha=True), check)}, lambda _key: None)
         turn(loop, 0.3)
-        assert (runner.runs, heard) == (0, [])
+        assert (runner.context.runs, heard) == (0, [])
         runner.load({"check": (Schedule(3600.0, 0.05, 0, 0.0, alpha=True), check)}, lambda _key: None)
         turn(loop, 0.1)
         resting.clear()

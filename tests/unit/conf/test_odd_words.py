@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""SuspectValue but legal text through every keyword that takes words: it reads back as it was, or is refused with its path."""
+"""Odd but legal text through every keyword that takes words: it reads back as it was, or is refused with its path."""
 
 from __future__ import annotations
 

@@ -19,6 +19,7 @@ from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 from lvs_agent.loop import Loop
+from lvs_agent.parent import messages
 from lvs_agent.peers.quiet import Quiet
 from lvs_agent.peers_process import exchange, handing_io, samples
 from lvs_agent.peers_process.directors import Directors
@@ -132,7 +133,7 @@ def test_one_that_returns_gets_everything(pair: Callable[..., Any], loses: int) 
     serves.configure(plan)
     returns.configure(other)
     returns.returning()
-    until(loop, lambda: ("to", "vrrp", ("returned", True)) in told)
+    until(loop, lambda: messages.Returned(switch=True) in told)
     kernel.connections()
     assert {entry.split()[1] for entry in kernel.lines} == {f"0A{n:06X}" for n in range(500)}
     assert (report(returns)["handed_over_again"] > 0) is bool(loses)
@@ -143,7 +144,7 @@ def test_nobody_there_is_not_waited_for(pair: Callable[..., Any], monkeypatch: p
     loop, _serves, (returns, told, _kernel, other) = pair(0)
     returns.configure(other)
     returns.returning()
-    until(loop, lambda: ("to", "vrrp", ("returned", False)) in told)
+    until(loop, lambda: messages.Returned(switch=False) in told)
 
 
 def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
@@ -153,7 +154,7 @@ def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.Mon
     serves.configure(plan)
     returns.configure(other)
     returns.returning()
-    until(loop, lambda: ("to", "vrrp", ("returned", False)) in told)
+    until(loop, lambda: messages.Returned(switch=False) in told)
     assert not report(returns)["directors"]["127.0.0.1"]["answers"]
     assert report(serves)["shown_out"] > 0
 
@@ -209,7 +210,7 @@ def test_the_masters_of_a_thousand_routers_are_compared(pair: Callable[..., Any]
     for one, _told, _kernel, plan in both:
         one.hear(dict.fromkeys(dict(routers), "MASTER"))
         one.configure(replace(plan, routers=routers))
-    until(loop, lambda: all(("to", "vrrp", ("advertise", "V999")) in told for _one, told, *_rest in both))
+    until(loop, lambda: all(messages.Advertise("V999") in told for _one, told, *_rest in both))
 
 
 @pytest.mark.parametrize("service", ["", "virtual_server 192.0.2.80 80 {\nreal_server 192.0.2.11 80 {\n}\n}\n"])

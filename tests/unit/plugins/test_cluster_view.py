@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils import described_config
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster_view import all_wishes, check_all, wishes
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster_view import all_memberships, check_all, memberships
 
 from .inventories import CLUSTER, ROUTER, SERVICE, inventory
 
@@ -26,7 +26,7 @@ virtual_server 192.0.2.80 80 {
 
 
 def services(cluster, host="r1", **variables):
-    found = wishes(host, inventory(cluster, **variables))
+    found = memberships(host, inventory(cluster, **variables))
     assert [one["name"] for one in found] == ["default"]
     return found[0]["services"]
 
@@ -72,7 +72,7 @@ def test_what_a_real_server_has_to_be(cluster, expected):
 
 def test_two_clusters_on_one_real_server():
     other = {**CLUSTER, "virtual_servers": [{**SERVICE, "address": "192.0.2.90"}]}
-    found = wishes("r1", inventory(CLUSTER, d2={"lvs_cluster_name": "mail", "lvs_cluster": other}))
+    found = memberships("r1", inventory(CLUSTER, d2={"lvs_cluster_name": "mail", "lvs_cluster": other}))
     assert [(one["name"], one["services"][0]["virtual_ipaddress"]) for one in found] == [
         ("default", ["192.0.2.80"]),
         ("mail", ["192.0.2.90"]),
@@ -80,9 +80,9 @@ def test_two_clusters_on_one_real_server():
 
 
 def test_nobody_s_real_server():
-    assert wishes("d1", inventory(CLUSTER)) == []
+    assert memberships("d1", inventory(CLUSTER)) == []
     with pytest.raises(ValueError, match="the address of r1 is not known"):
-        wishes("r1", inventory(CLUSTER, r1={"lvs_address": []}))
+        memberships("r1", inventory(CLUSTER, r1={"lvs_address": []}))
 
 
 def test_no_errors_in_a_good_cluster():
@@ -119,8 +119,8 @@ def test_directors_that_are_real_servers(cluster, code):
     known = inventory(cluster, d1={"director_engine": "keepalived"}, d2={"director_engine": "keepalived"})
     errors = check_all(known).errors
     assert [error.split(": ")[1] for error in errors] == ([f"error[{code}]"] * 2 if code else [])
-    (wish,) = wishes("d1", known) if code != "local-node-nat" else ({"director": True},)
-    assert wish["director"]
+    (membership,) = memberships("d1", known) if code != "local-node-nat" else ({"director": True},)
+    assert membership["director"]
 
 
 def test_a_host_of_the_group_that_nobody_uses():
@@ -134,22 +134,22 @@ NOBODY = {"all": ["d1", "d2", "r1", "r2"], "lbs": ["d1", "d2"], "real_servers": 
 def test_what_is_not_known_is_no_reason_to_remove():
     """An empty answer takes a host's addresses away: only a description that leaves it out may say that."""
     with pytest.raises(ValueError, match="no host in the group directors: nothing was changed"):
-        wishes("r1", inventory(CLUSTER, groups=NOBODY))
+        memberships("r1", inventory(CLUSTER, groups=NOBODY))
     with pytest.raises(ValueError, match="neither lvs_cluster nor director_config is set for d1, d2"):
-        wishes("r1", inventory())
-    assert wishes("r1", inventory({**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": ["r2"]}]})) == []
+        memberships("r1", inventory())
+    assert memberships("r1", inventory({**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": ["r2"]}]})) == []
     absent = {name: {"director_state": "absent"} for name in ("d1", "d2")}
-    assert wishes("r1", inventory(CLUSTER, **absent)) == []
+    assert memberships("r1", inventory(CLUSTER, **absent)) == []
 
 
 def test_one_cluster_of_two_is_not_known():
     with pytest.raises(ValueError, match="set for d2"):
-        wishes("r1", inventory(CLUSTER, d2={"lvs_cluster_name": "mail", "lvs_cluster": None}))
+        memberships("r1", inventory(CLUSTER, d2={"lvs_cluster_name": "mail", "lvs_cluster": None}))
 
 
 def test_a_group_of_another_name():
     known = inventory(CLUSTER, groups=NOBODY)._replace(directors_group="lbs")
-    assert wishes("r1", known) == wishes("r1", inventory(CLUSTER))
+    assert memberships("r1", known) == memberships("r1", inventory(CLUSTER))
     assert check_all(known).errors == []
 
 
@@ -164,17 +164,17 @@ def test_the_file_of_each_director_is_the_one_that_it_gets():
 
 def test_what_all_hosts_have_to_be_at_once():
     known = inventory(CLUSTER, r2={"real_server_state": "absent"})
-    found, unknown = all_wishes(check_all(known).documents, known)
-    assert found == {"r1": wishes("r1", known), "r2": [], "d1": [], "d2": []}
+    found, unknown = all_memberships(check_all(known).documents, known)
+    assert found == {"r1": memberships("r1", known), "r2": [], "d1": [], "d2": []}
     assert unknown == []
     known = inventory(CLUSTER, r2={"real_server_virtual_ipaddress": ["192.0.2.9"]})
-    assert "r2" not in all_wishes(check_all(known).documents, known)[0]
+    assert "r2" not in all_memberships(check_all(known).documents, known)[0]
 
 
 def test_an_address_that_is_not_known_is_told_before_any_host_is_touched():
     only = {**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": [{"address": "192.0.2.12"}]}]}
     known = inventory(only, r1={"lvs_address": []}, d1={"ansible_host": "d1.example"})
-    found, unknown = all_wishes(check_all(known).documents, known)
+    found, unknown = all_memberships(check_all(known).documents, known)
     assert sorted(found) == ["d2", "r2"]
     assert [line.split(":")[0] for line in unknown] == ["the address of r1 is not known"]
 

@@ -9,6 +9,7 @@ from typing import Any, Callable, Hashable
 
 import pytest
 
+from lvs_agent.parent import messages
 from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import (
     AdvertReceived,
@@ -76,7 +77,7 @@ class Host:
 def test_it_takes_over_when_all_is_here() -> None:
     host = Host().start()
     assert host.run(10) is State.BACKUP
-    assert host.told.count(("to", "peers", ("returning",))) >= 9  # to one that began meanwhile too
+    assert host.told.count(messages.Returning()) >= 9  # to one that began meanwhile too
     host.returning.returned(switch=True)
     assert host.one.router.state is State.MASTER
     assert host.one.router.priority == 150
@@ -200,7 +201,7 @@ def test_the_peers_process_hears_of_a_preemption_before_it(preempt: bool) -> Non
     host.run(1)
     host.returning.heard_lower("V")
     assert host.run(3 if preempt else 10) is State.BACKUP
-    assert host.told == [("to", "peers", ("taking_over",))] * preempt
+    assert host.told == [messages.TakingOver()] * preempt
 
 
 @pytest.mark.parametrize(

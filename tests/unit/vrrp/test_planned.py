@@ -105,21 +105,21 @@ def test_nobody_takes_over() -> None:
 def test_a_yielding_master_is_still_one(event) -> None:
     router, _ = steps(master(), PlannedStandBy(), event)
     assert (router.farewells, router.let_go_at) == (None, None)
-    assert router.planned == 1  # the wish holds
+    assert router.planned == 1  # the request holds
 
 
 @pytest.mark.parametrize("ask", ASKS[:2])
 def test_tracking_and_reload_count_afterwards(ask) -> None:
     for router in (backup(), master()):
-        wished, _ = steps(router, ask)
-        after, done = steps(wished, PriorityChanged(40))
-        assert (after.priority, after.own, done) == (wished.priority, 40, ())
+        requested, _ = steps(router, ask)
+        after, done = steps(requested, PriorityChanged(40))
+        assert (after.priority, after.own, done) == (requested.priority, 40, ())
         after, _ = steps(after, ConfigChanged(replace(V2, priority=90), 60))
-        assert (after.priority, after.own) == (wished.priority, 60)
+        assert (after.priority, after.own) == (requested.priority, 60)
         assert steps(after, PlannedEnd())[0].priority == 60
 
 
-def test_a_fault_beats_a_wish_and_the_wish_is_back_after_it() -> None:
+def test_a_fault_beats_a_request_and_the_request_is_back_after_it() -> None:
     router, _ = steps(backup(), PlannedTakeOver(), FaultRaised("link"))
     assert router.state is State.FAULT
     router, _ = steps(router, FaultCleared("link"))
@@ -127,7 +127,7 @@ def test_a_fault_beats_a_wish_and_the_wish_is_back_after_it() -> None:
 
 
 @pytest.mark.parametrize(("ask", "priority"), [(PlannedTakeOver(), 254), (PlannedStandBy(), 1)])
-def test_a_wish_from_before_the_start(ask, priority) -> None:
+def test_a_request_from_before_the_start(ask, priority) -> None:
     router, done = steps(create(V2), ask)
     assert (router.state, router.priority, done) == (State.INIT, priority, ())
     assert steps(router, Resume())[1][0] == SendAdvert(priority)
@@ -156,7 +156,7 @@ def test_refusals(router: Router, ask, word: str) -> None:
     assert bool(said) is bool(word)
 
 
-def test_the_end_without_a_wish_is_nothing() -> None:
+def test_the_end_without_a_request_is_nothing() -> None:
     for router in (backup(), master(), create(V2)):
         assert steps(router, PlannedEnd()) == (router, ())
 

@@ -4,16 +4,11 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, Optional, Protocol, Tuple
+from typing import Any, Callable, Dict, Optional, Tuple
+
+from .messages import Request, Send
 
 Answer = Callable[[Dict[str, Any]], None]
-
-
-class Sender(Protocol):
-    """The part of a channel that is used here."""
-
-    def send(self, message: object) -> None:
-        """Queue one message."""
 
 
 class Relay:
@@ -23,14 +18,14 @@ class Relay:
         self._waiting: Dict[int, Tuple[str, Answer]] = {}
         self._last = 0
 
-    def ask(self, child: str, channel: Optional[Sender], kind: str, words: Tuple[object, ...], answer: Answer) -> None:
-        """Send (kind, number, *words) to a child; its ("answer", number, document) goes to `answer`."""
-        if channel is None:
+    def ask(self, child: str, send: Optional[Send], kind: str, words: Tuple[object, ...], answer: Answer) -> None:
+        """Send a request to a child, and its answer to `answer`. send: None if the child does not run."""
+        if send is None:
             answer({"ok": False, "error": f"the {child} child does not run: the file has nothing for it to do"})
             return
         self._last += 1
         self._waiting[self._last] = (child, answer)
-        channel.send((kind, self._last, *words))
+        send(Request(self._last, kind, words))
 
     def answered(self, number: int, document: Dict[str, Any]) -> None:
         """Pass a child's answer to the client that waits for it."""

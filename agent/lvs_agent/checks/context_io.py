@@ -1,0 +1,92 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What all checks of a process share: the event loop, counters, TLS contexts, watched files, and their owner."""
+
+from __future__ import annotations
+
+import errno
+import logging
+from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Optional
+
+from ..watched_files_io import Texts
+from .connecting_io import Connecting
+from .outcome import Conversation, Outcome
+from .path_io import Paths
+from .scheduler import State
+from .tcp import ACCEPTED
+
+if TYPE_CHECKING:
+    import ssl
+
+    from ..loop import Loop
+    from .tls_settings import Tls
+
+Key = Any
+"""The owner's key for a check; hashable."""
+
+_DAY = 86400.0
+
+Told = Callable[[Key, State, State, Outcome], None]
+"""(key, state before, state after, outcome): called for a first or changed verdict, and for one with a weight."""
+
+_LOG = logging.getLogger("checks")
+
+
+class Context:
+    """Given to each check."""
+
+    def __init__(self, loop: Loop, told: Told) -> None:
+        self.loop = loop
+        self.told = told
+        self.runs = 0
+        self.not_made: Dict[str, int] = {}
+        """The attempts that could not be made, by errno name; they gave no verdict."""
+        self.forbidden: Optional[Callable[[str], Optional[str]]] = None
+        """Returns why root must not run a script, or None (enable_script_security); unset: root runs all scripts."""
+        self.bfd_sessions: Mapping[str, int] = {}
+        """The known states of BFD sessions, 1 or 0."""
+        self.suspended: Optional[Callable[[Key], bool]] = None
+        """Returns whether a check is suspended (ha_suspend); its verdict stays unchanged. None: no check is."""
+        self._contexts: Dict[Tls, ssl.SSLContext] = {}
+        self._warned: Dict[Key, float] = {}
+        self.connecting = Connecting(loop)
+        self.paths = Paths()
+        self.texts = Texts()
+
+    def forget(self, key: Key) -> None:
+        """Forget a check that was removed."""
+        self._warned.pop(key, None)
+
+    def forget_certificates(self) -> None:
+        """Read the files for TLS again at their next use."""
+        self._contexts.clear()
+
+    def converse(self, check: Any, step: int) -> Conversation:
+        """Start a conversation for this check, with TLS if configured. After its last step a run only connects."""
+        if step >= check.steps:
+            return ACCEPTED
+        talk: Conversation = check.converse(step)
+        tls = getattr(check, "tls", None)
+        if tls is None:
+            return talk
+        from .tls_io import TlsConversation, context  # noqa: PLC0415 - ssl takes time at the start, and memory
+
+        made = self._contexts.get(tls)
+        if made is None:
+            made = self._contexts[tls] = context(tls)
+        name = check.server_name(step)
+        return TlsConversation(made, name or (check.endpoint.address if tls.verify else None), talk, tls)
+
+    def warn(self, key: Key, name: str, text: str) -> None:
+        """Log a warning, at most once a day for each check."""
+        now = self.loop.now()
+        if now - self._warned.get(key, -_DAY) >= _DAY:
+            self._warned[key] = now
+            _LOG.warning("%s of %s for %s: %s", name, getattr(key, "server", "?"), getattr(key, "service", "?"), text)
+
+    def complain(self, what: str, error: OSError) -> None:
+        """Count an attempt that could not be made; log the first and then every thousandth."""
+        name = errno.errorcode.get(error.errno or 0, "?")
+        count = self.not_made[name] = self.not_made.get(name, 0) + 1
+        if count % 1000 == 1:
+            _LOG.error("%s could not be tried (%s): %s; such attempts so far: %d", what, name, error, count)

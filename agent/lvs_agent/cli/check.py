@@ -1,0 +1,96 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`lvs-agent check`, and reading a file for other commands."""
+
+from __future__ import annotations
+
+import os
+import sys
+from typing import Any, List, Optional, Sequence
+
+from ..reading import Config, Unreadable, cluster, load
+from .parser import parser
+
+OK, WARNED, ERRORS, UNREADABLE = 0, 1, 2, 3
+"""Exit statuses: valid, warnings under --strict, errors, cannot be read."""
+
+
+def print_findings(config: Config, form: str) -> None:
+    """Print the findings on stderr, unless the format is json."""
+    if form == "json":
+        return
+    colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
+    for finding in config.findings:
+        print(finding.render(colour), file=sys.stderr)
+
+
+def read(path: str, config_id: Optional[str] = None) -> Optional[Config]:
+    """Read one file. If it cannot be read, print the reason and return None."""
+    try:
+        return load(path, config_id)
+    except Unreadable as error:
+        print(f"lvs-agent: {error}", file=sys.stderr)
+        return None
+
+
+def check(arguments: List[str], complaint: int = OK) -> int:
+    """Check configuration files; return the exit status.
+
+    --cluster: of the directors of one cluster, compared as well. complaint: the status where keepalived complains.
+    """
+    p = parser("check", "Check configuration files; change nothing.")
+    p.add_argument("file", nargs="+")
+    p.add_argument("--strict", action="store_true", help="warnings give exit status 1")
+    p.add_argument("--format", choices=("text", "json"), default="text")
+    p.add_argument("--cluster", action="store_true", help="the files are those of all directors: compare them as well")
+    p.add_argument(
+        "-i", "--config-id", metavar="ID", help="the id of @ID lines (the short host name; with --cluster the file's)"
+    )
+    options = p.parse_args(arguments)
+    worst, found, configs = OK, [], []
+    for path in options.file:
+        named = os.path.basename(path).partition(".")[0] if options.cluster else None
+        config = read(path, options.config_id or named)
+        if config is None:
+            worst = max(worst, UNREADABLE)
+            continue
+        configs.append(config)
+        print_findings(config, options.format)
+        found += [(path, finding) for finding in config.findings]
+        levels = [finding.level for finding in config.findings]
+        if config.errors:
+            worst = max(worst, ERRORS)
+        elif complaint and any(finding.tolerated for finding in config.findings):
+            worst = complaint
+        elif options.strict and "warning" in levels:
+            worst = max(worst, WARNED)
+        if options.format == "text":
+            print(f"{path}: {_verdict(levels)}{'' if config.starts_something else ', and nothing would run'}")
+    if options.cluster and worst < ERRORS:
+        beside = _compare_files(configs, options.format)
+        found += [(finding.file, finding) for finding in beside]
+        levels = [finding.level for finding in beside]
+        worst = max(worst, ERRORS if "error" in levels else WARNED if options.strict and levels else OK)
+    if options.format == "json":
+        import json  # noqa: PLC0415 - seldom needed
+
+        keys = ("level", "code", "file", "line", "column", "message", "help")
+        print(json.dumps([{key: getattr(finding, key) for key in keys} for _path, finding in found], indent=1))
+    return worst
+
+
+def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Any]:
+    """Print and return the findings about contradictions between the files of one cluster."""
+    found = cluster(configs)
+    if form == "text":
+        colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
+        for finding in found:
+            print(finding.render(colour), file=sys.stderr)
+        print(f"cluster: {_verdict([finding.level for finding in found])}")
+    return found
+
+
+def _verdict(levels: Sequence[str]) -> str:
+    counted = [(levels.count(level), level) for level in ("error", "warning", "note")]
+    said = ", ".join(f"{count} {level}{'s' if count > 1 else ''}" for count, level in counted if count)
+    return said or "valid"

@@ -1,0 +1,63 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`lvs-agent diff` and `segment`: commands that compare a file with the kernel's table and with the network."""
+
+from __future__ import annotations
+
+import json
+import sys
+from typing import List
+
+from ..control import unix
+from .check import ERRORS, OK, UNREADABLE, print_findings, read
+from .operate import asking, served_file
+
+
+def diff(arguments: List[str]) -> int:
+    """Show what loading FILE would change in the kernel's IPVS table now."""
+    p = asking("diff", "What loading FILE would change in the kernel's IPVS table now.")
+    p.add_argument("file")
+    p.add_argument("--format", choices=("text", "json"), default="text")
+    p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
+    options = p.parse_args(arguments)
+    config = read(options.file, options.config_id)
+    if config is None:
+        return UNREADABLE
+    if config.errors:
+        print_findings(config, "text")
+        return ERRORS
+    from ..checker_process.preview import Running, changes, kernel_table  # noqa: PLC0415 - for diff alone
+
+    try:
+        have = kernel_table()
+    except OSError as error:
+        print(f"lvs-agent: the kernel's table cannot be read: {error.strerror or error}", file=sys.stderr)
+        return UNREADABLE
+    try:
+        running = Running.of(unix.ask({"command": "places"}, options.socket)["places"])
+    except (OSError, ValueError, KeyError):
+        running = Running()  # without an agent, entries that the file does not name belong to other programs
+    lines = changes(config.document, have, running)
+    if options.format == "json":
+        print(json.dumps(lines, indent=1))
+    else:
+        print("\n".join(lines) or "nothing would change")
+    return OK
+
+
+def segment(arguments: List[str]) -> int:
+    """Look for hosts that also have the virtual addresses; exit status 1 if there is a fault."""
+    p = asking("segment", "What is wrong on the segments of the addresses.")
+    p.add_argument("file", nargs="?", help="the one that the running agent serves, else keepalived's")
+    p.add_argument("--json", action="store_true", help="the findings as JSON")
+    p.add_argument("--for", dest="seconds", type=float, default=3.3, metavar="SECONDS", help="listen so long (3.3)")
+    options = p.parse_args(arguments)
+    config = read(options.file or served_file(options.socket))
+    if config is None:
+        return UNREADABLE
+    if config.errors:
+        print_findings(config, "text")
+        return ERRORS
+    from .. import segment_process as segment_child  # noqa: PLC0415 - for segment alone
+
+    return segment_child.command(config.document, options.seconds, as_json=options.json)

@@ -1,0 +1,40 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The functions of other packages that the parent process calls."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
+
+from ..plan.life import Life
+
+if TYPE_CHECKING:
+    from ..plan.checks import Service
+    from ..reading import Config
+    from .child import ChildKind
+
+
+@dataclass(frozen=True)
+class Callbacks:
+    """The functions of other packages that the parent calls; tests replace them."""
+
+    kinds: Tuple[ChildKind, ...]
+    """The child processes."""
+    sweep: Callable[[Any, Any, Mapping[str, str]], None]
+    """Removes what a document set whose VRRP child has ended, except what another document, if given, sets too. Without
+    another one it also restores the sysctls that the child reported."""
+    places: Callable[[Any], List[Any]]
+    """A document's services and servers in the kernel's table."""
+    metrics: Callable[[Any], Optional[Tuple[str, int]]] = lambda _document: None
+    """The address and port on which a document enables metrics, or None."""
+    services: Callable[[], Mapping[str, Service]] = dict
+    """The latest plans of the virtual servers, by their names in the status."""
+    add_traffic: Callable[[Any, Any], str] = lambda _document, _status: ""
+    """Adds the IPVS counters to a status; returns the name of the document's cluster."""
+    socket_group: Callable[[Any], Optional[str]] = lambda _document: None
+    """The group that may use the control socket besides root."""
+    life: Callable[[Any], Life] = lambda _document: Life()
+    """A document's settings for the parent process itself."""
+    prepare_table: Optional[Callable[[Config], None]] = None
+    """Writes the table of an accepted configuration for the next start. It may take seconds."""
