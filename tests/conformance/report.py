@@ -41,7 +41,9 @@ def markdown(tables: Tables) -> str:
     """For docs/conformance.md: one table a section, one column a speaker."""
     rows = list(next(iter(tables.values())))
     lines = [PREFACE, "", *(f"- {title}: {counts(table)}" for title, table in tables.items())]
-    lines += ["", "Where our agent deviates on purpose:", "", *(f"- {row}: {why}" for row, why in DEPARTURES.items())]
+    lines += ["", "Where lvs-agent deviates on purpose:", ""]
+    for why in dict.fromkeys(DEPARTURES.values()):
+        lines.append(f"- {', '.join(row for row in DEPARTURES if DEPARTURES[row] == why)}: {why}")
     for letter, name in SECTIONS.items():
         some = [row for row in rows if row[0] == letter]
         if not some:

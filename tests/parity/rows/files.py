@@ -93,7 +93,7 @@ ROWS = (
     ),
     Row("name-twice", "Two instances of one name", vrrp() + vrrp(vrid=52, addresses="10.0.0.101/24")),
     Row("word-twice", "A word that is said twice: priority 50, priority 60", vrrp("priority 50\npriority 60")),
-    Row("address-wrong", "An address that is none", vrrp(addresses="10.0.0.300/24\n10.0.0.100/24")),
+    Row("address-wrong", "An invalid address", vrrp(addresses="10.0.0.300/24\n10.0.0.100/24")),
     Row("address-twice", "The same address twice", vrrp(addresses="10.0.0.100/24\n10.0.0.100/24")),
     Row("quotes", "An instance's name in quotes, with a blank", vrrp(name='"V one"')),
     Row("windows-lines", "Lines end as in Windows", vrrp().replace("\n", "\r\n")),

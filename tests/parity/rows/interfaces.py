@@ -68,7 +68,7 @@ ROWS = (
         "ip addr flush: all addresses of the interface go, the link stays up",
         vrrp(),
         ("start", "ip addr flush dev eth0 scope global", "ip addr add 10.0.0.1/24 dev eth0"),
-        differs=OnPurpose("the same end in one step", ("states",)),
+        differs=OnPurpose("it reaches the same state without the states between", ("states",)),
     ),
     Row(
         "no-own-address",

@@ -11,11 +11,16 @@ from .servers import real, virtual
 NO_INTERFACE = vrrp().replace("interface eth0", "")
 PEER = block("unicast_peer", "10.0.0.9")
 OTHER = vrrp(name="W", vrid=52, addresses="10.0.0.102/24")
-SERVES = OnPurpose("the sound instance is served, where keepalived ends", ("states", "addresses", "status"))
+SERVES = OnPurpose("the valid instance is served, where keepalived ends", ("states", "addresses", "status"))
 
 ROWS = (
     Row("placeholder-address", "The only address is a placeholder", vrrp(addresses="ADDRESS/24")),
-    Row("placeholder-beside", "The same beside a sound instance", vrrp(addresses="ADDRESS/24") + OTHER, differs=SERVES),
+    Row(
+        "placeholder-beside",
+        "An instance whose only address is a placeholder, beside a valid one",
+        vrrp(addresses="ADDRESS/24") + OTHER,
+        differs=SERVES,
+    ),
     Row("placeholder-vrid", "virtual_router_id is a placeholder", vrrp().replace("_id 51", "_id NUMBER")),
     Row("block-for-a-word", "mcast_src_ip is written as a block", vrrp(block("mcast_src_ip", "10.0.0.1"))),
     Row("track-misspelt", "A block that looks like track_script", vrrp(block("track_sip", "chk"))),

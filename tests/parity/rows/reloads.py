@@ -90,7 +90,7 @@ ROWS = (
         "A sync group gets an instance more",
         block("vrrp_sync_group G", "group {", "V", "}") + vrrp(),
         block("vrrp_sync_group G", "group {", "V", "W", "}") + TWO,
-        differs=OnPurpose("who serves is not stopped for a new member", ("lost", "states")),
+        differs=OnPurpose("a master keeps serving when its group gets a new member", ("lost", "states")),
     ),
     change(
         "group-fault",
@@ -133,7 +133,7 @@ ROWS = (
     change("unclosed", "A closing brace is missing", vrrp(), vrrp().rstrip().removesuffix("}")),
     change(
         "address-wrong",
-        "An address that is none",
+        "An invalid address",
         vrrp(),
         vrrp(addresses="10.0.0.300/24"),
         differs=OnPurpose("a reload never ends the engine", ("status",)),

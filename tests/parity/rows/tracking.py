@@ -60,14 +60,14 @@ ROWS = (
         "init_file 5 makes it",
         PRIORITIES + file("weight 1", "init_file 5") + vrrp(FILE),
         ("start", "cat /run/number"),
-        differs=OnPurpose("a priority is told of an instance that has a state", ("states",)),
+        differs=OnPurpose("a change of priority is reported only after the instance's first state", ("states",)),
     ),
     Row(
         "file-words",
         "The file has a word and no number",
         PRIORITIES + file("weight 1") + vrrp(FILE),
         ("echo 5 >/run/number; start", "echo five >/run/number"),
-        differs=OnPurpose("a priority is told of an instance that has a state", ("states",)),
+        differs=OnPurpose("a change of priority is reported only after the instance's first state", ("states",)),
     ),
     Row(
         "file-folder-missing",
@@ -108,7 +108,7 @@ ROWS = (
             "ip addr del 10.0.0.11/24 dev eth0",
             "ip addr add 10.0.0.11/24 dev eth0",
         ),
-        differs=OnPurpose("FAULT, as the word promises", ("states", "addresses", "lost")),
+        differs=OnPurpose("it goes to FAULT, as track_src_ip is documented to do", ("states", "addresses", "lost")),
     ),
     Row("source-address-missing", "mcast_src_ip that the host does not have", vrrp("mcast_src_ip 10.0.0.11")),
     Row(

@@ -37,11 +37,11 @@ _COUNT = Int(0, _U32)
 
 @declared
 class GlobalDefs(Declared):
-    """global_defs { ... }."""
+    """Settings for the whole director."""
 
     process_names: Optional[bool] = key(
         Flag(),
-        "name the child processes keepalived_vrrp, keepalived_ipvs, ...",
+        "name the child processes keepalived_vrrp, keepalived_ipvs and so on",
         ignored="the processes are named after their functions",
     )
     process_name: Optional[str] = key(Word(), "name of the parent process")
@@ -163,7 +163,7 @@ class GlobalDefs(Declared):
     )
     v3_checksum_as_v2: Optional[bool] = key(Flag(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8")
     lvs_timeouts: Optional[LvsTimeouts] = key(LvsTimeoutsLine(), "IPVS timeouts: tcp, tcpfin, udp seconds")
-    lvs_flush: Optional[bool] = key(Flag(), "empty the IPVS table at start")
+    lvs_flush: Optional[bool] = key(Flag(), "at start, remove the IPVS services that the file does not name")
     lvs_flush_on_stop: Optional[str] = key(
         Choice(("VS",), bare="ALL"),
         "empty the IPVS table at stop; VS: only the configured services",
