@@ -17,6 +17,8 @@ socket and forks the children. The checker fills the kernel's table and says Rea
 up, says Prepared, and waits for Begin: at a first start until the table is there, at a restart until the earlier
 VRRP process has ended. When all are ready, the parent tells the service manager.
 
+A stop: the VRRP process gives up its addresses and says Released; then the checker removes the table.
+
 A reload: the parent reads and plans the file. If it has errors, nothing else happens. Otherwise each child gets the
 document, changes what differs, and answers Reloaded; children that are needed no longer get it too, so that they
 remove what they have set, and then stop.
@@ -26,7 +28,7 @@ them on to the children that declare to hear them:
 
     parent -> any child    Reload, AskStatusPart, Request, Ping, Stop
     any child -> parent    Ready, States, Reloaded, StatusPart, Answer, Pong
-    vrrp <-> parent        Prepared; Begin
+    vrrp <-> parent        Prepared, Released; Begin
     facts                  Journal, VrrpStates, BfdStates, MastershipRequests: kept, and given to a child at its start
     vrrp -> peers          Returning, TakingOver
     peers -> vrrp          Returned, GiveWay, Advertise, Announce

@@ -89,6 +89,9 @@ ANNOUNCES = "announces"
 PREPARED = "prepared"
 """The key in the states of a start whose table was sent before (prepared_table.py): no check has run for it."""
 
+AFTER_ADDRESSES = 1.0
+"""Seconds that the table stays longer than the addresses when the parent is gone (see Parent.stop)."""
+
 TABLE_SHARE = 4.0
 """After a table update that took t seconds the next waits TABLE_SHARE * t; verdicts are collected meanwhile."""
 
@@ -152,7 +155,7 @@ def run(
             messages.BfdStates: lambda message: checker.runner.hear(message.states),
         },
         first={messages.Journal, messages.VrrpStates},
-        without_parent=handover.outliving(loop, channel.kept),
+        without_parent=handover.outliving(loop, channel.kept, AFTER_ADDRESSES),
     )
     checker.start(resume)
     channel.send(messages.States(checker.handover()))

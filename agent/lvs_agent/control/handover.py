@@ -154,12 +154,12 @@ def end(orphan: Orphan, *, keep: bool) -> None:
             time.sleep(0.002)
 
 
-def outliving(loop: Loop, path: str) -> Callable[[], None]:
+def outliving(loop: Loop, path: str, longer: float = 0.0) -> Callable[[], None]:
     """Return the function that a child calls when its parent closes the channel. Call this while the parent runs.
 
     The child continues for ORPHAN seconds if the parent is dead. It continues without limit while the parent is
     replaced by a new program (`lvs-agent restart`) or another parent starts (`claim`), which will end this child. path:
-    the handover file.
+    the handover file. longer: seconds more, for a child that should end after the others.
     """
     parent = os.getppid()
 
@@ -173,7 +173,7 @@ def outliving(loop: Loop, path: str) -> Callable[[], None]:
         if os.getppid() == parent:
             loop.wake("orphaned", now + LOOK, due)
         else:
-            loop.wake("orphaned", now + ORPHAN, leave)
+            loop.wake("orphaned", now + ORPHAN + longer, leave)
 
     return lambda: due(loop.now())
 

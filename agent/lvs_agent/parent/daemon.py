@@ -30,7 +30,7 @@ from ..plan.life import Life
 from . import life_io, messages, observers
 from . import signal_numbers as signums
 from . import status as parent_status
-from .child import Child, tell_bug
+from .child import Child, ChildKind, tell_bug
 from .dumps_io import Dumps
 from .handover import Handover
 from .relay import Relay
@@ -179,6 +179,8 @@ class Parent:
     def _on_message(self, child: Child, message: messages.Message) -> None:
         if isinstance(message, messages.Ready):
             self._report_ready()
+        elif isinstance(message, messages.Released):
+            self._stop_table()
         elif isinstance(message, messages.StatusPart):
             self.statuses.collect(message.number, child.name, message.part)
         elif isinstance(message, messages.Answer):
@@ -204,6 +206,8 @@ class Parent:
         """Answer the requests to a child that has ended without it."""
         self.relay.lost(name)
         self.statuses.lost(name)
+        if self.children[name].kind.advertises:
+            self._stop_table()
 
     def _watchdog(self, period: float) -> None:
         """Notify the service manager's watchdog, but only while every child's event loop responds."""
@@ -273,20 +277,32 @@ class Parent:
                 self.loop.stop()
 
     def stop(self) -> None:
-        """Stop gracefully; children that do not end in time (`life.patience`) are killed."""
+        """Stop gracefully. The IPVS table stays until the addresses are gone: without it the kernel would reset the
+        connections that the next master is to continue.
+        """
         if self.stopping:
             return
         self.stopping = True
         systemd.notify("STOPPING=1")
+        has_addresses = any(child.pid for child in self.children.values() if child.kind.advertises)
+        self._stop_children(lambda kind: not (kind.observes or (kind.fills_table and has_addresses)))
+        self._reap()
+
+    def _stop_table(self) -> None:
+        """During a stop: the addresses are gone, so the table can go too."""
+        if self.stopping and any(child.wanted for child in self.children.values() if child.kind.fills_table):
+            self._stop_children(lambda kind: kind.fills_table)
+
+    def _stop_children(self, which: Callable[[ChildKind], bool]) -> None:
+        """Children that do not end in time (`life.patience`) are killed."""
         for child in self.children.values():
-            if not child.kind.observes:
+            if which(child.kind):
                 child.stop(keep=child.name in self.options.keep)
         self.loop.wake("patience", self.loop.now() + self.life.patience, lambda _now: self._kill())
-        self._reap()
 
     def _kill(self) -> None:
         for child in self.children.values():
-            if child.pid:
+            if child.pid and not (child.kind.fills_table and child.wanted):  # that one was not told to stop yet
                 log.error("%s child does not stop: killed", child.name)
                 os.kill(child.pid, signal.SIGKILL)
 

@@ -98,7 +98,7 @@ class Stop(Message):
     keep: bool
 
 
-# -- the start of the VRRP process ---------------------------------------------------
+# -- the start and the end of the VRRP process ---------------------------------------
 
 
 @dataclass(frozen=True)
@@ -111,6 +111,11 @@ class Begin(Message):
     """Start the virtual routers. after_another: a previous VRRP process was ended for this."""
 
     after_another: bool
+
+
+@dataclass(frozen=True)
+class Released(Message):
+    """The virtual routers have stopped; only their notify scripts may still run."""
 
 
 # -- facts ---------------------------------------------------------------------------

@@ -84,6 +84,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     routers.stop(keep=stays[-1])
+    channel.send(messages.Released())
     scripts.wait()
     return 0
 

@@ -44,7 +44,12 @@ def begin(cluster: Cluster, line: str) -> None:
     pids = ("-p", f"{cluster.d2.folder}/1", "-r", f"{cluster.d2.folder}/2", "-c", f"{cluster.d2.folder}/3")
     conf, log = cluster.d2.conf, f"{cluster.d2.folder}/log"
     cluster.d2.program = cluster.d2.start("keepalived", "-n", "-l", "-D", "-f", conf, *pids, log=log)
-    assert wait(cluster.settled, 30, 0.1) is not None
+    settle(cluster)
+
+
+def settle(cluster: Cluster) -> None:
+    both = (cluster.d1, cluster.d2)
+    assert wait(cluster.settled, 30, 0.1) is not None, "\n".join(f"{d.has(VIP)} {d.ipvs()}\n{d.log()}" for d in both)
 
 
 def daemons(director) -> list:
@@ -70,7 +75,7 @@ def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) 
     assert stays.dead is None
     # Back from keepalived to the agent.
     d1.up()
-    assert wait(cluster.settled, 30, 0.1) is not None
+    settle(cluster)
     count = stays.count
     assert wait(lambda: stays.count > count + 10 or stays.dead, 20) is not None
     stays.stop()
@@ -82,6 +87,7 @@ def test_both_run_the_same_daemons_and_a_connection_goes_on(cluster, name: str) 
 def test_a_new_checker_leaves_the_daemon_of_a_master_alone(cluster) -> None:
     d1 = cluster.d1
     before, said, killed = daemons(d1), len(d1.log()), d1.child("checker")
+    assert killed  # 0 would be the tests' own process group
     os.kill(killed, signal.SIGKILL)
     assert wait(lambda: d1.child("checker") not in (0, killed) and d1.serves(), 20, 0.3) is not None
     assert daemons(d1) == before
@@ -97,3 +103,23 @@ def test_what_others_stop_runs_again(cluster) -> None:
     checker = d1.status()["checker"]
     assert [daemon["role"] for daemon in checker["sync_daemons"]] == ["master"]
     assert checker["counters"]["repaired"] == 2
+
+
+def test_at_a_stop_the_table_stays_as_long_as_the_address(cluster) -> None:
+    """Without any service the kernel leaves packets to TCP, which resets the connections."""
+    d1 = cluster.d1
+    stays = KeepOpen(cluster.client, VIP)
+    assert wait(lambda: stays.count > 5, 20) is not None
+    vrrp = d1.child("vrrp")
+    assert vrrp
+    os.kill(vrrp, signal.SIGSTOP)  # it is the slower one
+    try:
+        d1.program.terminate()
+        count = stays.count
+        assert wait(lambda: stays.count > count + 30 or stays.dead, 20) is not None
+        assert (len(d1.real_servers()), d1.has(VIP)) == (2, True)
+    finally:
+        os.kill(vrrp, signal.SIGCONT)
+        stays.stop()
+    assert d1.stop(d1.program) == 0
+    assert (len(d1.real_servers()), d1.has(VIP)) == (0, False)
