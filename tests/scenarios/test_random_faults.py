@@ -120,7 +120,7 @@ class Faulty(World):
         sequence = self.last[name] = trailer.following(self.last.get(name, 0), self._wall(name), WINDOW)
         self.highest[name] = max(sequence, self.highest.get(name, 0))
         end = trailer.sign(KEYS, datagram.payload, datagram.payload[0] >> 4, datagram.source, sequence)
-        return replace(datagram, payload=datagram.payload + end)
+        return datagram._replace(payload=datagram.payload + end)
 
     def _opened(self, name: str, datagram: packet.Datagram) -> Optional[packet.Datagram]:
         if not self.signed:
@@ -136,7 +136,7 @@ class Faulty(World):
             now=self._wall(name),
             senders=trailer.MULTICAST_SENDERS,
         )
-        return None if refused else replace(datagram, payload=message)
+        return None if refused else datagram._replace(payload=message)
 
     def _step(self, name: str, seconds: float) -> None:
         """Set a clock; never by so much that two hosts are near the edge of the window."""

@@ -31,7 +31,8 @@ MOST_CHUNKS = 16
 
 _CHUNK = 16384
 _KIND = socket.SOCK_STREAM | socket.SOCK_NONBLOCK
-_EVENTS = select.EPOLLIN | select.EPOLLOUT | select.EPOLLRDHUP | select.EPOLLET
+_ANSWER = select.EPOLLIN | select.EPOLLRDHUP | select.EPOLLET
+_EVENTS = _ANSWER | select.EPOLLOUT
 _BROKEN = select.EPOLLERR | select.EPOLLHUP
 _CLOSED = select.EPOLLRDHUP | _BROKEN
 _READABLE = select.EPOLLIN | _CLOSED
@@ -96,7 +97,8 @@ class StreamTask(Task):
     def watch(self) -> None:
         """Let the event loop report events of the socket and the time limit, unless the attempt is over."""
         if self.sock is not None:
-            self.loop.watch(self.sock.fileno(), _EVENTS, self.ready)
+            sends = self.talk is None or self.outbox  # else "writable" would be reported at once, for nothing
+            self.loop.watch(self.sock.fileno(), _EVENTS if sends else _ANSWER, self.ready)
             self.loop.wake(self, self.limit, self.late)
 
     def ready(self, bits: int) -> None:
@@ -181,6 +183,8 @@ class StreamTask(Task):
         except OSError as error:
             self.close(Outcome(False, f"sending: {error.strerror}"))
             return False
+        if self.outbox:
+            self.loop.watch(sock.fileno(), _EVENTS, self.ready)
         return True
 
     @staticmethod

@@ -11,8 +11,8 @@ from __future__ import annotations
 import enum
 import hmac
 import struct
-from dataclasses import dataclass, field, replace
-from typing import FrozenSet, Mapping, Optional, Tuple, Union
+from dataclasses import dataclass, field
+from typing import FrozenSet, Mapping, NamedTuple, Optional, Tuple, Union
 
 from ..text import octets
 
@@ -80,8 +80,7 @@ class Advert:
     auth_type: int = AUTH_NONE
 
 
-@dataclass(frozen=True)
-class Datagram:
+class Datagram(NamedTuple):
     """A received message with the data of its IP packet.
 
     `header` is the IPv4 header (which AH signs), `trailer` the part cut off after the message (auth_hmac).
@@ -213,7 +212,7 @@ def cut(datagram: Datagram, version: int, trailer: int) -> Datagram:
     length = 8 + (payload[3] * len(datagram.source) if len(payload) > 3 else 0) + (8 if version == 2 else 0)
     if len(payload) != length + trailer:
         return datagram
-    return replace(datagram, payload=payload[:length], trailer=payload[length:])
+    return datagram._replace(payload=payload[:length], trailer=payload[length:])
 
 
 def ip4(payload: bytes, source: bytes, destination: bytes, ttl: int = TTL) -> bytes:

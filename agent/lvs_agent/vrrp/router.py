@@ -34,6 +34,8 @@ class State(enum.Enum):
     MASTER = "MASTER"
     FAULT = "FAULT"
 
+    __hash__ = object.__hash__  # Enum's is written in Python, and every event looks a state up in a table
+
     __hash__ = object.__hash__  # that of Enum is written in Python, and each event looks up a state in the table
 
 

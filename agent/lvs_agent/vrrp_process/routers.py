@@ -59,6 +59,7 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 _EXPIRED = TimerExpired()
+_advert_received = functools.lru_cache(maxsize=256)(AdvertReceived)  # a master repeats the same values
 _FREQUENT = (TimerExpired, AdvertReceived)
 _GROUP_NOTICES = {State.MASTER: Notice.MASTER, State.BACKUP: Notice.BACKUP, State.FAULT: Notice.FAULT}
 _FEW, _A_SECOND = 200, 20_000
@@ -386,10 +387,11 @@ class Routers:
     # events
 
     def _on_advert(self, router: VirtualRouter, heard: packet.Heard, now: float) -> None:
-        advert = heard.advert
-        self._deliver(router.plan.name, AdvertReceived(advert.priority, advert.interval / 100, heard.source), now)
+        advert, name = heard.advert, router.plan.name
+        event = _advert_received(advert.priority, advert.interval / 100, heard.source)
+        self._deliver(name, event, now)
         if advert.priority < router.router.priority:
-            self.returning.heard_lower(router.plan.name)
+            self.returning.heard_lower(name)
 
     def _due(self, name: str, ahead: float, now: float) -> None:
         router = self.routers.get(name)

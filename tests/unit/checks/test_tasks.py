@@ -9,6 +9,7 @@ import os
 import select
 import socket
 import subprocess
+import threading
 
 import pytest
 
@@ -161,3 +162,19 @@ def test_a_dry_run_takes_no_server_out(loop, dry_run, text):
         end = Endpoint("127.0.0.1", server.getsockname()[1], 5.0)
         outcome = verdict(loop, AgentCheck(end, dry_run=dry_run))
     assert (outcome.ok, outcome.text) == (dry_run, text)
+
+
+def test_a_later_message_that_does_not_fit_into_the_socket_is_sent_whole(loop):
+    name = "x" * 16_000_000
+
+    def talk() -> None:
+        with server.accept()[0] as peer, peer.makefile("rb") as lines:
+            peer.sendall(b"220 here\r\n")
+            peer.sendall(b"250 %d\r\n" % len(lines.readline()))
+            lines.readline()
+            peer.sendall(b"221 bye\r\n")
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=talk, daemon=True).start()
+        outcome = verdict(loop, SmtpCheck(Endpoint("127.0.0.1", server.getsockname()[1], 15.0), name))
+    assert outcome.ok, outcome.text
