@@ -26,6 +26,7 @@ from pathlib import Path
 from typing import Dict, List, Tuple
 
 ROOT = Path(__file__).resolve().parents[2]
+DIRECTORS_PYTHON = "/usr/bin/python3"
 BODY = b"x" * 1000
 TICKS = os.sysconf("SC_CLK_TCK")
 WARM = 3.0  # seconds before the measurement: start, warmup, keepalived's second of grace
@@ -99,7 +100,7 @@ def measure(engine: str, kind: str, options: argparse.Namespace, shim: str, coun
         file = f"{home}/keepalived.conf"
         Path(file).write_text(configuration(kind, options.servers))
         if engine == "lvs-agent":
-            command, environment = [sys.executable, __file__, "--ours", file], dict(os.environ)
+            command, environment = [DIRECTORS_PYTHON, __file__, "--ours", file], dict(os.environ)
         else:
             command = ["keepalived", "-C", "-n", "-f", file, "-p", f"{home}/1", "-c", f"{home}/2"]
             environment = dict(os.environ, LD_PRELOAD=shim)

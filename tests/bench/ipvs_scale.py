@@ -31,6 +31,13 @@ sys.path[:0] = [str(ROOT / "agent"), str(ROOT / "tests" / "lab"), str(ROOT / ".a
 DEATHS = 6
 AGENT = ("env", f"PYTHONPATH={ROOT / 'agent'}:{ROOT / '.ansible' / 'collections'}", sys.executable, "-m", "lvs_agent")
 INSTALLED = "/run/agent/lvs-agent"
+FLOORS = {
+    "Python starts and ends": "pass",
+    "Python starts and imports the file's parser": "sys.path.insert(0, '/run/agent'); "
+    "from lvs_agent import lazy_dataclasses; lazy_dataclasses.install(); "
+    "import ansible_collections.lvs.cluster.plugins.module_utils.conf",
+}
+"""What no start of the agent can be faster than: with a prepared table, and with a new file."""
 
 
 def place(number: int) -> str:
@@ -154,6 +161,10 @@ def one(engine: str, servers: int, times: Dict[str, List[float]], run: int) -> N
         for what, *more in asked:
             start = time.monotonic()
             host.run(INSTALLED, what, *more)
+            note(f"{what}, ms", (time.monotonic() - start) * 1000)
+        for what, code in FLOORS.items():
+            start = time.monotonic()
+            host.run("/usr/bin/python3", "-ISB", "-c", f"import sys, posix; {code}; posix._exit(0)")
             note(f"{what}, ms", (time.monotonic() - start) * 1000)
     start = time.monotonic()
     host.stop(program, limit=60)

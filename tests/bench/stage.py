@@ -9,6 +9,7 @@ kernel's time stamps, so that its own lateness is in no figure.
 from __future__ import annotations
 
 import ctypes
+import functools
 import multiprocessing
 import os
 import select
@@ -23,6 +24,8 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Callable, Dict, List, Optional, Tuple
+
+import packaged
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "agent"), str(ROOT / ".ansible" / "collections"), str(ROOT / "tests" / "lab")]
@@ -100,6 +103,13 @@ def configuration(timing: Timing, priority: int, vips: int = 1, *, instances: in
     return text
 
 
+@functools.cache
+def installed() -> str:
+    """The agent as a play installs it."""
+    Path("/run/agent").mkdir()
+    return packaged.agent(Path("/run/agent"))
+
+
 class Director:
     """A namespace with one engine in it."""
 
@@ -116,8 +126,7 @@ class Director:
         conf = self.folder / "keepalived.conf"
         conf.write_text(text)
         if engine == "lvs-agent":
-            path = f"PYTHONPATH={ROOT / 'agent'}:{ROOT / '.ansible' / 'collections'}"
-            command = ["env", path, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-P", "-f", str(conf)]
+            command = [installed(), "run", "-n", "-l", "-P", "-f", str(conf)]
             command += ["--socket", str(self.folder / "control.sock")]
         else:
             pids = ["-p", str(self.folder / "pid"), "-r", str(self.folder / "vrrp.pid")]

@@ -110,7 +110,7 @@ def main() -> int:
             print(f"turn {number + 1} {engine}: {totals[engine]}", flush=True)
     rows = []
     for engine, total in totals.items():
-        share = [f"{100 * each / total.seconds:.0f} %" for each in total.cpu.values()]
+        share = [f"{100 * each / total.seconds:.1f} %" for each in total.cpu.values()]
         pace = total.adverts / total.seconds / options.instances * TIMING.advert_int
         row = (engine, f"{total.seconds / 60:.1f}", str(total.episodes), f"{total.longest * 1000:.0f}", f"{pace:.3f}")
         rows.append((*row, *share))
