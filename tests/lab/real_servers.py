@@ -188,7 +188,7 @@ class FaultyServers:
     """Servers that a check must not take for healthy, each on a port of its own, on every address.
 
     hang: accepts and says nothing; rude: accepts and closes; garbage: speaks no HTTP; drip: a header that never
-    ends; cut: an answer without the end of its header; slow: a good answer after 0.4 s; late: after 6 s; busy: 554 to everyone; polite:
+    ends; cut: an answer without the end of its header; slow: a good answer after 0.4 s; late: after 12 s; busy: 554 to everyone; polite:
     greets and says no more; unfriendly: greets, and has 550 for everything; full: its queue of connections is full, so that nothing is answered at all.
     """
 
@@ -248,7 +248,7 @@ class FaultyServers:
                 elif name in ("hang", "busy"):
                     time.sleep(60)
                 else:
-                    time.sleep({"slow": 0.4, "late": 6.0}[name])
+                    time.sleep({"slow": 0.4, "late": 12.0}[name])
                     connection.sendall(answer)
         except OSError:
             return

@@ -204,6 +204,8 @@ WORDS = (
 def configuration(expected=None) -> str:
     """One virtual server a case and family, its port tells which. alpha: up only by a success."""
     text = "global_defs {\n  script_user root\n}\n"
+    # All cases every second, by two engines, are more than a guest can do: its timers would fall ever further behind.
+    delay = 4 if expected is None or len(expected) > 100 else 1
     number = 9
     for family, address in FAMILIES.items():
         places = {"HERE": address.format(10), "ABSENT": ABSENT[family]}
@@ -214,7 +216,7 @@ def configuration(expected=None) -> str:
             number += 1
             if expected is not None and f"{name}-{family}" not in expected:
                 continue
-            text += f"virtual_server {address.format(250)} {number} {{\n  delay_loop 1\n  protocol TCP\n  lb_algo rr\n"
+            text += f"virtual_server {address.format(250)} {number} {{\n  delay_loop {delay}\n  protocol TCP\n  lb_algo rr\n"
             text += "  lb_kind NAT\n  alpha\n  warmup 0\n  retry 1\n  delay_before_retry 1\n"
             text += f"  real_server {address.format(number)} 80 {{\n"
             placed = re.sub("HERE|ABSENT|SLOW|LATE", lambda word, places=places: places[word.group()], check)

@@ -254,6 +254,7 @@ def user(cluster, tmp_path_factory):
     return made
 
 
+@pytest.mark.long
 def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, before, user):
     files = {block.caption: block.text for block in pages.blocks(QUICK_START) if block.caption}
     assert files == {block.caption: block.text.partition("\n")[2] for block in pages.blocks(README) if block.caption}
@@ -271,6 +272,7 @@ def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, b
             user.type(line)
 
 
+@pytest.mark.long
 def test_the_quick_start_s_last_words_put_every_host_back(cluster, before, user):
     (words,) = re.findall(r"`(-e director_state=.*?)`", QUICK_START.read_text())
     user.type(f"ansible-playbook -i inventory.yml lvs.cluster.site {words}")
