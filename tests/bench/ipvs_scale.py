@@ -110,6 +110,16 @@ def command(engine: str, folder: Path) -> Tuple[str, ...]:
     return (INSTALLED, "run", "-C", "-n", "-f", conf, "--socket", f"{folder}/control.sock")
 
 
+def commands(folder: Path) -> Dict[str, Tuple[str, ...]]:
+    """What is timed while the agent runs."""
+    python = ("/usr/bin/python3", "-ISB", "-c")
+    return {
+        "status": (INSTALLED, "status", "--json", "--socket", f"{folder}/control.sock"),
+        "dump": (INSTALLED, "dump", str(folder / "keepalived.conf")),
+        **{what: (*python, f"import sys, posix; {code}; posix._exit(0)") for what, code in FLOORS.items()},
+    }
+
+
 def one(engine: str, servers: int, times: Dict[str, List[float]], run: int) -> None:
     from netns import Host
 
@@ -157,14 +167,9 @@ def one(engine: str, servers: int, times: Dict[str, List[float]], run: int) -> N
         dying = listen(host, 81)
         until(lambda: len(weights(final)) == 10, 30)
     if engine == "agent":
-        asked = ("status", "--json", "--socket", f"{folder}/control.sock"), ("dump", str(conf))
-        for what, *more in asked:
+        for what, words in commands(folder).items():
             start = time.monotonic()
-            host.run(INSTALLED, what, *more)
-            note(f"{what}, ms", (time.monotonic() - start) * 1000)
-        for what, code in FLOORS.items():
-            start = time.monotonic()
-            host.run("/usr/bin/python3", "-ISB", "-c", f"import sys, posix; {code}; posix._exit(0)")
+            host.run(*words)
             note(f"{what}, ms", (time.monotonic() - start) * 1000)
     start = time.monotonic()
     host.stop(program, limit=60)

@@ -34,8 +34,6 @@ class State(enum.Enum):
     MASTER = "MASTER"
     FAULT = "FAULT"
 
-    __hash__ = object.__hash__  # Enum's is written in Python, and every event looks a state up in a table
-
     __hash__ = object.__hash__  # that of Enum is written in Python, and each event looks up a state in the table
 
 
