@@ -139,7 +139,16 @@ class _Reader:
                 mend = "indent the section's lines by a tab or four blanks, without an empty line between them"
                 raise self.source.refuse(at, f"ldirectord takes '{line.strip()}' for no part of a section", mend)
             section = self._global(at, line)
+        self._refuse_repeated()
         return Configuration(self.options, self.lines, self.fallbacks, tuple(self.sections))
+
+    def _refuse_repeated(self) -> None:
+        first: Dict[Tuple[object, ...], int] = {}
+        for each in self.sections:
+            line = first.setdefault((each.protocol, each.address, each.port, each.mark, each.six), each.line)
+            if line != each.line:
+                mend = "put the real servers of both into one section"
+                raise self.source.refuse(each.line, f"line {line} has the same virtual service", mend)
 
     def _global(self, at: int, line: str) -> Optional[Section]:
         word, equals, value = line.partition("=")
@@ -312,6 +321,10 @@ class _Reader:
                 "its section's request is asked; write the request without the slash to have it asked",
             )  # fmt: skip
             return own
+        left = _unread(f" {rest}")
+        if left:
+            mend = 'after the method come: weight "request", "receive" l:NUMBER u:NUMBER; each may be left out'
+            raise self.source.refuse(at, f"ldirectord does not understand '{left[:60]}' here", mend)
         own.update(zip(("request", "receive"), texts))
         lower, upper = re.search(r"\bl:(\d+)", outside), re.search(r"\bu:(\d+)", outside)
         if lower:
@@ -321,6 +334,14 @@ class _Reader:
         elif upper:
             own["upper"] = int(upper[1])
         return own
+
+
+def _unread(words: str) -> str:
+    """What is left of the words after a server's method. ldirectord looks for each part behind the one before."""
+    for part in (r"\s\d+", r'\s"[^"]*"[, ]\s*"[^"]*"', r"\sl:\d+", r"\su:\d+"):
+        found = re.search(part, words)
+        words = words[found.end() :] if found else words
+    return words.strip()
 
 
 def _split(value: str) -> Tuple[str, Optional[str]]:

@@ -42,6 +42,8 @@ def converted(text: str, **options):
         ("scheduler=rr\n", 1, "for all services"),
         (WEB + '\treceive=""\n', 3, "knows no 'receive"),
         ("virtual=10.0.0.1:80\n\treal=10.0.0.2:80\n", 2, "gate, masq or ipip"),
+        (WEB + WEB, 3, "line 1 has the same virtual service"),
+        ('virtual=10.0.0.1:80\n\treal=10.0.0.2:80 gate 1 "own.html"\n', 2, "does not understand"),
         ("virtual=10.0.0.1:80\n\treal=nobody:80 gate\n", 2, "has no address here"),
         ("virtual=10.0.0.1:80\n\treal=10.0.0.9->10.0.0.2:80 gate\n", 2, "no range"),
         ("[vip]\nservice=ssh\n", 1, "knows no '[vip]'"),
