@@ -58,7 +58,3 @@ class Match:
         if matched is self.no_match:
             return "matched" if matched else "did not match"
         return ""
-
-    def agrees(self, body: bytes) -> bool:
-        """Whether the body passes the check."""
-        return not self.fault(body)

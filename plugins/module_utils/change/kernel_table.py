@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses /proc/net/ip_vs: the real servers of each virtual service, with their weights and connections; pure.
+"""The real servers of each virtual service by name, from the text of /proc/net/ip_vs; pure.
 
 The file does not contain the whole table (thresholds, tunnels and timeouts are missing), but it exists with every
 ip_vs.
@@ -9,13 +9,14 @@ ip_vs.
 
 from __future__ import annotations
 
-import ipaddress
-from typing import Container, Dict, FrozenSet, Iterator, NamedTuple, Set
+from typing import Any, Container, Dict, FrozenSet, Iterator, NamedTuple, Set
+
+from ..host import ipvs_table
 
 
 class Row(NamedTuple):
     """One real server of a service, with names such as `10.0.0.1:80` and `TCP 192.0.2.1:80`.
-    method: the kernel's name of the forwarding method: Masq, Route, Tunnel, Local or Bypass.
+    method: NAT, DR, TUN or BYPASS.
     """
 
     service: str
@@ -23,41 +24,31 @@ class Row(NamedTuple):
     weight: int
     active: int
     inactive: int
-    method: str = "Masq"
+    method: str = "NAT"
 
 
 def rows(text: str) -> Iterator[Row]:
     """All real servers, in the kernel's order."""
-    service = ""
-    for line in text.splitlines():
-        words = line.split()
-        if words[:1] == ["->"] and service and len(words) >= 6 and words[1] != "RemoteAddress:Port":
-            weight, active, inactive = (int(word) for word in words[3:6])
-            yield Row(service, endpoint(words[1]), weight, active, inactive, words[2])
-        elif words[:1] == ["FWM"]:
-            service = f"FWM {int(words[1], 16)}"
-        elif words and words[0] in ("TCP", "UDP", "SCTP"):
-            service = f"{words[0]} {endpoint(words[1])}"
-
-
-def endpoint(text: str) -> str:
-    """Convert `C0000201:0050` to 192.0.2.1:80, and `[2001:0db8:...]:0050` to [2001:db8::1]:80."""
-    address, _colon, port = text.rpartition(":")
-    if address.startswith("["):
-        return f"[{ipaddress.IPv6Address(address[1:-1])}]:{int(port, 16)}"
-    return f"{ipaddress.IPv4Address(int(address, 16))}:{int(port, 16)}"
+    for service in ipvs_table.services(text):
+        for server in service["real_servers"]:
+            numbers = server["weight"], server["active_connections"], server["inactive_connections"]
+            yield Row(_name(service), _endpoint(server), *numbers, server["lvs_method"])
 
 
 def services(text: str) -> FrozenSet[str]:
     """All virtual services, including those without real servers."""
-    found: Set[str] = set()
-    for line in text.splitlines():
-        words = line.split()
-        if words[:1] == ["FWM"]:
-            found.add(f"FWM {int(words[1], 16)}")
-        elif words and words[0] in ("TCP", "UDP", "SCTP"):
-            found.add(f"{words[0]} {endpoint(words[1])}")
-    return frozenset(found)
+    return frozenset(map(_name, ipvs_table.services(text)))
+
+
+def _name(service: ipvs_table.Service) -> str:
+    return (
+        f"FWM {service['fwmark']}" if service["fwmark"] is not None else f"{service['protocol']} {_endpoint(service)}"
+    )
+
+
+def _endpoint(place: Dict[str, Any]) -> str:
+    address = place["address"]
+    return f"[{address}]:{place['port']}" if ":" in address else f"{address}:{place['port']}"
 
 
 def local(text: str, own: Container[str]) -> FrozenSet[str]:

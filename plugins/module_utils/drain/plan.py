@@ -120,5 +120,5 @@ def command(row: Row, weight: int) -> List[str]:
 MOST = 20
 """The largest number of real servers in a message."""
 
-METHODS = {"Masq": "-m", "Route": "-g", "Tunnel": "-i", "Local": "-g", "Bypass": "-g"}
-"""The option of ipvsadm for each forwarding method in /proc/net/ip_vs."""
+METHODS = {"NAT": "-m", "DR": "-g", "TUN": "-i", "BYPASS": "-g"}
+"""The option of ipvsadm for each forwarding method."""

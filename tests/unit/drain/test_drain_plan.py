@@ -91,8 +91,8 @@ def test_a_server_is_brought_back(mine, record, changes, kept):
 @pytest.mark.parametrize(
     ("row", "words"),
     [
-        (R1._replace(method="Route"), "-e -t 192.0.2.80:80 -r 10.0.0.1:80 -g -w 0"),
-        (Row("FWM 5", "10.0.0.1:0", 1, 0, 0, "Tunnel"), "-e -f 5 -r 10.0.0.1:0 -i -w 0"),
+        (R1._replace(method="DR"), "-e -t 192.0.2.80:80 -r 10.0.0.1:80 -g -w 0"),
+        (Row("FWM 5", "10.0.0.1:0", 1, 0, 0, "TUN"), "-e -f 5 -r 10.0.0.1:0 -i -w 0"),
     ],
 )
 def test_ipvsadm_s_words(row, words):
