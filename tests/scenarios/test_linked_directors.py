@@ -17,6 +17,7 @@ from unittest import mock
 
 import pytest
 
+from lvs_agent.parent import messages
 from lvs_agent.peers.quiet import Quiet
 from lvs_agent.peers_process import directors, nodes_io
 from lvs_agent.plan.peers import Plan
@@ -93,14 +94,13 @@ class Director:
         return SimpleNamespace(send_json=lambda document: send(json.dumps(document).encode()))
 
     def tell(self, message):
-        kind, *rest = message[2]
         handlers = {
-            "returning": lambda: self.peers.returning(),  # noqa: PLW0108 - the process may be another one by then
-            "settled": lambda: self.peers.settled(settled=self.world.now >= self.settled_at),
-            "returned": lambda: self.returning.returned(switch=rest[0]),
-            "give_way": lambda: self.returning.give_way(gives=rest[0]),
+            messages.Returning: lambda: self.peers.returning(),  # noqa: PLW0108 - the process may be another one by then
+            messages.AskSettled: lambda: self.peers.settled(settled=self.world.now >= self.settled_at),
+            messages.Returned: lambda: self.returning.returned(switch=message.switch),
+            messages.GiveWay: lambda: self.returning.give_way(gives=message.gives),
         }
-        self.vrrp.soon(handlers[kind])
+        self.vrrp.soon(handlers[type(message)])
 
 
 class Linked(Faulty):

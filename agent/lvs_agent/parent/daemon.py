@@ -27,7 +27,7 @@ from ..control.handover import CLAIM, path_of
 from ..control.mastership_requests import RequestsFile
 from ..loop import Loop
 from ..plan.life import Life
-from . import life_io, messages, observers
+from . import life_io, messages, observers, watchdog
 from . import signal_numbers as signums
 from . import status as parent_status
 from .child import Child, ChildKind, tell_bug
@@ -113,7 +113,7 @@ class Parent:
         self.handover.end_idle()
         period = systemd.watchdog_period()
         if period is not None:
-            self._watchdog(period)
+            watchdog.start(self.loop, self.children.values(), period)
         self._turn()
         if self._restarting:
             return BECOME
@@ -208,27 +208,6 @@ class Parent:
         self.statuses.lost(name)
         if self.children[name].kind.advertises:
             self._stop_table()
-
-    def _watchdog(self, period: float) -> None:
-        """Notify the service manager's watchdog, but only while every child's event loop responds."""
-
-        def due(now: float) -> None:
-            served = [c for c in self.children.values() if not c.kind.observes and c.channel is not None]
-            channels = [c.channel for c in served if c.channel is not None and c.ready]
-            if all(channel.alive for channel in channels):
-                systemd.notify("WATCHDOG=1")
-            else:
-                late = [c.name for c in served if c.channel is not None and not c.channel.alive]
-                log.error("no sign of life from: %s", ", ".join(late))
-            for channel in channels:
-                channel.alive = False
-                channel.send(messages.Ping())
-            self.loop.wake("watchdog", now + period, due)
-
-        for child in self.children.values():
-            if child.channel is not None:
-                child.channel.alive = True
-        due(self.loop.now())
 
     def _after_fork(self) -> None:
         """Close the parent's sockets in a newly forked child."""

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
 from lvs_agent.vrrp import ah, packet
@@ -63,13 +61,13 @@ def test_what_is_refused(data: bytes, key: bytes, last: int, cause: Discard) -> 
 
 
 def test_a_short_header_is_refused() -> None:
-    assert ah.unseal(replace(received(FIRST), payload=bytes(23)), KEY, 0) is Discard.TRUNCATED
+    assert ah.unseal(received(FIRST)._replace(payload=bytes(23)), KEY, 0) is Discard.TRUNCATED
 
 
 def test_a_foreign_spi_is_refused_although_well_signed() -> None:
     message = packet.encode(Advert(2, 53, 101, 100, (VIP,), packet.AUTH_AH), OWN, packet.GROUP4)
     sealed = ah.seal(message, OWN, packet.GROUP4, key=KEY, sequence=1, identification=1)
-    datagram = replace(received(sealed), source=ip("192.168.140.9"))
+    datagram = received(sealed)._replace(source=ip("192.168.140.9"))
     assert ah.unseal(datagram, KEY, 0) is Discard.AUTH_DATA
 
 
