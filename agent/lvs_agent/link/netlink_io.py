@@ -233,12 +233,17 @@ def _decoded(message: Any, kind: int, body: bytes) -> Any:
     return decoder
 
 
+def link_message_class() -> Any:
+    """The class for messages about interfaces. It is imported by need, because it imports a third of pyroute2."""
+    from pyroute2.netlink.rtnl.ifinfmsg import ifinfmsg  # noqa: PLC0415 - as above
+
+    return ifinfmsg
+
+
 def _link(kind: int, body: bytes) -> Optional[LinkEvent]:
     if body[0] != socket.AF_UNSPEC:  # bridge ports are reported a second time with AF_BRIDGE
         return None
-    from pyroute2.netlink.rtnl.ifinfmsg import ifinfmsg  # noqa: PLC0415 - it imports a third of the library
-
-    message = _decoded(ifinfmsg, kind, body)
+    message = _decoded(link_message_class(), kind, body)
     index = message["index"]
     if kind == RTM_DELLINK:
         return LinkGone(index)

@@ -64,9 +64,11 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
 
 
 def _import_vrrp() -> None:
-    from ..vrrp_process import (  # noqa: F401, PLC0415 - a file without vrrp_instances starts in half the time
-        child as vrrp_child,
-    )
+    """Not at the top: a file without vrrp_instances starts in half the time."""
+    from ..link import netlink_io  # noqa: PLC0415
+    from ..vrrp_process import child  # noqa: F401, PLC0415
+
+    netlink_io.link_message_class()
 
 
 def _bfd(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
