@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -169,8 +170,7 @@ def test_adverts_that_do_not_come_through(segment) -> None:
 
 def test_left_on_the_old_master(segment) -> None:
     agent = segment.daemons["dir1"]
-    children = segment["dir1"].run("pgrep", "-P", str(agent.pid)).split()
-    subprocess.run(["kill", "-9", str(agent.pid), *children], check=True)
+    os.killpg(agent.pid, signal.SIGKILL)
     agent.wait()
     assert wait(lambda: segment["dir2"].has(VIP), 10) is not None
     segment["dir2"].run("ping", "-c", "1", "10.1.0.1")  # it has spoken with that host before

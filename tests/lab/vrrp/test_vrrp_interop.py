@@ -137,6 +137,17 @@ class Segment:
             for n in (0, 1)
         ]
 
+    def split_and_number(self, ours: int) -> None:
+        """Split first: for a moment both may have the same link-local address, which the kernel would disable."""
+        for director in (self.ours, self.theirs):
+            director.switch("bridge", "isolated", "on")
+        self.ours.number(ours)
+        self.theirs.number(3 - ours)
+
+    def join(self) -> None:
+        for director in (self.ours, self.theirs):
+            director.switch("bridge", "isolated", "off")
+
     def master_is(self, master: Director, other: Director) -> bool:
         return sorted(master.held()) == sorted(VIPS) and not other.held()
 
@@ -229,22 +240,20 @@ def test_equal_priorities_leave_one_master(segment: Segment) -> None:
 @pytest.mark.parametrize("ours_is_higher", [True, False], ids=["ours-is-higher", "keepalived-is-higher"])
 def test_after_a_split_the_higher_address_stays(segment: Segment, ours_is_higher: bool) -> None:
     ours, theirs = segment.ours, segment.theirs
-    for director, last in ((ours, 1 + ours_is_higher), (theirs, 2 - ours_is_higher)):
-        director.number(last)
+    segment.split_and_number(1 + ours_is_higher)
+    for director in (ours, theirs):
         director.write(100)
-        director.switch("bridge", "isolated", "on")
         director.up()
     for director in (ours, theirs):
         alone = wait(lambda each=director: sorted(each.held()) == sorted(VIPS), 12, 0.05)
         assert alone is not None, f"{director.name} alone has {director.held()}"
-    for director in (ours, theirs):
-        director.switch("bridge", "isolated", "off")
+    segment.join()
     higher, lower = (ours, theirs) if ours_is_higher else (theirs, ours)
     segment.moved("equal priority", ours_is_higher, higher, lower, limit=5)
     lower.down()
     higher.down()
-    ours.number(1)
-    theirs.number(2)
+    segment.split_and_number(1)
+    segment.join()
 
 
 def test_a_lost_link_moves_the_group_and_comes_back(segment: Segment) -> None:

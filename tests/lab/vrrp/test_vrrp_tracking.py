@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 import pytest
-from netns import Host, bridge, plug, wait
+from netns import Host, becomes, bridge, plug, wait
 from speaker import ENVIRONMENT
 
 pytestmark = pytest.mark.netns(limit=180)
@@ -176,7 +176,8 @@ def test_a_failing_script_with_a_weight_lowers_the_priority(pair) -> None:
     assert wait(lambda: pair.settled(False), 5, 0.05) is not None
     instance = pair.status()["instances"]["VI_1"]
     assert (instance["state"], instance["effective_priority"], instance["faults"]) == ("BACKUP", 90, [])
-    assert pair.status()["tracking"]["script weighted"] == {"verdict": "down", "last": "exit status 1"}
+    # While the script runs, the status says that too.
+    becomes(lambda: pair.status()["tracking"]["script weighted"], {"verdict": "down", "last": "exit status 1"})
     pair.flag("weighted", True)
     assert wait(lambda: pair.settled(True), 5, 0.05) is not None
 
