@@ -113,11 +113,16 @@ def release(told: Mapping[str, str]) -> None:
 
 
 def run(
-    channel: Channel, document: model.Document, resume: Mapping[str, str], planned: Optional[plan_checks.Plan] = None
+    channel: Channel,
+    document: model.Document,
+    resume: Mapping[str, str],
+    planned: Optional[plan_checks.Plan] = None,
+    has_snmp: Callable[[model.Document], bool] = lambda _document: False,
 ) -> int:
     """Run the checker child until Stop, SIGTERM, or the parent's end; return the exit status.
 
-    planned: an existing plan; blocks of the document that are unchanged since are not planned again.
+    planned: an existing plan; blocks of the document that are unchanged since are not planned again. has_snmp: whether
+    a document needs the SNMP process, which alone hears this child's events.
     """
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft != hard:
@@ -128,8 +133,12 @@ def run(
     scripts = Scripts(insecure)
     checker = Checker(loop, document, scripts, planned)
 
+    def send_event(what: Happened) -> None:
+        channel.send(messages.Event(what))
+
     def reload(document: model.Document) -> None:
         gc.disable()
+        checker.tell = send_event if has_snmp(document) else None
         checker.reload(document)
         keep_what_is_made()
         channel.send(messages.States(checker.handover()))
@@ -138,7 +147,7 @@ def run(
         said = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
         channel.send(messages.Answer(request.number, said))
 
-    checker.tell = lambda happened: channel.send(messages.Event(happened))
+    checker.tell = send_event if has_snmp(document) else None
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
         messages.States(checker.handover())
     )
@@ -181,8 +190,8 @@ class Checker:
         self.states: Dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, random.random)
         self.notices = Notices(scripts.start)
-        self.tell: Callable[[Happened], None] = lambda _happened: None
-        """Passes changes on to SNMP."""
+        self.tell: Optional[Callable[[Happened], None]] = None
+        """Passes changes on to SNMP; None while SNMP is off."""
         self.drains = Drains(loop, time.time, self._drained)
         self.loads = Loads()
         self._loaded: Set[str] = set()
@@ -575,6 +584,8 @@ class Checker:
         for effect in effects:
             log.info(*checker_status.describe(service, effect))
             self.notices.tell(service, effect)
+        if self.tell is None:
+            return
         state = self.states.get(service.name)
         told = happened.stop(service, state) if stopping and state else happened.changes(service, state, effects)
         for each in told:

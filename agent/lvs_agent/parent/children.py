@@ -33,7 +33,7 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
     """The agent's child processes. planned: gives the latest plan of the virtual servers."""
 
     def checker(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
-        return checker_child.run(channel, document, carried, planned())
+        return checker_child.run(channel, document, carried, planned(), partial(_has_snmp, options=chosen))
 
     def snmp(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
         from ..snmp_process import child as snmp_child  # noqa: PLC0415 - seldom wanted
