@@ -36,6 +36,9 @@ MOST_DUE = 512
 """The most deadlines handled per iteration, all of one slot."""
 
 _TFD_TIMER_ABSTIME = 1
+STALL = 0.5
+"""A deadline that is handled more than this many seconds late counts as a stall."""
+
 _NEVER = float("inf")
 _LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -112,7 +115,10 @@ class Loop:
 
     def __init__(self) -> None:
         self.lateness = 0.0
-        """The longest delay of a deadline in seconds; the owner may reset it to 0."""
+        """The longest delay of a deadline so far, in seconds."""
+        self.stalls = 0
+        """How often the process fell behind its deadlines by more than STALL seconds."""
+        self._last_stall = -_NEVER
         self.now = time.monotonic
         self._epoll = select.epoll()
         self._ready: Dict[int, Ready] = {}
@@ -212,7 +218,11 @@ class Loop:
         """
         earliest = self._wheel.earliest()
         if earliest <= looked:
-            self.lateness = max(self.lateness, self.now() - earliest)
+            late = self.now() - earliest
+            self.lateness = max(self.lateness, late)
+            if late > STALL and earliest > self._last_stall:  # other deadlines of the same stall do not count
+                self.stalls += 1
+                self._last_stall = looked
             self._wheel.serve(looked, self.now)
 
     def _arm(self, when: float) -> None:

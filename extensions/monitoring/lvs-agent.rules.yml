@@ -39,12 +39,12 @@ groups:
         annotations:
           summary: "{{ $labels.vrrp_instance }} on {{ $labels.instance }} changed its state {{ $value }} times in 10 minutes"
       - alert: LvsVrrpLate
-        expr: "lvs_agent_vrrp_lateness_seconds > 0.5"
+        expr: "increase(lvs_agent_vrrp_stalls_total[15m]) > 0"
         for: 0s
         labels:
           severity: warning
         annotations:
-          summary: "The VRRP process on {{ $labels.instance }} was {{ $value }} s late: too busy a host"
+          summary: "The VRRP process on {{ $labels.instance }} was more than 0.5 s late in the last 15 minutes: too busy a host"
       - alert: LvsAdvertsDiscarded
         expr: "sum by (instance, vrrp_instance, cause) (rate(lvs_agent_vrrp_discards_total{cause!=\"own\"}[5m])) > 0.1"
         for: 5m

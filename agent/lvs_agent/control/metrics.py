@@ -267,9 +267,16 @@ FAMILIES: Tuple[Family, ...] = (
     Family(
         "vrrp_lateness_seconds",
         "gauge",
-        "The longest that the VRRP process was late.",
+        "The longest that the VRRP process was late since its start.",
         (),
         _one(lambda s: (s.get("vrrp") or {}).get("lateness_seconds")),
+    ),
+    Family(
+        "vrrp_stalls_total",
+        "counter",
+        "How often the VRRP process was more than 0.5 s late.",
+        (),
+        _one(lambda s: (s.get("vrrp") or {}).get("stalls")),
     ),
     Family(
         "quorum_up",
@@ -376,7 +383,7 @@ FAMILIES: Tuple[Family, ...] = (
     Family(
         "checker_lateness_seconds",
         "gauge",
-        "The longest that the checker process was late.",
+        "The longest that the checker process was late since its start.",
         (),
         _one(_checker("lateness")),
     ),

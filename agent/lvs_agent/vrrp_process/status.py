@@ -31,6 +31,7 @@ def report(routers: Routers) -> Dict[str, Any]:
         "tracking": routers.tracking.status(),
         "notify_fifo": routers.notices.status(),
         "lateness_seconds": round(routers.loop.lateness, 6),
+        "stalls": routers.loop.stalls,
         "packets_for_others": routers.sockets.unheard,
         "reloads": routers.reloads,
     }

@@ -28,6 +28,7 @@ from test_metrics import STATUS  # noqa: E402 - as above, every family in it
 D1, D2 = 'instance="d1"', 'instance="d2"'
 VI, VS, RS = 'vrrp_instance="VI_1"', 'virtual_server="V"', 'real_server="R"'
 NEVER = "0x4000"
+STALLED = {f"lvs_agent_vrrp_lateness_seconds{{{D1}}}": "0x10 0.7x4000"}
 # Of each alert: series on which it fires in the end, and series on which it does not; a value a minute.
 FIRES = {
     "LvsAgentDown": ({'up{job="lvs-agent",instance="d1"}': NEVER}, {'up{job="lvs-agent",instance="d1"}': "1x4000"}),
@@ -47,9 +48,9 @@ FIRES = {
         {f'lvs_agent_vrrp_events_total{{{VI},event="transitions",{D1}}}': "0+1x4000"},
         {f'lvs_agent_vrrp_events_total{{{VI},event="advert_sent",{D1}}}': "0+60x4000"},
     ),
-    "LvsVrrpLate": (
-        {f"lvs_agent_vrrp_lateness_seconds{{{D1}}}": "0.7x4000"},
-        {f"lvs_agent_vrrp_lateness_seconds{{{D1}}}": "0.01x4000"},
+    "LvsVrrpLate": (  # a second stall five minutes ago, shorter than the first; one stall a day ago
+        {**STALLED, f"lvs_agent_vrrp_stalls_total{{{D1}}}": "0x10 1x1784 2x2000"},
+        {**STALLED, f"lvs_agent_vrrp_stalls_total{{{D1}}}": "0x10 1x4000"},
     ),
     "LvsAdvertsDiscarded": (
         {f'lvs_agent_vrrp_discards_total{{{VI},cause="ttl",{D1}}}': "0+60x4000"},

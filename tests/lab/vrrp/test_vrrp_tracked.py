@@ -137,6 +137,7 @@ def test_a_timer_served_late_is_noticed_and_the_process_has_real_time_priority(p
     status = pair.status()
     assert status["instances"]["VI_1"]["counters"]["late_timer"] >= 1
     assert status["lateness_seconds"] > 0.3
+    assert (status["stalls"] > 0) == (status["lateness_seconds"] > 0.5)
     assert status["instances"]["VI_1"]["state"] == "MASTER"
 
 

@@ -41,6 +41,7 @@ STATUS = {
         },
         "mastership": {NASTY: {"asked": "takeover", "seconds_left": 12.5}},
         "lateness_seconds": 0.25,
+        "stalls": 0,
     },
     "peers": {
         "directors": {"192.0.2.3": {"answers": True}},

@@ -66,6 +66,20 @@ def test_past_deadlines_of_many_slots_are_all_served(loop: Loop):
     assert 1.0 <= loop.lateness < 2.0
 
 
+def test_each_stall_is_counted_once_however_many_deadlines_it_delays(loop: Loop):
+    clock = [100.0]
+    loop.now = lambda: clock[0]
+    counted = []
+    for standstill in (0.4, 2.0, 0.4, 0.7):
+        for number in range(4):
+            loop.wake(number, clock[0] + number * 0.1, lambda _now: None)
+        clock[0] += standstill
+        for _ in range(8):
+            loop.turn(0)
+        counted.append(loop.stalls)
+    assert counted == [0, 1, 1, 2]
+
+
 def test_a_key_has_one_deadline_and_none_clears_it(loop: Loop):
     seen = []
     loop.wake("a", loop.now() + 60, lambda _now: seen.append("first"))
