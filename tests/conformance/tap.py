@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tester's ear on a link: every frame with the kernel's own stamp, so that the tester's delays count for nothing.
+"""Captures every frame on a link with the kernel's time stamp, so that the tester's own delays do not count.
 
 Stamps are the kernel's (of the real-time clock), turned into time.monotonic() seconds as they are read; the
 tester's own frames are heard as well and marked `mine`, stamped at the same place.

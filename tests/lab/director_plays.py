@@ -90,7 +90,7 @@ class Play:
     def changes(self):
         return {host: int(changed) for host, changed, *_ in RECAP.findall(self.output)}
 
-    def murder(self):
+    def kill(self):
         """SIGKILL for the play and all that it started on this machine."""
         os.killpg(self.process.pid, signal.SIGKILL)
         self._output = self.process.communicate()[0]

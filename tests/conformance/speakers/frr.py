@@ -44,7 +44,7 @@ class Frr:
     name = "frr"
 
     def title(self) -> str:
-        """From its own mouth."""
+        """As it reports itself."""
         said = subprocess.run([str(HOME / "vrrpd"), "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
         found = re.search(r"version ([\d.]+)", said)
         return f"FRR vrrpd {found.group(1) if found else '?'}"

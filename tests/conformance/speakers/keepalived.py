@@ -70,7 +70,7 @@ class Keepalived:
     name = "keepalived"
 
     def title(self) -> str:
-        """From its own mouth."""
+        """As it reports itself."""
         said = subprocess.run(["keepalived", "--version"], stderr=subprocess.PIPE, text=True, check=True).stderr
         found = re.search(r"v([\d.]+)", said)
         return f"keepalived {found.group(1) if found else '?'}"

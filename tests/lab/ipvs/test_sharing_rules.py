@@ -44,7 +44,7 @@ class Director(Host):
             with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 12) as netlink:
                 netlink.send(lease.renewal(RULES.table, "served", [socket.inet_aton(VIP)], 900))
                 assert lease.outcome(netlink.recv(65536)) == (0,)
-            self.ear = receive_too("eth0", shared_mac(51))
+            self.receiver = receive_too("eth0", shared_mac(51))
         self.batch(f"addr add {VIP}/24 dev eth0")
         with self:
             _run("ipvsadm", "-R", text=TABLE)
@@ -56,7 +56,7 @@ class Director(Host):
             _run("nft", "-f", "-", text=RULES.accept(divide(weights)[self.address]))
 
     def close(self) -> None:
-        self.ear.close()
+        self.receiver.close()
         super().close()
 
     def connections(self) -> int:

@@ -42,23 +42,23 @@ def heard(director, sender, protocol, to):
     """Whether what `sender` sends arrives: a protocol over IP, or a UDP datagram to port 8848."""
     udp = protocol == socket.IPPROTO_UDP
     with director:
-        ear = socket.socket(socket.AF_INET, socket.SOCK_DGRAM if udp else socket.SOCK_RAW, protocol)
+        receiver = socket.socket(socket.AF_INET, socket.SOCK_DGRAM if udp else socket.SOCK_RAW, protocol)
         if udp:
-            ear.bind(("", 8848))
+            receiver.bind(("", 8848))
         else:
             member = socket.inet_aton(GROUP) + socket.inet_aton("10.1.0.1")
-            ear.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, member)
-        ear.settimeout(0.5)
+            receiver.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, member)
+        receiver.settimeout(0.5)
     with sender:
-        mouth = socket.socket(socket.AF_INET, socket.SOCK_DGRAM if udp else socket.SOCK_RAW, protocol)
-        mouth.sendto(b"x" * 40, (to, 8848 if udp else 0))
+        sender = socket.socket(socket.AF_INET, socket.SOCK_DGRAM if udp else socket.SOCK_RAW, protocol)
+        sender.sendto(b"x" * 40, (to, 8848 if udp else 0))
     try:
-        ear.recv(100)
+        receiver.recv(100)
     except TimeoutError:
         return False
     finally:
-        ear.close()
-        mouth.close()
+        receiver.close()
+        sender.close()
     return True
 
 

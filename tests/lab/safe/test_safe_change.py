@@ -221,7 +221,7 @@ class TestEngine:
         play = Play(cluster, "site", director_config=config, director_engine=serving, persistence_timeout=77)
         # A new file is in force on the backup, and it is being watched.
         assert wait(lambda: "-p 77" in table(cluster, "d2"), 120, 0.2) is not None
-        play.murder()
+        play.kill()
         killed = time.monotonic()
         assert wait(lambda: "-p 77" not in table(cluster, "d2"), 60, 0.2) is not None, cluster.ssh("d2", STATE).stdout
         took = time.monotonic() - killed
@@ -258,7 +258,7 @@ class TestEngine:
         play = Play(cluster, "site", director_config=config, director_engine=serving, persistence_timeout=74)
         assert wait(lambda: "-p 74" in table(cluster, "d2"), 120, 0.2) is not None
         cluster.ssh("d2", f"systemctl stop lvs-guard; {KILL_GUARD}")
-        play.murder()
+        play.kill()
         assert file(cluster, "d2") != before
         play = Play(cluster, "site", director_engine=serving, persistence_timeout=0)
         assert play.good, play.output
@@ -274,7 +274,7 @@ class TestEngine:
         other = {"agent": "keepalived", "keepalived": "agent"}[serving]
         play = Play(cluster, "site", "--limit", "d1", director_engine=other, persistence_timeout=75)
         assert wait(lambda: engine(cluster, "d1") == other, 120, 0.2) is not None
-        play.murder()
+        play.kill()
         cluster.kill("d1")
         assert wait(lambda: f" {VIP}/" in cluster.ssh("d2", "ip -o -4 address").stdout, SETTLED, 0.5) is not None
         booted = time.monotonic()

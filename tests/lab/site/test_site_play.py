@@ -140,9 +140,12 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
 
 
 def test_the_second_play_changes_nothing(cluster):
-    play = Play(cluster, persistence_timeout=0)
+    """It runs one module on each host: without pipelining each costs several ssh commands."""
+    play = Play(cluster, "-vvv", persistence_timeout=0)
     assert play.good, play.output
     assert play.changes == NOTHING, play.output
+    modules = re.findall(r"Using module file \S+/(\w+)\.py", play.output)
+    assert Counter(modules) == {"director_look": 2, "real_server": 2}
 
 
 @pytest.mark.long

@@ -4,11 +4,23 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import signal
 
 import pytest
 from small_agent import Agent
+
+
+@pytest.fixture(autouse=True)
+def _no_agent_outlives_its_test():
+    """One that a failed test leaves keeps pytest's output open, so that whoever reads it waits for ever."""
+    yield
+    while Agent.started:
+        left = Agent.started.pop()
+        with contextlib.suppress(ChildProcessError):
+            if os.waitpid(left.pid, os.WNOHANG) == (0, 0):
+                left.end()
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import signal
 import time
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, Any, List
+from typing import TYPE_CHECKING, Any, ClassVar, List
 
 from lvs_agent.control import unix
 from lvs_agent.loop import Loop
@@ -94,6 +94,9 @@ def body(channel, document, carried, *, last: type = messages.Ready) -> int:
 class Agent:
     """A parent in a process of its own, and what its file will say at the next reload."""
 
+    started: ClassVar[list[Agent]] = []
+    """Those of the present test."""
+
     def __init__(self, folder: pathlib.Path, *, sha256: str = "0", wait: bool = True, **document: float) -> None:
         self.socket, self.next, self.swept = str(folder / "s" / "control.sock"), folder / "next", folder / "swept"
         self.reading = folder / "reading"
@@ -118,6 +121,7 @@ class Agent:
             )
             parent = Parent(options, Config(Document(1, **document), sha256=sha256), self._reread, callbacks)
             os._exit(parent.run())
+        self.started.append(self)
         if wait:
             self.until(lambda: all(p["ready"] for p in self.status()["processes"].values()))
 

@@ -221,6 +221,6 @@ def test_nobody_takes_the_children_of_a_living_parent(agent: Agent) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"parent": 1, "born": 0, "sha256": "", "children": {"vrrp": 7}}'])
-def test_a_damaged_heritage_is_none(tmp_path, text: str) -> None:
+def test_a_damaged_handover_file_is_ignored(tmp_path, text: str) -> None:
     (tmp_path / "succession.json").write_text(text)
     assert handover.read(str(tmp_path / "succession.json"), "0") == {}

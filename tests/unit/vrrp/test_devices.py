@@ -233,10 +233,10 @@ def test_what_a_master_has_lost_and_a_successor_may_resume_without(
 
 
 @pytest.mark.parametrize(
-    ("lines", "up", "ear"),
+    ("lines", "up", "device"),
     [("", False, "eth0"), ("use_vmac", False, "eth0"), ("use_vmac", True, "vrrp.51")],
 )
-def test_an_advert_counts_where_it_is_sure_to_arrive(lines: str, up: bool, ear: str) -> None:
+def test_an_advert_counts_where_it_is_sure_to_arrive(lines: str, up: bool, device: str) -> None:
     router = VirtualRouter(planned(lines).instances["VI_1"], None, SimpleNamespace(announcer=None), float)  # type: ignore[arg-type]
     router.listen(seen((*ETH0, []), ("vrrp.51", up, RFC4, "macvlan", [])))
-    assert router.receives_on == ear
+    assert router.receives_on == device

@@ -1,0 +1,38 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manual's command installs the collection for the user also in a checkout, whose ansible.cfg names another folder."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+GALAXY = "namespace: lvs\nname: cluster\nversion: 1.0.0\nreadme: README.md\nauthors: [lvs.cluster authors]\n"
+
+
+@pytest.mark.parametrize("page", ["README.md", "docs/quickstart.md"])
+def test_from_a_checkout(tmp_path, page):
+    (command,) = re.findall(
+        r"^ansible-galaxy collection install lvs\.cluster\b.*", (ROOT / page).read_text(), re.MULTILINE
+    )
+    checkout, source, home = (tmp_path / name for name in ("checkout", "source", "home"))
+    for folder in (checkout, source, home):
+        folder.mkdir()
+    shutil.copy(ROOT / "ansible.cfg", checkout)
+    (source / "galaxy.yml").write_text(GALAXY)
+    (source / "README.md").touch()
+    environment = {"HOME": str(home), "PATH": f"{Path(sys.executable).parent}:{os.defpath}", "LC_ALL": "C.UTF-8"}
+    done = subprocess.run(
+        ["sh", "-c", command.replace("lvs.cluster", f"--offline {source}")],
+        cwd=checkout, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
+    )  # fmt: skip
+    assert done.returncode == 0, done.stdout + done.stderr
+    installed = [path.relative_to(tmp_path).parent.as_posix() for path in tmp_path.rglob("MANIFEST.json")]
+    assert installed == ["home/.ansible/collections/ansible_collections/lvs/cluster"]
