@@ -68,7 +68,7 @@ announce: setup        # directors behind two routers: drained, killed, added, u
 	@tools/run-tests announce
 
 plays: setup           # site.yml for every method and engine, the manual's pages, and what lasts on hosts, on lab hosts (25 minutes)
-	@tools/setup ldirectord qemu
+	@tools/setup ldirectord cloudinit qemu
 	@tools/run-tests plays
 
 pools: setup           # a storm of failing checks, drains, alerts, each kind of reload beside keepalived, in guests (6 minutes)

@@ -65,9 +65,7 @@ def write(cluster, name, path, text, mode="644"):
 def install(cluster, *names):
     """The programs, with what Debian's packages set up for them."""
     for name in names:
-        with open(TREE, "rb") as tree:
-            command = ["ssh", "-F", f"{cluster.folder}/ssh_config", name, "tar x --keep-directory-symlink -C /"]
-            subprocess.run(command, stdin=tree, check=True)
+        cluster.unpack(name, TREE)
         cluster.ssh(name, ACCOUNTS)
 
 

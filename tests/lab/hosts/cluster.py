@@ -162,6 +162,12 @@ class Cluster:
             raise LabError(f"{name}: {command}: status {done.returncode}: {done.stdout}{done.stderr}")
         return done
 
+    def unpack(self, name: str, archive: Path) -> None:
+        """Unpack a tar archive of this machine at the root of a host."""
+        with archive.open("rb") as file:
+            command = ["ssh", "-F", f"{self.folder}/ssh_config", name, "tar x --keep-directory-symlink -C /"]
+            subprocess.run(command, stdin=file, check=True)
+
     def enter(self) -> None:
         """Move the calling thread (and the programs that it starts) into the client's namespace."""
         import ctypes

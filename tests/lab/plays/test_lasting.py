@@ -52,6 +52,19 @@ ACTS = {
         "systemctl restart NetworkManager; nmcli connection up back",
     ),
 }
+CLOUD_INIT = ROOT / ".cache" / "cloudinit" / "tree.tar"
+# It reads its data from a folder, asks no metadata service, and does nothing but set the network.
+CLOUD_FILES = {
+    "/etc/cloud/cloud.cfg": {
+        "datasource_list": ["NoCloud"],
+        "preserve_hostname": True,
+        "cloud_init_modules": [],
+        "system_info": {"distro": "debian", "network": {"renderers": ["netplan"], "activators": ["netplan"]}},
+    },
+    "/var/lib/cloud/seed/nocloud/meta-data": {"instance-id": "lab"},
+    "/var/lib/cloud/seed/nocloud/user-data": {},
+    "/var/lib/cloud/seed/nocloud/network-config": {"version": 2, "ethernets": {"eth1": {"addresses": ["10.8.0.1/24"]}}},
+}
 
 
 @pytest.fixture(scope="module")
@@ -86,6 +99,20 @@ def behind_nat(cluster):
         service = {"lvs_method": "NAT", "address": f"10.8.0.{number}", "port": 80, "gateway": "10.8.0.10"}
         run(cluster, "real_server", name, clusters=[{"name": name, "services": [service]}])
         assert answered(cluster, name)
+
+
+def test_the_way_back_of_nat_is_there_after_cloud_init(cluster, behind_nat):
+    """On Debian 12, whose package `tools/setup cloudinit` has. Without the service the same run takes the way back away."""
+    name, again = "bookworm", "cloud-init clean && cloud-init init && grep -q eth1 /etc/netplan/50-cloud-init.yaml"
+    cluster.unpack(name, CLOUD_INIT)
+    for path, content in CLOUD_FILES.items():
+        cluster.ssh(name, f"mkdir -p {Path(path).parent}; echo '{json.dumps(content)}' >{path}")
+    cluster.ssh(name, again)
+    assert wait(lambda: answered(cluster, name), SOON, 0.5) is not None
+    cluster.ssh(name, f"systemctl stop lvs-way-back@{name}; {again}")
+    assert wait(lambda: not answered(cluster, name), SOON, 0.5) is not None
+    cluster.ssh(name, f"systemctl start lvs-way-back@{name}; rm /etc/netplan/50-cloud-init.yaml; netplan generate")
+    assert wait(lambda: answered(cluster, name), SOON, 0.5) is not None
 
 
 @pytest.mark.parametrize("act", ACTS)
