@@ -39,7 +39,7 @@ SMTP = "SMTP_CHECK {{ {more} connect_port {port} connect_timeout 2 }}"
 DNS = "DNS_CHECK {{ type {type} name {name} connect_port {port} connect_timeout 2 }}"
 UDP = "UDP_CHECK {{ connect_ip HERE connect_port {port} connect_timeout 2 {more} }}"
 DNS_HERE = "DNS_CHECK {{ type A name www.lab.example connect_ip HERE connect_port {port} connect_timeout 2 }}"
-MISC = 'MISC_CHECK {{ misc_path "{path}" misc_timeout 1 {more} }}'
+MISC = 'MISC_CHECK {{ misc_path "{path}" misc_timeout 2 {more} }}'
 
 # What a check is, and whether the server is up by it.
 CASES = {
@@ -274,9 +274,15 @@ def verdicts(tmp_path, expected, seconds: float):
         keepalived = subprocess.Popen(command, stdout=log, stderr=log)
     try:
         wrong = ours(text, seconds, expected)
-        ready = settled(lambda: served(expected) == expected)
+        theirs = {}
+
+        def agrees():
+            theirs.update(served(expected))
+            return theirs == expected
+
+        ready = settled(agrees)
         calm = wait(lambda: ready(time.monotonic()), PATIENCE, 0.25)
-        return wrong, served(expected) if calm is not None else {**served(expected), "all": "not right on end"}
+        return wrong, theirs if calm is not None else {**theirs, "all": f"not right for {SETTLED} s on end"}
     finally:
         keepalived.terminate()
         keepalived.wait(10)
