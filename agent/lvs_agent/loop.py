@@ -35,10 +35,10 @@ MOST_EVENTS = 512
 MOST_DUE = 512
 """The most deadlines handled per iteration, all of one slot."""
 
-_TFD_TIMER_ABSTIME = 1
 STALL = 0.5
 """A deadline that is handled more than this many seconds late counts as a stall."""
 
+_TFD_TIMER_ABSTIME = 1
 _NEVER = float("inf")
 _LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -118,7 +118,7 @@ class Loop:
         """The longest delay of a deadline so far, in seconds."""
         self.stalls = 0
         """How often the process fell behind its deadlines by more than STALL seconds."""
-        self._last_stall = -_NEVER
+        self._stall_ended = 0.0
         self.now = time.monotonic
         self._epoll = select.epoll()
         self._ready: Dict[int, Ready] = {}
@@ -220,9 +220,9 @@ class Loop:
         if earliest <= looked:
             late = self.now() - earliest
             self.lateness = max(self.lateness, late)
-            if late > STALL and earliest > self._last_stall:  # other deadlines of the same stall do not count
+            if late > STALL and earliest > self._stall_ended:  # other deadlines of the same stall do not count
                 self.stalls += 1
-                self._last_stall = looked
+                self._stall_ended = looked
             self._wheel.serve(looked, self.now)
 
     def _arm(self, when: float) -> None:

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checker sends a message for each server that changes only while SNMP is on: a stop changes all of them."""
+"""The checker sends events only while SNMP is on. A stop makes one for each real server."""
 
 from __future__ import annotations
 

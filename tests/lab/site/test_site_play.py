@@ -140,7 +140,7 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
 
 
 def test_the_second_play_changes_nothing(cluster):
-    """It runs one module on each host: without pipelining each costs several ssh commands."""
+    """An unchanged play runs one module on each host, because each module costs several ssh commands."""
     play = Play(cluster, "-vvv", persistence_timeout=0)
     assert play.good, play.output
     assert play.changes == NOTHING, play.output

@@ -131,13 +131,13 @@ def test_a_timer_served_late_is_noticed_and_the_process_has_real_time_priority(p
     assert status["process"]["scheduler"] == "SCHED_FIFO 10"
     assert status["process"]["memory"] == "locked"
     os.kill(status["process"]["pid"], signal.SIGSTOP)
-    time.sleep(0.7)
+    time.sleep(1.6)  # the stall under test: more than 0.5 s beyond the next advert
     os.kill(status["process"]["pid"], signal.SIGCONT)
     assert wait(lambda: "its own timer was served" in pair.log(), 2) is not None
     status = pair.status()
     assert status["instances"]["VI_1"]["counters"]["late_timer"] >= 1
-    assert status["lateness_seconds"] > 0.3
-    assert (status["stalls"] > 0) == (status["lateness_seconds"] > 0.5)
+    assert status["lateness_seconds"] > 0.5
+    assert status["stalls"] >= 1
     assert status["instances"]["VI_1"]["state"] == "MASTER"
 
 

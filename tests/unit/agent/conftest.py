@@ -14,7 +14,7 @@ from small_agent import Agent
 
 @pytest.fixture(autouse=True)
 def _no_agent_outlives_its_test():
-    """One that a failed test leaves keeps pytest's output open, so that whoever reads it waits for ever."""
+    """Stop the agents that a failed test leaves running: they would keep pytest's output open for ever."""
     yield
     while Agent.started:
         left = Agent.started.pop()

@@ -95,7 +95,7 @@ class Agent:
     """A parent in a process of its own, and what its file will say at the next reload."""
 
     started: ClassVar[list[Agent]] = []
-    """Those of the present test."""
+    """The agents that the running test has started."""
 
     def __init__(self, folder: pathlib.Path, *, sha256: str = "0", wait: bool = True, **document: float) -> None:
         self.socket, self.next, self.swept = str(folder / "s" / "control.sock"), folder / "next", folder / "swept"
