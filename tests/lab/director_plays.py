@@ -22,13 +22,12 @@ LOAD = Path(__file__).parent / "hosts" / "load"
 VIP = "192.168.140.140"
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
-# Everything a play may leave behind on a host, but for what the running system itself writes there, for Debian's copy
-# of keepalived's "disabled" in the run levels of SysV init, and for its protocol's name, which keepalived 2.3 writes below
-# /etc/iproute2.
+# Everything a play may leave behind on a host, but for what the running system itself writes there, and for the name of
+# its routing protocol, which keepalived 2.3 writes below /etc/iproute2.
 STATE = r"""
 ip -o address | sed 's/ *valid_lft.*//'; ip -o link | sed 's/ qdisc.*//'; grep -oE '^(ip_vs|ipip)[a-z_]*' /proc/modules | sort
 sysctl -a -r '^net\.(ipv4|ipv6)\.(conf|ip_forward)'
-find /etc /usr/local /var/lib -path /var/lib/systemd -prune -o -path '/etc/rc?.d' -prune -o -path /etc/iproute2 -prune -o -printf '%p %y %m %l\n' | sort
+find /etc /usr/local /var/lib -path /var/lib/systemd -prune -o -path /etc/iproute2 -prune -o -printf '%p %y %m %l\n' | sort
 find /etc /usr/local -path /etc/iproute2 -prune -o -type f -print0 | sort -z | xargs -0 sha256sum
 systemctl list-unit-files --no-legend 'lvs*' 'keepalived*'
 """

@@ -46,13 +46,12 @@ ROUTES = "ip route add 172.20.0.0/24 via 10.9.0.10\nip route add fd00:99::/64 vi
 NET_UNIT = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/usr/local/sbin/lab-net\n[Install]\nWantedBy=multi-user.target\n"
 WEB_UNIT = "[Service]\nExecStart=/usr/local/sbin/web %H :: 80\n[Install]\nWantedBy=multi-user.target\n"
 
-# Everything a play may leave behind on a host, but for what the running system itself writes there, and for Debian's
-# copy of keepalived's "disabled" in the run levels of SysV init.
+# Everything a play may leave behind on a host, but for what the running system itself writes there.
 STATE = r"""
 ip -o address | sed 's/ *valid_lft.*//'; ip -o link | sed 's/ qdisc.*//'; grep -oE '^(ip_vs|ipip|sit|ip6_tunnel)[a-z_]*' /proc/modules | sort
 ip -4 route show table all; ip -6 route show table all | sed 's/ expires [^ ]*//'; ip -4 rule; ip -6 rule
 sysctl -a -r '^net\.(ipv4|ipv6)\.(conf|ip_forward)'
-find /etc /usr/local /var/lib -path /var/lib/systemd -prune -o -path '/etc/rc?.d' -prune -o -printf '%p %y %m %l\n' | sort
+find /etc /usr/local /var/lib -path /var/lib/systemd -prune -o -printf '%p %y %m %l\n' | sort
 find /etc /usr/local -type f -print0 | sort -z | xargs -0 sha256sum
 systemctl list-unit-files --no-legend 'lvs*' 'keepalived*'
 """
