@@ -52,7 +52,7 @@ def render(status: Mapping[str, Any], *, colour: bool) -> str:
     if vrrp:
         mastership_requests = vrrp.get("mastership") or {}
         rows = [_instance(name, each, mastership_requests.get(name)) for name, each in vrrp["instances"].items()]
-        rows += [_group(group, mastership_requests) for group in vrrp.get("groups") or ()]
+        rows += [_group(name, group, mastership_requests) for name, group in (vrrp.get("groups") or {}).items()]
         lines += ["", screen.paint("VRRP", "head"), *screen.table(rows)]
     shares = (status.get("peers") or {}).get("shares") or {}
     if shares:
@@ -199,12 +199,12 @@ def _request_text(request: Mapping[str, Any]) -> str:
     return f"{request['asked']} as asked, {duration(request['seconds_left'])} left"
 
 
-def _group(group: Mapping[str, Any], mastership_requests: Mapping[str, Any]) -> List[Any]:
+def _group(name: str, group: Mapping[str, Any], mastership_requests: Mapping[str, Any]) -> List[Any]:
     members = group["members"]
-    request = next((mastership_requests[name] for name in members if name in mastership_requests), None)
+    request = next((mastership_requests[member] for member in members if member in mastership_requests), None)
     last = "" if request is None else (_request_text(request), "doubt")
     state = (group["state"], _STATES.get(group["state"], "doubt"))
-    return [group["name"], state, "", f"sync group of {' '.join(members)}", "", last]
+    return [name, state, "", f"sync group of {' '.join(members)}", "", last]
 
 
 def _watcher(name: str, one: Mapping[str, str]) -> List[Any]:

@@ -94,7 +94,7 @@ Kernel table  12 changes, 2 set right after others changed them
 def test_requests_groups_drains_and_the_table() -> None:
     status: dict = copy.deepcopy(STATUS)
     status["vrrp"]["instances"]["VI_1"]["effective_priority"] = 254
-    status["vrrp"]["groups"] = [{"name": "G", "state": "MASTER", "members": ["VI_1", "VI_2"]}]
+    status["vrrp"]["groups"] = {"G": {"state": "MASTER", "members": ["VI_1", "VI_2"]}}
     status["vrrp"]["mastership"] = {"VI_1": {"asked": "takeover", "seconds_left": 560.4}}
     status["checker"]["drains"] = [
         {"server": "192.168.140.137", "connections": 3, "clients": 2, "seconds_left": 65.0},
