@@ -20,7 +20,12 @@ def main() -> int:
         gc.disable()  # a command ends soon
     from .cli.main import main as command  # noqa: PLC0415
 
-    status = command()
+    try:
+        status = command()
+    except SystemExit as stop:  # --help and mistakes in the command line
+        if isinstance(stop.code, int):
+            _leave(stop.code)
+        raise
     if not serves:
         _leave(status)
     return status

@@ -36,12 +36,18 @@ def read(path: str, config_id: Optional[str] = None) -> Optional[Config]:
 def check(arguments: List[str], complaint: int = OK) -> int:
     """Check configuration files; return the exit status.
 
-    --cluster: of the directors of one cluster, compared as well. complaint: the status where keepalived complains.
+    --cluster: of the directors of one cluster, compared as well. complaint: the status for mistakes that a start
+    skips, with --as-start.
     """
     p = parser("check", "Check configuration files; change nothing.")
     p.add_argument("file", nargs="+")
     p.add_argument("--strict", action="store_true", help="warnings give exit status 1")
-    p.add_argument("--format", choices=("text", "json"), default="text")
+    p.add_argument(
+        "--as-start",
+        action="store_true",
+        help="judge as a start does: mistakes that a start skips, and a reload refuses, are only warnings",
+    )
+    p.add_argument("--format", choices=("text", "json"), default="text", help="of the findings (default: text)")
     p.add_argument("--cluster", action="store_true", help="the files are those of all directors: compare them as well")
     p.add_argument(
         "-i", "--config-id", metavar="ID", help="the id of @ID lines (the short host name; with --cluster the file's)"
@@ -54,6 +60,8 @@ def check(arguments: List[str], complaint: int = OK) -> int:
         if config is None:
             worst = max(worst, UNREADABLE)
             continue
+        if not options.as_start:
+            config = config.strictly()
         configs.append(config)
         print_findings(config, options.format)
         found += [(path, finding) for finding in config.findings]

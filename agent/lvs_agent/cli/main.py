@@ -152,6 +152,16 @@ def usage() -> str:
 
 def main(arguments: Optional[List[str]] = None) -> int:
     """Run the command. A command line that begins with an option means `run`, as for keepalived."""
+    try:
+        return _dispatch(arguments)
+    except BrokenPipeError:
+        sys.stderr.close()
+        return 1
+    except KeyboardInterrupt:
+        return 130
+
+
+def _dispatch(arguments: Optional[List[str]]) -> int:
     words = sys.argv[1:] if arguments is None else arguments
     for stream in (sys.stdout, sys.stderr):  # a file may hold any bytes; quoting them must not fail
         if isinstance(stream, io.TextIOWrapper):
@@ -170,11 +180,5 @@ def main(arguments: Optional[List[str]] = None) -> int:
         from .. import lazy_dataclasses  # noqa: PLC0415 - requests to the agent use no dataclass; `run` does it itself
 
         lazy_dataclasses.install()
-    try:
-        with escaped():
-            return COMMANDS[name].load(name)(rest)
-    except BrokenPipeError:
-        sys.stderr.close()
-        return 1
-    except KeyboardInterrupt:
-        return 130
+    with escaped():
+        return COMMANDS[name].load(name)(rest)

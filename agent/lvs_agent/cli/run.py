@@ -90,7 +90,7 @@ def _test(path: str, config_id: Optional[str], log: str) -> int:
 
     words = [path, *(["--config-id", config_id] if config_id else [])]
     if not log:
-        return check(words, SERVES_ANYHOW)
+        return check(["--as-start", *words], SERVES_ANYHOW)
     try:
         found = os.open(log, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     except OSError as error:
@@ -101,4 +101,4 @@ def _test(path: str, config_id: Optional[str], log: str) -> int:
         contextlib.redirect_stdout(to),
         contextlib.redirect_stderr(to),
     ):
-        return check(words, SERVES_ANYHOW)
+        return check(["--as-start", *words], SERVES_ANYHOW)

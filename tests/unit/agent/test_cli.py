@@ -316,7 +316,7 @@ def test_the_config_id_reaches_the_check(tmp_path) -> None:
     assert cli.main(["-t", "-f", str(path), "-i", "mine"]) == 0
     assert cli.main(["-t", "-f", str(path), "-i", "other"]) == 2
     path.write_text(GOOD + "nonsense 1\n")
-    assert (cli.main(["-t", "-f", str(path)]), cli.main(["check", str(path)])) == (5, 0)  # as keepalived's
+    assert (cli.main(["-t", "-f", str(path)]), cli.main(["check", str(path)])) == (5, 2)  # 5 as keepalived's
 
 
 @pytest.mark.parametrize(("there", "status", "says"), [(True, 0, "warning[unknown-scheduler]"), (False, 2, "error[")])
