@@ -23,7 +23,7 @@ A reload: the parent reads and plans the file. If it has errors, nothing else ha
 document, changes what differs, and answers Reloaded; children that are needed no longer get it too, so that they
 remove what they have set, and then stop.
 
-Each child has one channel to the parent. `parent/messages.py` defines the messages, and `parent/supervisor.py` passes
+Each child has one channel to the parent. `ipc/messages.py` defines the messages, and `parent/supervisor.py` passes
 them on to the children that declare to hear them:
 
     parent -> any child    Reload, AskStatusPart, Request, Ping, Stop

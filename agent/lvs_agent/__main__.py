@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m lvs_agent`, and what the installed program calls (plugin_utils/agent_archive.py)."""
+"""`python -m lvs_agent`, and what the installed program calls (plugin_utils/agent/archive.py)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def main() -> int:
     """Run the command line. A start of the agent first sends its prepared table, before it imports the rest."""
     serves = sys.argv[1:2] == ["run"]
     if serves:
-        from .prepared_table_io import send  # noqa: PLC0415 - see there
+        from .config.prepared_table_io import send  # noqa: PLC0415 - see there
 
         send(sys.argv[1:])
     else:

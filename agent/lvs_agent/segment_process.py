@@ -17,19 +17,19 @@ import subprocess
 import sys
 from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import alone
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.observe import ObserveError, observe
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import local_findings
+from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, observe
 
 from .control import events
+from .ipc import messages
+from .ipc.child_loop import follow_parent
 from .loop import Loop
-from .parent import messages
-from .parent.child_loop import follow_parent
 from .plan import segment as plan_segment
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .parent.channel import Channel
+    from .ipc.channel import Channel
 
 log = logging.getLogger("lvs-agent")
 
@@ -160,8 +160,8 @@ def look(document: model.Document, seconds: float = LONG) -> List[Row]:
         ]
         servers = {mac: address for address, mac in near if address in wanted}
         others = {mac: address for address, mac in near if address not in wanted}
-        own = alone.Own(os.uname().nodename, routers, servers, others)
-        found += [vars(each) for each in alone.judge(own, view)]
+        own = local_findings.Own(os.uname().nodename, routers, servers, others)
+        found += [vars(each) for each in local_findings.judge(own, view)]
     return found
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Made by tools/monitoring; never edited by hand.
+# Made by tools/write-monitoring; never edited by hand.
 groups:
   - name: lvs-agent
     rules:

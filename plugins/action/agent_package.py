@@ -10,7 +10,8 @@ import tempfile
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import agent_archive, old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive as agent_archive
 
 
 class ActionModule(ActionBase):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import inventory, segment_place
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, segment_interface
 
 
 class ActionModule(ActionBase):
@@ -21,7 +21,9 @@ class ActionModule(ActionBase):
         args, variables = dict(self._task.args), task_vars or {}
         if not args.get("interface"):
             try:
-                args = segment_place.completed(args, str(variables["inventory_hostname"]), inventory.of_task(variables))
+                args = segment_interface.completed(
+                    args, str(variables["inventory_hostname"]), inventory.of_task(variables)
+                )
             except ValueError as error:
                 result.update(failed=True, msg=str(error))
                 return result

@@ -10,7 +10,7 @@ import pathlib
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import adopted
+from ansible_collections.lvs.cluster.plugins.plugin_utils import adopt
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "views": {"type": "dict", "required": True},
@@ -30,7 +30,7 @@ class ActionModule(ActionBase):
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         hostvars = (task_vars or {})["hostvars"]
         try:
-            made = adopted.adopt(args["views"], lambda host: hostvars[host])
+            made = adopt.adopt(args["views"], lambda host: hostvars[host])
             folder = pathlib.Path(args["dest"])
             before = {path: _text(folder / path) for path in made.files}
             changed = [path for path, text in made.files.items() if before[path] != text]

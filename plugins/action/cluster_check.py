@@ -9,18 +9,12 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import (
-    agent_archive,
-    agent_check,
-    cluster_view,
-    described_config,
-    director_config,
-    inventory,
-)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive, bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, inventory, render
 
-agent_check.preload()
+bridge.preload()
 
 
 class ActionModule(ActionBase):
@@ -46,20 +40,20 @@ class ActionModule(ActionBase):
         memberships: dict[str, t.Any] = {}
         directors: dict[str, t.Any] = {}
         if args["directors"] is None:
-            out = cluster_view.check_all(known)
+            out = check.check_all(known)
             if not out.errors:
-                memberships, unknown = cluster_view.all_memberships(out.documents, known)
+                memberships, unknown = check.all_memberships(out.documents, known)
                 out.errors.extend(unknown)
                 try:
                     directors = _directors(out, known)
-                except agent_archive.ArchiveError as error:
+                except archive.ArchiveError as error:
                     out.errors.append(str(error))
         else:
             made = {
-                host: described_config.described(inventory.plain(config), "director_config")
+                host: render.described(inventory.plain(config), "director_config")
                 for host, config in args["directors"].items()
             }
-            out = cluster_view.check(made, args["engines"])
+            out = check.check(made, args["engines"])
         found = [line for lines in out.warnings.values() for line in lines] + out.odd
         if out.errors:
             result.update(failed=True, msg="\n".join([*out.errors, *found]))
@@ -68,23 +62,23 @@ class ActionModule(ActionBase):
                 changed=False,
                 findings=out.warnings,
                 warnings=found,
-                masters=director_config.masters(out.documents),
+                masters=director_needs.masters(out.documents),
                 clusters=known.clusters(),
                 directors=directors,
-                local_nodes=cluster_view.local_nodes(out.documents, known),
+                local_nodes=check.local_nodes(out.documents, known),
                 real_servers=memberships,
             )
         return result
 
 
-def _directors(out: cluster_view.Outcome, known: inventory.Inventory) -> dict[str, t.Any]:
+def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, t.Any]:
     """What each director needs, in the format of the module director_look."""
     engines = {host: known.variables(host).get("director_engine", "agent") for host in out.documents}
-    version = agent_archive.build().digest if "agent" in engines.values() else ""
+    version = archive.build().digest if "agent" in engines.values() else ""
     return {
         host: {
             "digest": digest(octets(out.texts[host])),
-            "needs": director_config.wanted(document, host, known),
+            "needs": director_needs.wanted(document, host, known),
             "version": version if engines[host] == "agent" else "",
         }
         for host, document in out.documents.items()

@@ -9,7 +9,8 @@ import ipaddress
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import proof, watch
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import proof
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings
 
 
 class ActionModule(ActionBase):
@@ -35,11 +36,11 @@ class ActionModule(ActionBase):
             result.update(failed=True, msg=f"address: {error}")
             return result
         views = {host: view for host, view in args["views"].items() if isinstance(view, dict)}
-        cluster = watch.Cluster(
+        cluster = findings.Cluster(
             addresses=addresses,
             roles={
-                **dict.fromkeys(args["real_servers"], watch.REAL_SERVER),
-                **dict.fromkeys(args["directors"], watch.DIRECTOR),
+                **dict.fromkeys(args["real_servers"], findings.REAL_SERVER),
+                **dict.fromkeys(args["directors"], findings.DIRECTOR),
             },
             gateways={
                 host: (ways,) if isinstance(ways, str) else tuple(ways) for host, ways in args["gateways"].items()
@@ -50,23 +51,23 @@ class ActionModule(ActionBase):
         names = {view["mac"]: host for host, view in views.items()}
         # A virtual address can move, so it does not identify a host.
         names.update({a: host for host, held in own.items() for a in held if a not in addresses and a not in _LOCAL})
-        modes = {a: watch.mode(cluster, views, a) for a in addresses}
+        modes = {a: findings.mode(cluster, views, a) for a in addresses}
         directors = [host for host in args["directors"] if host in views]
         result.update(
             changed=False,
-            findings=[dict(vars(finding)) for finding in watch.judge(cluster, views)],
+            findings=[dict(vars(finding)) for finding in findings.judge(cluster, views)],
             modes=modes,
-            holders={a: [host for host in directors if watch.holds(views[host], a)] for a in addresses},
+            holders={a: [host for host in directors if findings.holds(views[host], a)] for a in addresses},
             answering={
                 a: [
                     mac
                     for host in directors
-                    for mac in proof.macs(a, views[host], shared=modes[a] == watch.ACTIVE_ACTIVE)
+                    for mac in proof.macs(a, views[host], shared=modes[a] == findings.ACTIVE_ACTIVE)
                 ]
                 for a in addresses
             },
             names=names,
-            speakers=watch.speakers(views),
+            speakers=findings.speakers(views),
         )
         return result
 

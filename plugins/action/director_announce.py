@@ -9,7 +9,7 @@ import typing as t
 
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-from ansible_collections.lvs.cluster.plugins.plugin_utils import bird_config, director_config, inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, director_needs, inventory
 
 
 class ActionModule(KeepalivedConfig):
@@ -23,7 +23,7 @@ class ActionModule(KeepalivedConfig):
         if args.get("state", "present") == "present" and isinstance(said, dict) and "announce" in said:
             made = self._described(args, variables)
             host, known = str(variables["inventory_hostname"]), inventory.of_task(variables)
-            checked = director_config.check(made.text or "", PATH, host.split(".", 1)[0], "agent", made.shown)
+            checked = director_needs.check(made.text or "", PATH, host.split(".", 1)[0], "agent", made.shown)
             if made.text is None or checked.document is None:
                 result.update(failed=True, msg="\n".join([*made.errors, *made.notes, *checked.errors]))
                 return result

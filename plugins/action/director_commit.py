@@ -13,10 +13,11 @@ import typing as t
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH, without_texts
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import secret
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import change_expected, described_config
+from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
 
 
 class ActionModule(KeepalivedConfig):
@@ -39,7 +40,7 @@ class ActionModule(KeepalivedConfig):
             if good.get("failed"):
                 result.update(good, warnings=self._warned)
                 return result
-            made = described_config.Described(from_octets(bytes.fromhex(good["_good"])), [], [])
+            made = render.Described(from_octets(bytes.fromhex(good["_good"])), [], [])
             args = {**args, "state": "present", "engine": good["_good_engine"], "_digest": good["_good_digest"]}
         else:
             made = self._described(args, variables)
@@ -49,9 +50,7 @@ class ActionModule(KeepalivedConfig):
         result.update(self._commit(made, args, variables))
         return result
 
-    def _commit(
-        self, made: described_config.Described, args: dict[str, t.Any], variables: dict[str, t.Any]
-    ) -> dict[str, t.Any]:
+    def _commit(self, made: render.Described, args: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
         text, path, engine = made.text or "", str(args.get("path") or PATH), str(args.get("engine", "agent"))
         known, passed = self._check(made, path, engine, variables)
         if not passed:
@@ -64,12 +63,12 @@ class ActionModule(KeepalivedConfig):
             return self._answer(known, found, engine)
         config_id = str(variables.get("inventory_hostname", "")).split(".", 1)[0]
         before = from_octets(bytes.fromhex(found["_before"]))
-        old = change_expected.document(before, path, config_id)
-        wanted = change_expected.document(text, path, config_id)
+        old = guard.document(before, path, config_id)
+        wanted = guard.document(text, path, config_id)
         if wanted is None:
             return {"failed": True, "msg": f"{path} is empty: there is nothing to serve"}
         limit = int(args.get("watch", 20))
-        seconds, odd = change_expected.watch_time(old, wanted, anew=bool(found["_anew"]), limit=limit)
+        seconds, odd = guard.watch_time(old, wanted, anew=bool(found["_anew"]), limit=limit)
         known["warnings"] = [*known["warnings"], *([odd] if odd else [])]
         known["diff"] = [
             *self._texts(path, (before, text), (old, wanted), found),
@@ -78,8 +77,8 @@ class ActionModule(KeepalivedConfig):
         ]
         if self._task.check_mode:
             return self._answer(known, found, engine)
-        expected = change_expected.expected(wanted, engine)
-        listen = change_expected.expected(old, engine).interfaces if old else ()
+        expected = guard.expected(wanted, engine)
+        listen = guard.expected(old, engine).interfaces if old else ()
         args["_expected"] = {**expected.as_json(), "listen": list(listen)}
         args["watch"] = int(seconds + 0.999)
         known["watched"] = float(args["watch"])
@@ -95,7 +94,7 @@ class ActionModule(KeepalivedConfig):
         """The differences of the file and of its meaning."""
         if not found["_differ"]:
             return []
-        return [secret.diff(path, *texts, differ=True), change_expected.model_diff(*documents)]
+        return [output.diff(path, *texts, differ=True), guard.model_diff(*documents)]
 
     def _confirmed(self) -> dict[str, t.Any]:
         """Confirm the change to the guard, and return the final state. This runs no module, because that could take too
@@ -117,8 +116,8 @@ class ActionModule(KeepalivedConfig):
         """The changes in the kernel's IPVS table, as a diff."""
         if found["_table"] is None:
             return [{"prepared": "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"}]
-        lines = change_expected.kernel_diff(old, wanted, found["_table"], found["_connections"])
-        for warning in change_expected.cut(lines):
+        lines = guard.kernel_diff(old, wanted, found["_table"], found["_connections"])
+        for warning in guard.cut(lines):
             # Shown now, because a warning in the task's result would appear after the change.
             self._display.warning(warning)
         shown = "".join(f"{line}\n" for line in lines)

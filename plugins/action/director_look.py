@@ -12,9 +12,10 @@ from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.action import director_scripts
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import agent_archive, old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 
 
 class ActionModule(KeepalivedConfig):
@@ -37,8 +38,8 @@ class ActionModule(KeepalivedConfig):
                 result.update(known)
                 return result
             try:
-                version = agent_archive.build().digest if args.get("engine", "agent") == "agent" else ""
-            except agent_archive.ArchiveError as error:
+                version = archive.build().digest if args.get("engine", "agent") == "agent" else ""
+            except archive.ArchiveError as error:
                 result.update(failed=True, msg=str(error))
                 return result
             args.update(digest=digest(octets(made.text)), needs=known["needs"], version=version)

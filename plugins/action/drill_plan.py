@@ -16,7 +16,8 @@ import yaml
 from ansible import constants
 from ansible.errors import AnsibleError, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_plan, inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import plan as drill_plan
 
 ROLE = pathlib.Path(__file__).parents[2] / "roles" / "drill"
 SPEC: dict[str, dict[str, t.Any]] = {

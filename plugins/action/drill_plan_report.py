@@ -11,7 +11,7 @@ import pathlib
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import game_day
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import game_day
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "plan": {"type": "dict", "required": True},

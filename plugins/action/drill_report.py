@@ -10,10 +10,11 @@ import pathlib
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import compare, junit, records, report
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.bounds import KINDS
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import Timeline, timeline
-from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_page, drill_routers, drill_theory, inventory
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, routers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare, failover_time, junit, page, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import KINDS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Timeline, timeline
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "log": {"type": "path", "required": True},
@@ -45,8 +46,8 @@ class ActionModule(ActionBase):
         hold_time = None
         if args["directors"]:
             known = inventory.of_task(task_vars or {})
-            texts = drill_theory.texts(args["directors"], known)
-            hold_time = max((each.hold_time for each in drill_routers.routers(args["directors"], known)), default=None)
+            texts = failover_time.texts(args["directors"], known)
+            hold_time = max((each.hold_time for each in routers.routers(args["directors"], known)), default=None)
         try:
             with open(args["log"], encoding="utf-8") as lines:
                 found, broken = records.parse(lines)
@@ -58,7 +59,7 @@ class ActionModule(ActionBase):
             files = {
                 "report.json": json.dumps(made, indent=1) + "\n",
                 "junit.xml": junit.junit(made),
-                "report.html": drill_page.page(seen, made, names, result.get("comparison")),
+                "report.html": page.page(seen, made, names, result.get("comparison")),
             }
             if args["previous"]:
                 files["comparison.json"] = json.dumps(result["comparison"], indent=1) + "\n"
@@ -86,6 +87,6 @@ def _asked(
     )
     return (
         scenario,
-        drill_theory.bound(args["kind"], texts, args["target"], str(seen.settings.get("address")), hold_time),
+        failover_time.bound(args["kind"], texts, args["target"], str(seen.settings.get("address")), hold_time),
         report.Limits(args["max_blackout"], args["max_lost"]),
     )

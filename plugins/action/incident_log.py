@@ -10,7 +10,7 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
-from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clock_io, moments
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clock_io, times
 
 
 class ActionModule(ActionBase):
@@ -21,12 +21,12 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         args = dict(self._task.args)
         try:
-            since, until = moments.window(str(args.get("since", "-1h")), str(args.get("until", "now")), time.time())
+            since, until = times.window(str(args.get("since", "-1h")), str(args.get("until", "now")), time.time())
             clock = clock_io.measured(lambda words: self._low_level_execute_command(words, sudoable=False))
         except ValueError as error:
             result.update(failed=True, msg=str(error))
             return result
-        args.update(moments.on_host(since, until, clock.offset))
+        args.update(times.on_host(since, until, clock.offset))
         result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
         result.pop("invocation", None)
         result.update(clock=clock._asdict(), since=since, until=until)

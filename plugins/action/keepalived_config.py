@@ -8,17 +8,13 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import secret
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import (
-    agent_check,
-    described_config,
-    director_config,
-    inventory,
-)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, inventory, render
 
-agent_check.preload()
+bridge.preload()
 PATH = "/etc/keepalived/keepalived.conf"
 
 
@@ -59,7 +55,7 @@ class ActionModule(ActionBase):
         result["warnings"] = [*result.get("warnings", ()), *answer.pop("warnings", ())]
         result.update(answer)
         if result.get("changed"):
-            result["diff"] = secret.diff(path, before, text or after, differ=differ)
+            result["diff"] = output.diff(path, before, text or after, differ=differ)
         return result
 
     def _bring(self, text: str) -> str:
@@ -77,29 +73,29 @@ class ActionModule(ActionBase):
         return path
 
     @staticmethod
-    def _described(args: dict[str, t.Any], task_vars: dict[str, t.Any]) -> described_config.Described:
+    def _described(args: dict[str, t.Any], task_vars: dict[str, t.Any]) -> render.Described:
         """The text from `content`, `config` or `description`. Removes `config` and `description` from the arguments."""
         content = args.get("content")
         config, whole = args.pop("config", None), args.pop("description", None)
         if [content, config, whole].count(None) != 2:
             error = "state=present needs exactly one of content, config and description"
-            return described_config.Described(None, [error], [])
+            return render.Described(None, [error], [])
         if whole is not None:
             host, known = str(task_vars["inventory_hostname"]), inventory.of_task(task_vars)
             name = "director_config" if "director_config" in task_vars else "lvs_cluster"
-            return described_config.of_host(inventory.plain(whole), host, known, name)
-        return described_config.described(inventory.plain(content if config is None else config), "config")
+            return render.of_host(inventory.plain(whole), host, known, name)
+        return render.described(inventory.plain(content if config is None else config), "config")
 
     def _check(
-        self, made: described_config.Described, path: str, engine: str, task_vars: dict[str, t.Any]
+        self, made: render.Described, path: str, engine: str, task_vars: dict[str, t.Any]
     ) -> tuple[dict[str, t.Any], bool]:
         config_id = str(task_vars.get("inventory_hostname", "")).split(".", 1)[0]
-        checked = director_config.check(made.text or "", path, config_id, engine, made.shown)
+        checked = director_needs.check(made.text or "", path, config_id, engine, made.shown)
         if checked.document is None:
             return {"failed": True, "msg": "\n".join([*checked.errors, *checked.warnings])}, False
         known, host = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])
         return {
             "findings": checked.warnings,
             "warnings": list(checked.warnings),
-            "needs": director_config.wanted(checked.document, host, known),
+            "needs": director_needs.wanted(checked.document, host, known),
         }, True

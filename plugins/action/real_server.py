@@ -9,7 +9,8 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
-from ansible_collections.lvs.cluster.plugins.plugin_utils import cluster_view, inventory, old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, inventory
 
 
 class ActionModule(ActionBase):
@@ -24,7 +25,7 @@ class ActionModule(ActionBase):
             try:
                 host = str(task_vars["inventory_hostname"])
                 leaves = args.get("state") == "absent"
-                args["clusters"] = [] if leaves else cluster_view.memberships(host, inventory.of_task(task_vars))
+                args["clusters"] = [] if leaves else check.memberships(host, inventory.of_task(task_vars))
             except ValueError as error:
                 result.update(failed=True, msg=str(error))
                 return result

@@ -13,7 +13,8 @@ import zlib
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture
-from ansible_collections.lvs.cluster.plugins.plugin_utils import inventory, old_python, segment_place
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, segment_interface
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, clock_io
 
 
@@ -27,7 +28,7 @@ class ActionModule(ActionBase):
         host = str(variables.get("inventory_hostname", ""))
         try:
             if not args.get("interface"):
-                args = segment_place.completed(args, host, inventory.of_task(variables))
+                args = segment_interface.completed(args, host, inventory.of_task(variables))
             clock = clock_io.measured(lambda words: self._low_level_execute_command(words, sudoable=False))
         except ValueError as error:
             result.update(failed=True, msg=str(error))

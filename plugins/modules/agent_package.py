@@ -74,8 +74,8 @@ upgraded:
 import sys
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import has_systemd, write_file
-from ansible_collections.lvs.cluster.plugins.module_utils.package import files_io, layout
 
 
 def reload_units(module: AnsibleModule) -> None:
@@ -87,10 +87,10 @@ def reload_units(module: AnsibleModule) -> None:
 def install(module: AnsibleModule) -> None:
     """Install the version and the small files. If the archive is needed but missing, ask the action plugin for it."""
     digest, archive = module.params["_digest"], module.params["_archive"]
-    previous = files_io.installed()
+    previous = install_io.installed()
     systemd = module.params["service_manager"] == "systemd"
-    files = files_io.small_files(sys.executable, module.params["config_file"], systemd=systemd)
-    diffs = files_io.differing(files)
+    files = install_io.small_files(sys.executable, module.params["config_file"], systemd=systemd)
+    diffs = install_io.differing(files)
     results = {"version": digest, "previous": previous or "", "upgraded": previous not in (None, digest)}
     if previous != digest:
         diffs.insert(0, {"before": f"lvs-agent {previous}\n" if previous else "", "after": f"lvs-agent {digest}\n"})
@@ -99,9 +99,9 @@ def install(module: AnsibleModule) -> None:
     if previous != digest:
         if not archive:
             module.exit_json(changed=False, wants_archive=True, **results)
-        files_io.unpack(archive, digest)
-        files_io.switch(digest)
-        files_io.prune(digest, previous)
+        install_io.unpack(archive, digest)
+        install_io.switch(digest)
+        install_io.prune(digest, previous)
     for path, text in files.items():
         write_file(path, text, 0o755 if path in layout.PROGRAMS else 0o644)
     if any(diff.get("after_header") == layout.UNIT for diff in diffs):
@@ -111,9 +111,9 @@ def install(module: AnsibleModule) -> None:
 
 def remove(module: AnsibleModule) -> None:
     """Remove all versions and files of the agent."""
-    there = files_io.present()
+    there = install_io.present()
     if there and not module.check_mode:
-        files_io.remove()
+        install_io.remove()
         reload_units(module)
     module.exit_json(changed=bool(there), diff={"before": "".join(f"{path}\n" for path in there), "after": ""})
 
@@ -139,7 +139,7 @@ def main() -> None:
         if module.params["state"] == "present":
             install(module)
         remove(module)
-    except (files_io.PackageError, OSError) as error:
+    except (install_io.PackageError, OSError) as error:
         module.fail_json(msg=str(error))
 
 

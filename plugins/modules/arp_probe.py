@@ -139,7 +139,7 @@ view:
 import ipaddress
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.observe import ObserveError, interface_to, observe
+from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, interface_to, observe
 
 
 def main() -> None:

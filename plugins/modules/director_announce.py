@@ -58,8 +58,8 @@ path:
 from typing import List, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import bird_io as bird
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import file_io
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io as bird
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 
 
 def main() -> None:

@@ -151,12 +151,11 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, observer, undo, watch
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
 from ansible_collections.lvs.cluster.plugins.module_utils.change.present import Present
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import file_io as configuration
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import original_state, refusal, secret
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io as configuration
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, output, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_io
-from ansible_collections.lvs.cluster.plugins.module_utils.package import service_options
-from ansible_collections.lvs.cluster.plugins.module_utils.service import plan
-from ansible_collections.lvs.cluster.plugins.module_utils.service import systemd_io as service
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, service_options
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_io as service
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 PATIENCE = 110.0
@@ -176,7 +175,7 @@ def tidy(module: AnsibleModule) -> None:
 
 def shown(data: bytes) -> str:
     """A configuration for the action plugin, with its secrets masked so that it can still be parsed without errors."""
-    return octets(secret.masked(from_octets(data), secret.READS)).hex()
+    return octets(output.masked(from_octets(data), output.READS)).hex()
 
 
 def wanted(module: AnsibleModule, present: Present) -> bytes:
@@ -226,7 +225,7 @@ def apply_step(module: AnsibleModule) -> None:
     )  # read before the temporary file is written, which may create the directory
     staged = configuration.stage(options["path"], data)
     try:
-        refused, warnings = refusal.refusals(module.run_command, staged, options["path"], text, options["engine"])
+        refused, warnings = validate.refusals(module.run_command, staged, options["path"], text, options["engine"])
     finally:
         os.unlink(staged)
     for warning in warnings:
@@ -279,7 +278,7 @@ def main() -> None:
             "config": {"type": "dict"},
             "description": {"type": "raw"},
             "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
-            "engine": {"type": "str", "choices": list(plan.ENGINES), "default": "agent"},
+            "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
             "restart": {"type": "bool", "default": False},
             "watch": {"type": "int", "default": 20},
             "confirm_within": {"type": "int", "default": 28},
@@ -296,8 +295,8 @@ def main() -> None:
             forget(module)
         else:
             STEPS[module.params["_step"]](module)
-    except (OSError, service.ServiceError, plan.UnitError, director_io.ChangeError, undo.UndoError) as error:
-        module.fail_json(msg=refusal.without_secrets(str(error), module.params["path"]))
+    except (OSError, service.ServiceError, commands.UnitError, director_io.ChangeError, undo.UndoError) as error:
+        module.fail_json(msg=validate.without_secrets(str(error), module.params["path"]))
 
 
 if __name__ == "__main__":

@@ -78,36 +78,36 @@ orders:
 from typing import Dict, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import original_state, refusal
-from ansible_collections.lvs.cluster.plugins.module_utils.service import plan, systemd_io
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, validate
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, systemd_io
 
 
-def orders_for(module: AnsibleModule, units: Dict[str, plan.Unit]) -> Tuple[plan.Order, ...]:
+def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[commands.Order, ...]:
     """The arguments of the systemctl commands to run."""
     options, was = module.params, original_state.service()
     if options["state"] == "restored":
         # In a normal run, an earlier task would have stopped it.
         rests = units["keepalived"]._replace(active="inactive", enabled="disabled")
-        return plan.restored(rests if module.check_mode else units["keepalived"], *was) if was else ()
+        return commands.restored(rests if module.check_mode else units["keepalived"], *was) if was else ()
     if options["state"] == "absent":
         mine = {name: unit for name, unit in units.items() if was or name != "keepalived"}
-        return plan.orders(mine, None, reload=False, restart=False)
+        return commands.orders(mine, None, reload=False, restart=False)
     engine = options["engine"]
     if module.check_mode and not units[engine].exists:
         # In a normal run, an earlier task would have installed it.
-        units = {**units, engine: plan.Unit("loaded", "inactive", "disabled")}
+        units = {**units, engine: commands.Unit("loaded", "inactive", "disabled")}
     answer = systemd_io.ask_agent("status") if engine == "agent" and units[engine].runs else None
     reload, restart = (
         options["reload"] or systemd_io.is_stale(answer),
         options["restart"] or systemd_io.is_outdated(answer),
     )
-    return plan.orders(units, engine, reload, restart)
+    return commands.orders(units, engine, reload, restart)
 
 
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
-            "engine": {"type": "str", "choices": list(plan.ENGINES), "default": "agent"},
+            "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
             "reload": {"type": "bool", "default": False},
             "restart": {"type": "bool", "default": False},
             "state": {"type": "str", "choices": ["present", "absent", "restored"], "default": "present"},
@@ -125,8 +125,8 @@ def main() -> None:
             systemd_io.carry_out(module.run_command, orders)
             if changed and state == "restored":
                 original_state.forget(original_state.KEEPALIVED)
-    except (OSError, systemd_io.ServiceError, plan.UnitError) as error:
-        module.fail_json(msg=refusal.without_secrets(str(error)))
+    except (OSError, systemd_io.ServiceError, commands.UnitError) as error:
+        module.fail_json(msg=validate.without_secrets(str(error)))
     said = [" ".join(order) for order in orders]
     module.exit_json(changed=changed, orders=said, diff={"prepared": "".join(f"{order}\n" for order in said)})
 

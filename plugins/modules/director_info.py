@@ -94,10 +94,10 @@ director:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, kernel_table, observer
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.answer import readable
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import owners
-from ansible_collections.lvs.cluster.plugins.module_utils.service.systemd_io import ask_agent
 
 
 def main() -> None:

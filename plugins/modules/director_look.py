@@ -108,14 +108,14 @@ from typing import Iterator, Set
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import undo
 from ansible_collections.lvs.cluster.plugins.module_utils.change.present import Present
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import bird_io, scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_io as service
 from ansible_collections.lvs.cluster.plugins.module_utils.host import director, firewall, firewall_choice, linux_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import differs, read_record, runner
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS, owners
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import ConflictError, Record, RecordError
-from ansible_collections.lvs.cluster.plugins.module_utils.package import files_io as package
-from ansible_collections.lvs.cluster.plugins.module_utils.service import plan
-from ansible_collections.lvs.cluster.plugins.module_utils.service import systemd_io as service
 
 DEFAULTS = {"owner": "root", "group": "root", "mode": "0755"}
 """Those of director_scripts."""
@@ -168,7 +168,7 @@ def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
             "description": {"type": "raw"},
-            "engine": {"type": "str", "choices": list(plan.ENGINES), "default": "agent"},
+            "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
             "modules": {"type": "list", "elements": "str"},
             "sysctls": {"type": "dict", "default": {}},
             "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
@@ -190,7 +190,7 @@ def main() -> None:
     except (
         OSError,
         service.ServiceError,
-        plan.UnitError,
+        commands.UnitError,
         linux_io.HostError,
         RecordError,
         ConflictError,

@@ -85,7 +85,12 @@ import os
 from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import file_io, original_state, refusal, scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import (
+    file_io,
+    original_state,
+    scripts,
+    validate,
+)
 
 
 def wanted(module: AnsibleModule) -> List[scripts.Script]:
@@ -118,7 +123,7 @@ def bring(module: AnsibleModule) -> None:
     ]
     if new and not module.check_mode:
         scripts.write(new)
-        reasons = refusal.scripts_refused(module.params["config"], paths) if module.params["config"] else []
+        reasons = validate.scripts_refused(module.params["config"], paths) if module.params["config"] else []
         if reasons:
             for path, was in before:
                 if was.data is None:

@@ -125,8 +125,9 @@ import re
 from typing import List, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, observe, prover, socket_io
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.detach import DetachError
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, prover
+from ansible_collections.lvs.cluster.plugins.module_utils.host.detach import DetachError
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe, socket_io
 
 PLACE = re.compile(r"\[?([0-9A-Fa-f.:]+?)\]?:([0-9]{1,5})\Z")
 

@@ -207,8 +207,9 @@ from dataclasses import replace
 from typing import Any, Dict
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import daemon, observe, proof
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, proof
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings, problems
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 
 OPTIONS = {
     "limit": {"type": "float", "default": 300},
@@ -269,7 +270,7 @@ def start(module: AnsibleModule) -> None:
     wrong = problems(settings)
     if wrong:
         module.fail_json(msg="; ".join(wrong))
-    if daemon.running(settings.log):
+    if probe.running(settings.log):
         module.exit_json(changed=False, log=settings.log, waits=False)
     if module.check_mode:
         module.exit_json(changed=True, log=settings.log, waits=False)
@@ -277,7 +278,7 @@ def start(module: AnsibleModule) -> None:
         settings = proved(module, settings)
     if os.path.exists(settings.log):
         os.unlink(settings.log)
-    module.exit_json(changed=True, log=settings.log, pid=daemon.start(settings), waits=settings.waits)
+    module.exit_json(changed=True, log=settings.log, pid=probe.start(settings), waits=settings.waits)
 
 
 def main() -> None:
@@ -301,14 +302,14 @@ def main() -> None:
             start(module)
         if options["state"] == "marked":
             if not module.check_mode:
-                daemon.mark(log, options["label"], os.uname().nodename)
+                probe.mark(log, options["label"], os.uname().nodename)
             module.exit_json(changed=True, log=log)
         if options["state"] == "followed":
-            dark = 0.0 if module.check_mode else daemon.follow(log, options["seconds"], options["dark"])
+            dark = 0.0 if module.check_mode else probe.follow(log, options["seconds"], options["dark"])
             module.exit_json(changed=False, log=log, dark=dark)
-        changed = daemon.running(log) if module.check_mode else daemon.stop(log)
+        changed = probe.running(log) if module.check_mode else probe.stop(log)
         module.exit_json(changed=changed, log=log)
-    except (daemon.ProbeError, observe.ObserveError, OSError) as error:
+    except (probe.ProbeError, observe.ObserveError, OSError) as error:
         module.fail_json(msg=f"{log}: {error}")
 
 

@@ -94,14 +94,14 @@ import zlib
 from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.answer import readable
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import observe
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import (
     capture_io,
     changes_io,
     journal,
     journal_io,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 
 BOOT = "/proc/sys/kernel/random/boot_id"
 

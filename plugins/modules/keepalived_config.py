@@ -137,14 +137,19 @@ import os
 from typing import Any, Dict
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import file_io, original_state, refusal, secret
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import (
+    file_io,
+    original_state,
+    output,
+    validate,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 
 def shown(data: bytes) -> str:
     """The masked text for the diff of the action plugin. It is in hexadecimal, because Ansible would otherwise find and
     hide the option `content` in it."""
-    return octets(secret.masked(from_octets(data))).hex()
+    return octets(output.masked(from_octets(data))).hex()
 
 
 def write(module: AnsibleModule) -> None:
@@ -162,7 +167,7 @@ def write(module: AnsibleModule) -> None:
     staged = file_io.stage(path, data)
     try:
         text = from_octets(data)
-        refused, warnings = refusal.refusals(module.run_command, staged, path, text, module.params["engine"])
+        refused, warnings = validate.refusals(module.run_command, staged, path, text, module.params["engine"])
         for warning in warnings:
             module.warn(warning)
         if refused:

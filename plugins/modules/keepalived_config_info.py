@@ -91,7 +91,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, files_io, mapping
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration.answer import readable, said
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable, said
 
 
 def main() -> None:

@@ -111,7 +111,7 @@ from typing import Any, Dict, List, Optional, Tuple
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import kernel_table, observer
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, plan, records_io
-from ansible_collections.lvs.cluster.plugins.module_utils.service.systemd_io import ask_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 
 Texts = Tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""

@@ -102,8 +102,8 @@ import ipaddress
 import zlib
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.observe import ObserveError, interface_to
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture_io
+from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, interface_to
 
 
 def main() -> None:

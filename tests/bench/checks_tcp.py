@@ -72,7 +72,7 @@ def ours(file: str) -> None:
     from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
     from lvs_agent.checker_process import child as checker_child
-    from lvs_agent.parent import channel
+    from lvs_agent.ipc import channel
 
     logging.basicConfig(level=logging.ERROR)
     _parent, child = channel.pair()

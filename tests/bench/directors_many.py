@@ -18,7 +18,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT), str(ROOT / "tests/lab")]
+sys.path[:0] = [str(ROOT), str(ROOT / "tests/lab/support")]
 
 import conftest  # noqa: E402, F401 - makes the collection importable
 from routed import Routed  # noqa: E402

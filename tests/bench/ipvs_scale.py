@@ -27,7 +27,7 @@ from typing import Dict, List, Tuple
 import packaged
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "agent"), str(ROOT / "tests" / "lab"), str(ROOT / ".ansible" / "collections")]
+sys.path[:0] = [str(ROOT / "agent"), str(ROOT / "tests" / "lab" / "support"), str(ROOT / ".ansible" / "collections")]
 DEATHS = 6
 AGENT = ("env", f"PYTHONPATH={ROOT / 'agent'}:{ROOT / '.ansible' / 'collections'}", sys.executable, "-m", "lvs_agent")
 INSTALLED = "/run/agent/lvs-agent"

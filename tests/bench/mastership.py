@@ -16,7 +16,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 LAB = ROOT / "tests" / "lab"
-sys.path[:0] = [str(ROOT / "agent"), str(ROOT / ".ansible" / "collections"), str(LAB)]
+sys.path[:0] = [str(ROOT / "agent"), str(ROOT / ".ansible" / "collections"), str(LAB / "support")]
 
 
 def outside(cycles: str) -> None:

@@ -22,8 +22,8 @@ import stage
 
 stage.inside()
 
+from monitored_director import KEEPALIVED, Watched  # noqa: E402 - as above
 from netns import wait  # noqa: E402 - after the namespaces are made
-from watched import KEEPALIVED, Watched  # noqa: E402 - as above
 
 TICK = os.sysconf("SC_CLK_TCK")
 PORT = 9650

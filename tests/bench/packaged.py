@@ -16,10 +16,10 @@ sys.path[:0] = [str(ROOT / ".ansible" / "collections")]
 
 def agent(folder: Path) -> str:
     """Put it there; the path of the program."""
-    from ansible_collections.lvs.cluster.plugins.module_utils.package import layout
-    from ansible_collections.lvs.cluster.plugins.plugin_utils import agent_archive
+    from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 
-    zipfile.ZipFile(io.BytesIO(agent_archive.build(ROOT).data)).extractall(folder)
+    zipfile.ZipFile(io.BytesIO(archive.build(ROOT).data)).extractall(folder)
     compiling = ("-IS", "-m", "compileall", "-q", "-q", "--invalidation-mode", "unchecked-hash", str(folder))
     subprocess.run([layout.SYSTEM_PYTHON, *compiling], check=False)  # parts of the libraries are for other releases
     program = folder / "lvs-agent"

@@ -18,7 +18,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/lab"), str(ROOT / "tests/lab/hosts")]
+sys.path[:0] = [str(ROOT / "tests/lab/support"), str(ROOT / "tests/lab/hosts")]
 
 from cluster import Cluster  # noqa: E402
 from pages import changes  # noqa: E402

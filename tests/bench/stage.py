@@ -28,7 +28,7 @@ from typing import Callable, Dict, List, Optional, Tuple
 import packaged
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "agent"), str(ROOT / ".ansible" / "collections"), str(ROOT / "tests" / "lab")]
+sys.path[:0] = [str(ROOT / "agent"), str(ROOT / ".ansible" / "collections"), str(ROOT / "tests" / "lab" / "support")]
 
 from netns import Host, bridge, plug  # noqa: E402
 

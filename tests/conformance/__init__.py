@@ -8,5 +8,5 @@ import sys
 from pathlib import Path
 
 LAB = Path(__file__).resolve().parents[1] / "lab"
-if str(LAB) not in sys.path:  # its hosts are the lab's
-    sys.path.append(str(LAB))
+if str(LAB / "support") not in sys.path:  # its hosts are the lab's
+    sys.path.append(str(LAB / "support"))

@@ -16,7 +16,7 @@ import time
 from pathlib import Path
 from typing import Dict, List, Sequence
 
-from elsewhere import PRIVATE
+from run_in_guest import PRIVATE
 
 from . import report, speakers
 from .departures import DEPARTURES

@@ -24,7 +24,7 @@ from .verdict import Result, Verdict
 PACKET, MACHINE, ROUTER = "vrrp/packet.py", "vrrp/machine.py", "vrrp/router.py"
 ENTERED = "vrrp/transitions.py"
 PORT, ANNOUNCE, TRAILER = "vrrp/socket_io.py", "vrrp/announce.py", "vrrp/trailer.py"
-PLACE, DEVICES = "vrrp_process/place.py", "plan/devices.py"
+PLACE, DEVICES = "vrrp_process/interface.py", "plan/devices.py"
 PLAN, INSTANCE, ROUTERS, LOOP = "plan/vrrp.py", "vrrp_process/instance.py", "vrrp_process/routers.py", "loop.py"
 
 BY_SETTING = (

@@ -8,13 +8,13 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-import elsewhere
-
 if TYPE_CHECKING:
     import pytest
 
-sys.path.insert(0, str(Path(elsewhere.__file__).parent / "hosts"))
+sys.path[:0] = [str(Path(__file__).resolve().parent / folder) for folder in ("support", "hosts")]
+
+import run_in_guest  # noqa: E402 - found by the line above
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.pluginmanager.register(elsewhere.plugin(config), "lvs-lab")
+    config.pluginmanager.register(run_in_guest.plugin(config), "lvs-lab")

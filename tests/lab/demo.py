@@ -25,7 +25,7 @@ from typing import Dict, Tuple
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-sys.path[:0] = [str(HERE / "hosts"), str(HERE / "demo")]
+sys.path[:0] = [str(HERE / "support"), str(HERE / "hosts"), str(HERE / "demo")]
 
 from cluster import Cluster, LabError  # noqa: E402
 from netns import Poller, get, wait  # noqa: E402

@@ -22,8 +22,8 @@ GUESTS = 2
 
 def private() -> None:
     """Become the same program in namespaces of its own; does not return."""
-    sys.path.append(str(ROOT / "tests" / "lab"))
-    from elsewhere import PRIVATE
+    sys.path.append(str(ROOT / "tests" / "lab" / "support"))
+    from run_in_guest import PRIVATE
 
     command = ["setpriv", "--pdeathsig", "KILL", "timeout", "-s", "KILL", str(LIMIT)]
     command += ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork"]

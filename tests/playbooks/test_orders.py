@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.module_utils.package import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 
 ROOT = Path(__file__).parents[2]
 SITE, UPGRADE = (yaml.safe_load((ROOT / "playbooks" / f"{name}.yml").read_text()) for name in ("site", "upgrade"))

@@ -17,8 +17,8 @@ from unittest import mock
 
 import pytest
 
-from lvs_agent.parent import messages
-from lvs_agent.peers.quiet import Quiet
+from lvs_agent.ipc import messages
+from lvs_agent.peers.takeover_filter import Quiet
 from lvs_agent.peers_process import directors, nodes_io
 from lvs_agent.plan.peers import Plan
 from lvs_agent.vrrp.events import Startup

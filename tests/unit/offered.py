@@ -24,7 +24,8 @@ _CHOICES = re.compile(r"\{([a-z,]+)\}")
 _VARIABLE = re.compile(r"\b([a-z]+_[a-z_0-9]+) *(?:\| *default|is defined|is not defined)")
 _DECLARED = """
 import json
-from lvs_agent.control import events, metrics
+from lvs_agent.control import events
+from lvs_agent.monitoring import metrics
 named = [each for each in vars(events).values() if isinstance(each, events.Event)]
 print(json.dumps({
     "log": {each.name: [each.identifier, *each.fields] for each in named},

@@ -19,6 +19,10 @@ PROCESSES = {
     "cli",
     "parent",
     "plan",
+    "config",
+    "ipc",
+    "monitoring",
+    "prove",
     "convert",
     "checker_process",
     "vrrp_process",
@@ -36,7 +40,8 @@ IO_FILES = {
     "loop.py",
     "segment_process.py",
     "cli/operate.py",
-    "parent/channel.py",
+    "ipc/channel.py",
+    "ipc/handover_file.py",
     "parent/daemon.py",
     "checker_process/child.py",
     "vrrp_process/child.py",
@@ -96,7 +101,7 @@ def test_packages_never_import_one_another(package: str) -> None:
             if parts[0] != "lvs_agent":
                 continue
             others = set(parts[1:2]) | (set(names) if len(parts) == 1 else set())
-            found += [f"{path.name}:{line}: {other}" for other in others & set(SUBJECTS) - {package}]
+            found += [f"{path.name}:{line}: {other}" for other in others & set(SUBJECTS) - {package, "system"}]
     assert not found
 
 
@@ -131,8 +136,27 @@ def imported_files(path: pathlib.Path) -> Iterator[pathlib.Path]:
 def test_no_files_import_one_another_in_a_circle() -> None:
     files = [*AGENT.rglob("*.py"), *(ROOT / "plugins").rglob("*.py")]
     graph = {path: set(imported_files(path)) for path in files}
-    assert graph[AGENT / "parent" / "daemon.py"] >= {AGENT / "loop.py", AGENT / "parent" / "messages.py"}
+    assert graph[AGENT / "parent" / "daemon.py"] >= {AGENT / "loop.py", AGENT / "ipc" / "messages.py"}
     graphlib.TopologicalSorter(graph).prepare()  # raises CycleError with the files
+
+
+def package_of(path: pathlib.Path, folder: pathlib.Path) -> str:
+    """The entry of the folder that holds this file."""
+    return path.relative_to(folder).parts[0]
+
+
+@pytest.mark.parametrize(
+    "folder",
+    [AGENT, CONF, CONF.parent, ROOT / "plugins" / "plugin_utils"],
+    ids=lambda folder: str(folder.relative_to(ROOT)),
+)
+def test_no_packages_import_one_another_in_a_circle(folder: pathlib.Path) -> None:
+    graph: dict[str, set[str]] = {}
+    for path in folder.rglob("*.py"):
+        others = {package_of(other, folder) for other in imported_files(path) if folder in other.parents}
+        graph.setdefault(package_of(path, folder), set()).update(others - {package_of(path, folder), "__init__.py"})
+    assert any(graph.values())
+    graphlib.TopologicalSorter(graph).prepare()  # raises CycleError with the packages
 
 
 def test_scapy_is_never_in_the_agent() -> None:

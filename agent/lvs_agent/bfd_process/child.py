@@ -7,12 +7,12 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Mapping
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..control.handover import ORPHAN
+from ..ipc import messages
+from ..ipc.child_loop import follow_parent, keep_what_is_made
+from ..ipc.handover_file import ORPHAN
 from ..loop import Loop
-from ..parent import messages
-from ..parent.child_loop import follow_parent, keep_what_is_made
 from ..plan import bfd as plan_bfd
 from ..plan import process as plan_process
 from ..realtime import real_time
@@ -21,7 +21,7 @@ from .sessions import BfdSessions
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..parent.channel import Channel
+    from ..ipc.channel import Channel
 
 
 def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:

@@ -13,19 +13,19 @@ import os
 import time
 from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, List, Optional, Tuple
 
-from ..control import events, journal
+from ..control import events
 from ..link.netlink_io import Netlink, batch
 from ..link.routes_io import Routes
-from ..namespaces_io import inside
 from ..plan import announced
-from ..plan.life import ANNOUNCE_DELAY
-from . import bird_io
+from ..plan.parent import ANNOUNCE_DELAY
+from ..system.namespaces_io import inside
+from . import bird_io, drain_file
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..plan.checks import Service
-    from ..pool import pool_state
+    from ..pool import state
 
 log = logging.getLogger("checker")
 
@@ -59,7 +59,7 @@ class Announcements:
         """Read whether this director is withdrawn. drains: the journal of drains, beside which that is kept."""
         self._path = os.path.join(os.path.dirname(drains), "withdrawn.json")
         try:
-            self.withdrawn = bool(journal.read(self._path))
+            self.withdrawn = bool(drain_file.read(self._path))
         except (OSError, ValueError) as error:
             log.error("%s is not used: %s", self._path, error)
 
@@ -74,7 +74,7 @@ class Announcements:
         self._namespace = namespace
 
     def update(
-        self, services: Iterable[Tuple[Service, pool_state.State]], *, reach: bool, settled: bool, repair: bool = False
+        self, services: Iterable[Tuple[Service, state.State]], *, reach: bool, settled: bool, repair: bool = False
     ) -> None:
         """Bring the routes in line with the pools. reach: IPVS can be accessed; else nothing is served or announced.
         settled: every check has a result. repair: read the kernel's routes even if nothing is to change.
@@ -140,7 +140,7 @@ class Announcements:
         if kind != "announced":
             withdrawn = kind == "withdraw"
             try:
-                journal.write(self._path, [{"since": time.time()}] if withdrawn else [])
+                drain_file.write(self._path, [{"since": time.time()}] if withdrawn else [])
             except OSError as error:
                 return {"ok": False, "error": f"{self._path} cannot be written: {error.strerror}"}
             if withdrawn != self.withdrawn:

@@ -35,29 +35,31 @@ from typing import (
     Union,
 )
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.runnable import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
 
 from .. import realtime
 from ..checks.path_io import Paths
+from ..checks.protocols.track_file import FileCheck
 from ..checks.runner_io import Runner
-from ..checks.track_file import FileCheck
-from ..control import events, handover
+from ..control import events
+from ..ipc import handover_file as handover
+from ..ipc import messages
+from ..ipc.child_loop import follow_parent, keep_what_is_made
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs, load_module
 from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
-from ..parent import messages
-from ..parent.child_loop import follow_parent, keep_what_is_made
-from ..parent.title_io import rename
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
 from ..plan import process as plan_process
 from ..plan import runnable
-from ..pool import pool_events, pool_state
-from ..watched_files_io import read
-from . import happened
+from ..pool import events as pool_events
+from ..pool import state as pool_state
+from ..system.title_io import rename
+from ..system.watched_files_io import read
+from . import snmp_events
 from . import status as checker_status
 from .drains import Back, Drains
 from .kernel_table_io import RECONCILE, KernelTable
@@ -67,13 +69,15 @@ from .notices import Changed, Notices, default_user
 from .sync_daemons import SyncDaemons
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..checks import scheduler
     from ..checks.outcome import Outcome
+    from ..ipc.channel import Channel
+    from ..ipc.events import Happened
     from ..ipvs.table import Entry, Table
-    from ..parent.channel import Channel
-    from ..plan.happened import Happened
     from .announcements_io import Announcements
-    from .presence import Presence
+    from .ha_suspend import Presence
 
 log = logging.getLogger("checker")
 
@@ -313,7 +317,7 @@ class Checker:
         found = ((name, service.awaits) for name, service in self.plan.services.items())
         awaits = {name: addresses for name, addresses in found if addresses}
         if awaits and self.presence is None:
-            from .presence import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it
+            from .ha_suspend import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it
 
             made = Presence(self.loop, lambda names: self.runner.resume(lambda key: key.service in names))
             self.runner.context.suspended = lambda key: key.service in made.resting
@@ -587,7 +591,7 @@ class Checker:
         if self.tell is None:
             return
         state = self.states.get(service.name)
-        told = happened.stop(service, state) if stopping and state else happened.changes(service, state, effects)
+        told = snmp_events.stop(service, state) if stopping and state else snmp_events.changes(service, state, effects)
         for each in told:
             self.tell(each)
 

@@ -12,10 +12,11 @@ import logging
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, Iterator, List, Mapping, Optional, Tuple
 
-from ..control import events, journal
+from ..control import events
 from ..ipvs.connections import QUICK
 from ..ipvs.table import F_SCHED1
-from ..pool import drain, pool_state
+from ..pool import drain, state
+from . import drain_file
 
 if TYPE_CHECKING:
     from ..ipvs.connections import Connection
@@ -54,7 +55,7 @@ class Drains:
         """Load the drains from the journal. An unreadable journal is logged, and overwritten by the next drain."""
         self.path = path
         try:
-            self.drains = drain.load(journal.read(path))
+            self.drains = drain.load(drain_file.read(path))
         except (OSError, ValueError) as error:
             log.error("the journal of drains %s is not used: %s", path, error)
         for each in self.drains:
@@ -79,14 +80,14 @@ class Drains:
         if self.folder is None:
             return frozenset()
         try:
-            files, self._trouble = journal.files(self.folder), ""
+            files, self._trouble = drain_file.files(self.folder), ""
         except OSError as error:
             if str(error) != self._trouble:
                 log.error("the maintenance directory cannot be read: %s", error)
             self._trouble = str(error)
             return self.files  # drained servers stay drained
         if files != self.files:
-            self._hosts = journal.hosts()
+            self._hosts = drain_file.hosts()
         return files
 
     def _set_timer(self) -> None:
@@ -149,7 +150,7 @@ class Drains:
     # requests
 
     def ask(
-        self, words: Tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, pool_state.State]
+        self, words: Tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, state.State]
     ) -> Dict[str, Any]:
         """Drain or undrain a server, and return the answer for the client."""
         kind, address, port, seconds, floor = words
@@ -167,7 +168,7 @@ class Drains:
             if wanted == self.drains:
                 return {"ok": True, "changed": False}
         try:
-            journal.write(self.path, drain.dump(wanted))
+            drain_file.write(self.path, drain.dump(wanted))
         except OSError as error:
             return {"ok": False, "error": f"the journal {self.path} cannot be written: {error.strerror}"}
         log.info(events.DRAIN, asked.text, "drained" if kind == "drain" else "serves again")
@@ -175,12 +176,12 @@ class Drains:
         return {"ok": True, "changed": True}
 
     def _entries_of(
-        self, services: Mapping[str, Service], states: Mapping[str, pool_state.State], now: float
+        self, services: Mapping[str, Service], states: Mapping[str, state.State], now: float
     ) -> Iterator[drain.PoolEntry]:
         for name, service in services.items():
             serving = {
                 entry.server
-                for entry in pool_state.table_entries(service.pool, states[name])
+                for entry in state.table_entries(service.pool, states[name])
                 if entry.weight and not entry.sorry
             }
             for key in service.real_servers:

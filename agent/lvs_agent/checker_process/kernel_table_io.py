@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Callable, List, Optional, Set, Tuple
 from ..control import events
 from ..ipvs.diff import Verb
 from ..ipvs.netlink_io import Ipvs
-from ..namespaces_io import inside
+from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change

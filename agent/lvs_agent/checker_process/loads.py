@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional, Tuple
 
 from ..control import events
 from ..plan.checks import has_agent
-from ..pool import load, pool_state
+from ..pool import state as pool_state
+from ..pool import weights
 
 if TYPE_CHECKING:
     from ..plan.checks import Service
@@ -26,7 +27,7 @@ class Loads:
     """The load of each real server that has an agent, by virtual server and server."""
 
     def __init__(self) -> None:
-        self._known: Dict[Tuple[str, str], load.Load] = {}
+        self._known: Dict[Tuple[str, str], weights.Load] = {}
 
     def resume(
         self, service: Service, state: pool_state.State, shares: Mapping[str, int], now: float
@@ -35,9 +36,9 @@ class Loads:
         for server, share in shares.items():
             if not state.standings[server].up:
                 continue  # then 0 is the weight of a failed server
-            known = load.Load(share, share, heard=now) if share else load.Load(drain=True, heard=now)
+            known = weights.Load(share, share, heard=now) if share else weights.Load(drain=True, heard=now)
             self._known[service.name, server] = known
-            state = pool_state.with_load(state, server, load.Applied(known.applied, known.drain))
+            state = pool_state.with_load(state, server, weights.Applied(known.applied, known.drain))
         return state
 
     def configure(self, services: Mapping[str, Service], before: Mapping[str, Service]) -> None:
@@ -63,18 +64,18 @@ class Loads:
         if following is None:
             return None
         configured = service.pool.by_key[server].weight
-        before = self._known.get((service.name, server), load.Load(heard=now))
+        before = self._known.get((service.name, server), weights.Load(heard=now))
         if not answer or answer.out:  # out: the check's verdict handles it, and the share is kept for later
-            after = load.silent(following, before, now) if not answer else before._replace(heard=now)
+            after = weights.silent(following, before, now) if not answer else before._replace(heard=now)
         else:
-            share = load.WHOLE if answer.share is None else float(answer.share)
+            share = weights.WHOLE if answer.share is None else float(answer.share)
             if answer.weight is not None and configured:
                 share = 100 * answer.weight / configured
             drain = answer.drain or answer.weight == 0
-            after = load.answered(following, before, share, now, drain=drain, most=answer.most)
+            after = weights.answered(following, before, share, now, drain=drain, most=answer.most)
         self._known[service.name, server] = after
-        applied = load.Applied(after.applied, after.drain, after.most)
-        if applied == load.Applied(before.applied, before.drain, before.most):
+        applied = weights.Applied(after.applied, after.drain, after.most)
+        if applied == weights.Applied(before.applied, before.drain, before.most):
             return None
         weight = applied.weight(configured)
         if following.dry_run:
@@ -92,7 +93,7 @@ class Loads:
             return None
         configured = service.pool.by_key[server].weight
         return {
-            "weight": load.Applied(known.applied, known.drain).weight(configured),
+            "weight": weights.Applied(known.applied, known.drain).weight(configured),
             "share": known.applied,
             "moving_to": round(known.share),
             "drained": known.drain,

@@ -13,11 +13,13 @@ import logging
 from dataclasses import astuple
 from typing import TYPE_CHECKING, Callable, Optional
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.stats import Timeouts
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..ipvs.netlink_io import Ipvs
 
 log = logging.getLogger("checker")

@@ -8,12 +8,14 @@ import pwd
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..notify.fifo import Fifo
 from ..notify.scripts import DEFAULT_USER, Job
 from ..plan import mail as plan_mail
-from ..pool import pool_events, pool_state
+from ..pool import events
+from ..pool import state as pool_state
 
 if TYPE_CHECKING:
     from ..notify.mail import Mail
@@ -78,7 +80,7 @@ class Notices:
         for told in self._pipes:
             self._read(told)
 
-    def tell(self, service: Service, effect: pool_events.Effect) -> None:
+    def tell(self, service: Service, effect: events.Effect) -> None:
         """Notify of one change: run the script, write to the FIFOs, send the mail."""
         script = script_of(service, effect)
         if script is not None:
@@ -96,10 +98,10 @@ class Notices:
         service: Service,
         changes: Iterable[Changed],
         state: pool_state.State,
-        effects: Tuple[pool_events.Effect, ...],
+        effects: Tuple[events.Effect, ...],
     ) -> None:
         """Mail the changed checks. state, effects: the pool after these changes, and what changed in it."""
-        moved = {each.server for each in effects if isinstance(each, (pool_events.ServerUp, pool_events.ServerDown))}
+        moved = {each.server for each in effects if isinstance(each, (events.ServerUp, events.ServerDown))}
         for server, check, text, up in changes:
             if self._mail_plan is None or not self._mail_enabled(service, server):
                 continue
@@ -107,9 +109,9 @@ class Notices:
                 alive = state.standings[server].up
                 self._mail(plan_mail.check(self._mail_plan, service.told, server, check, text, up=up, alive=alive))
 
-    def removed(self, service: Service, effects: Tuple[pool_events.Effect, ...], *, stopping: bool) -> None:
+    def removed(self, service: Service, effects: Tuple[events.Effect, ...], *, stopping: bool) -> None:
         """Mail that servers went down because a reload removed them or the daemon stops."""
-        for server in [str(each.server) for each in effects if isinstance(each, pool_events.ServerDown)]:
+        for server in [str(each.server) for each in effects if isinstance(each, events.ServerDown)]:
             if self._mail_plan is not None and self._mail_enabled(service, server):
                 self._mail(plan_mail.removed(self._mail_plan, service.told, server, stopping=stopping))
 
@@ -144,26 +146,26 @@ class Notices:
         return Job((*script.argv, *words), user, group, limit, secure=self._secure, keep=keep)
 
 
-def script_of(service: Service, effect: pool_events.Effect) -> Optional[model.Script]:
+def script_of(service: Service, effect: events.Effect) -> Optional[model.Script]:
     """The script configured for this change, if any."""
-    if isinstance(effect, (pool_events.ServerUp, pool_events.ServerDown)):
+    if isinstance(effect, (events.ServerUp, events.ServerDown)):
         block = service.real_servers.get(str(effect.server))
         if block is None:
             return None
-        return block.notify_up if isinstance(effect, pool_events.ServerUp) else block.notify_down
-    if isinstance(effect, pool_events.QuorumUp):
+        return block.notify_up if isinstance(effect, events.ServerUp) else block.notify_down
+    if isinstance(effect, events.QuorumUp):
         return service.block.quorum_up
-    if isinstance(effect, pool_events.QuorumDown):
+    if isinstance(effect, events.QuorumDown):
         return service.block.quorum_down
     return None
 
 
-def line_of(service: Service, effect: pool_events.Effect) -> Optional[str]:
+def line_of(service: Service, effect: events.Effect) -> Optional[str]:
     """The line for the FIFOs: RS for a server, VS for a quorum."""
-    if isinstance(effect, (pool_events.ServerUp, pool_events.ServerDown)):
-        return f"RS {effect.server} {service.told} {'UP' if isinstance(effect, pool_events.ServerUp) else 'DOWN'}"
-    if isinstance(effect, (pool_events.QuorumUp, pool_events.QuorumDown)):
-        return f"VS {service.told} {'UP' if isinstance(effect, pool_events.QuorumUp) else 'DOWN'}"
+    if isinstance(effect, (events.ServerUp, events.ServerDown)):
+        return f"RS {effect.server} {service.told} {'UP' if isinstance(effect, events.ServerUp) else 'DOWN'}"
+    if isinstance(effect, (events.QuorumUp, events.QuorumDown)):
+        return f"VS {service.told} {'UP' if isinstance(effect, events.QuorumUp) else 'DOWN'}"
     return None
 
 

@@ -8,10 +8,11 @@ import json
 from json.encoder import encode_basestring_ascii as _quoted
 from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, Optional, Tuple
 
-from ..checks.bfd import BfdCheck
-from ..checks.track_file import FileCheck
+from ..checks.protocols.bfd import BfdCheck
+from ..checks.protocols.track_file import FileCheck
 from ..control import events
-from ..pool import pool_events, pool_state
+from ..pool import events as pool_events
+from ..pool import state as pool_state
 
 if TYPE_CHECKING:
     from ..checks.scheduler import State

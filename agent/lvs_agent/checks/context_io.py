@@ -8,12 +8,12 @@ import errno
 import logging
 from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Optional
 
-from ..watched_files_io import Texts
+from ..system.watched_files_io import Texts
 from .connecting_io import Connecting
 from .outcome import Conversation, Outcome
 from .path_io import Paths
+from .protocols.tcp import ACCEPTED
 from .scheduler import State
-from .tcp import ACCEPTED
 
 if TYPE_CHECKING:
     import ssl

@@ -13,7 +13,7 @@ import sys
 from typing import TYPE_CHECKING, List
 
 from .endpoint import Endpoint
-from .http import HttpConversation, Url, request
+from .protocols.http import HttpConversation, Url, request
 from .stream_io import once
 from .tls_io import TlsConversation, context
 from .tls_settings import Tls

@@ -6,32 +6,32 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Callable, Dict, Iterator, Mapping, Optional, Tuple, Type, Union, get_args
 
-from .agent import AgentCheck
 from .agent_io import AgentTask
-from .bfd import BfdCheck, BfdTask
 from .context_io import Context, Key, Told
 from .datagram_io import DatagramTask
-from .dns import DnsCheck
 from .file_io import FileTask
-from .ftp import FtpCheck
-from .http import HttpCheck
-from .ldap import LdapCheck
-from .mail import ImapCheck, PopCheck
-from .misc import MiscCheck
-from .mysql import MysqlCheck
-from .nntp import NntpCheck
-from .pgsql import PgsqlCheck
-from .ping import PingCheck
-from .radius import RadiusCheck
+from .protocols.bfd import BfdCheck, BfdTask
+from .protocols.dns import DnsCheck
+from .protocols.ftp import FtpCheck
+from .protocols.http import HttpCheck
+from .protocols.ldap import LdapCheck
+from .protocols.load_agent import AgentCheck
+from .protocols.mail import ImapCheck, PopCheck
+from .protocols.misc import MiscCheck
+from .protocols.mysql import MysqlCheck
+from .protocols.nntp import NntpCheck
+from .protocols.pgsql import PgsqlCheck
+from .protocols.ping import PingCheck
+from .protocols.radius import RadiusCheck
+from .protocols.simpletcp import SimpletcpCheck
+from .protocols.sip import SipCheck, SipStreamCheck
+from .protocols.smtp import SmtpCheck
+from .protocols.tcp import TcpCheck
+from .protocols.track_file import FileCheck
+from .protocols.udp import UdpCheck
 from .scheduler import Schedule, State, begin, carry_over
 from .script_io import ScriptTask
-from .simpletcp import SimpletcpCheck
-from .sip import SipCheck, SipStreamCheck
-from .smtp import SmtpCheck
 from .stream_io import StreamTask
-from .tcp import TcpCheck
-from .track_file import FileCheck
-from .udp import UdpCheck
 
 if TYPE_CHECKING:
     from ..loop import Loop

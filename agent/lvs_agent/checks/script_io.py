@@ -10,9 +10,9 @@ import signal
 import subprocess
 from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional
 
-from ..run_as import run_as
-from .misc import TERM_PATIENCE
+from ..system.run_as import run_as
 from .outcome import Outcome
+from .protocols.misc import TERM_PATIENCE
 from .task import Task
 
 if TYPE_CHECKING:

@@ -12,11 +12,11 @@ import socket
 from typing import TYPE_CHECKING, Any, Optional
 
 from ..text import octets
-from .http import HttpCheck
 from .outcome import Conversation, Outcome
 from .path_io import Paths
+from .protocols.http import HttpCheck
+from .protocols.tcp import CONNECTED, TcpCheck
 from .task import Task
-from .tcp import CONNECTED, TcpCheck
 
 if TYPE_CHECKING:
     from .context_io import Context, Key

@@ -11,8 +11,8 @@ import math
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
+from .protocols.tcp import CONNECTED
 from .scheduler import Schedule, State, judge, put_off
-from .tcp import CONNECTED
 
 if TYPE_CHECKING:
     from .context_io import Context, Key

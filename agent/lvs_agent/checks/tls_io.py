@@ -12,8 +12,8 @@ import ssl
 import time
 from typing import TYPE_CHECKING, Optional
 
-from .http import HttpConversation
 from .outcome import Conversation, Outcome, Step
+from .protocols.http import HttpConversation
 
 if TYPE_CHECKING:
     from .tls_settings import Tls

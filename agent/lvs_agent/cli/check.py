@@ -8,7 +8,7 @@ import os
 import sys
 from typing import Any, List, Optional, Sequence
 
-from ..reading import Config, Unreadable, cluster, load
+from ..config.load import Config, Unreadable, cluster, load
 from .parser import parser
 
 OK, WARNED, ERRORS, UNREADABLE = 0, 1, 2, 3

@@ -26,7 +26,7 @@ def diff(arguments: List[str]) -> int:
     if config.errors:
         print_findings(config, "text")
         return ERRORS
-    from ..checker_process.preview import Running, changes, kernel_table  # noqa: PLC0415 - for diff alone
+    from ..plan.table_diff import Running, changes, kernel_table  # noqa: PLC0415 - for diff alone
 
     try:
         have = kernel_table()

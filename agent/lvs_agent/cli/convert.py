@@ -71,9 +71,9 @@ def _checks(files: List[Tuple[str, str]], *, keepalived: bool) -> int:
 
 def _prove(found: Conversion, node: str) -> int:
     """Print the changes that the result would make to the kernel's table; status 0 if there are none."""
-    from ..checker_process.preview import Running, changes, kernel_table  # noqa: PLC0415 - only a proof needs it
     from ..ipvs.save import service_name  # noqa: PLC0415 - as above
     from ..plan import checks as plan_checks  # noqa: PLC0415 - as above
+    from ..plan.table_diff import Running, changes, kernel_table  # noqa: PLC0415 - only a proof needs it
 
     document = found.file(node).document
     try:

@@ -6,9 +6,8 @@ from __future__ import annotations
 
 from typing import List, NamedTuple, Optional, Sequence, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..checker_process.once import once
 from ..convert import ldirectord
 from ..convert.conversion import convert, format_of
 from ..convert.names_io import HERE
@@ -16,6 +15,7 @@ from ..convert.old_checks import questions
 from ..convert.old_checks_io import ask_all
 from ..convert.source import Source
 from ..plan import checks as plan_checks
+from ..prove.run_once import once
 
 
 class Compared(NamedTuple):

@@ -11,7 +11,7 @@ import tempfile
 from typing import List
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain as catalogue
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, layout, mapping, suggest, write
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, formatter, mapping, suggest, write
 
 from ..text import octets
 from .output import data
@@ -46,14 +46,14 @@ def fmt(arguments: List[str]) -> int:
     options = p.parse_args(arguments)
     try:
         text = files_io.read_text(options.file)
-        laid = layout.fmt(text, options.file)
+        laid = formatter.fmt(text, options.file)
         if options.check:
             return 0 if laid == text else 1
         if not options.write:
             data(laid)
         elif laid != text:
             _replace(options.file, laid)
-    except layout.CannotFormat as error:
+    except formatter.CannotFormat as error:
         print(f"lvs-agent: {options.file}: left as it is: {error}", file=sys.stderr)
         return 2
     except OSError as error:

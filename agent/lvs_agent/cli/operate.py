@@ -104,17 +104,17 @@ def _period(text: str) -> float:
 
 
 def _screen(document: Mapping[str, Any]) -> str:
-    from ..control import screen  # noqa: PLC0415 - status alone needs it
+    from . import status_text  # noqa: PLC0415 - status alone needs it
 
-    return screen.render(printable_within(document), colour=sys.stdout.isatty() and "NO_COLOR" not in os.environ)
+    return status_text.render(printable_within(document), colour=sys.stdout.isatty() and "NO_COLOR" not in os.environ)
 
 
 def _watch(path: str, seconds: float, *, as_json: bool) -> int:
     """Repeat the status until ^C; wait for an agent that does not answer."""
-    from ..control import screen  # noqa: PLC0415 - as in _screen
+    from . import status_text  # noqa: PLC0415 - as in _screen
 
     drawn = sys.stdout.isatty() and not as_json
-    print(screen.CLEAR if drawn else "", end="")
+    print(status_text.CLEAR if drawn else "", end="")
     try:
         while True:
             now = time.strftime("%H:%M:%S")
@@ -129,14 +129,14 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
 
                 size = shutil.get_terminal_size()
                 heading = f"{now}  every {seconds:g} s, ^C ends it"
-                print(screen.framed(text, heading, size.lines, size.columns), end="", flush=True)
+                print(status_text.framed(text, heading, size.lines, size.columns), end="", flush=True)
             else:
                 print(text if as_json else f"{now}\n{text}\n", flush=True)
             time.sleep(seconds)
     except KeyboardInterrupt:
         return DONE
     finally:
-        print(screen.RESTORE if drawn else "", end="", flush=True)
+        print(status_text.RESTORE if drawn else "", end="", flush=True)
 
 
 def reload(kind: str, arguments: List[str]) -> int:

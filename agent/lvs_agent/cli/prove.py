@@ -10,8 +10,8 @@ import os
 import sys
 from typing import Any, Dict, List, Sequence
 
-from ..checker_process.prove import Proof, described, mended, prove
-from ..reading import Unreadable, load
+from ..config.load import Unreadable, load
+from ..prove.checks_can_fail import Proof, described, mended, prove
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, List
 
 from ..checker_process import child as checker_child
-from ..control import handover
+from ..ipc import handover_file
 from ..parent import engines_io as engines
 from ..vrrp_process import child as vrrp_child
 from ..vrrp_process import static_objects
@@ -37,11 +37,11 @@ def release(document: model.Document, socket_path: str) -> str:
         engines.place(socket_path, engines.Identity(engines.namespace()), fixed=True)
     except engines.Runs as error:
         return f"nothing is taken away: {error}"
-    path = handover.path_of(socket_path)
-    if not handover.serves("checker", path):
-        checker_child.release(handover.told("checker", path))
-    if handover.serves("vrrp", path):
+    path = handover_file.path_of(socket_path)
+    if not handover_file.serves("checker", path):
+        checker_child.release(handover_file.told("checker", path))
+    if handover_file.serves("vrrp", path):
         return "a process of the agent serves on and gives its addresses back itself"
     vrrp_child.release(document)
-    static_objects.restore(handover.told("vrrp", path))
+    static_objects.restore(handover_file.told("vrrp", path))
     return "nothing of it is left on this host"

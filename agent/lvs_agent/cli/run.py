@@ -12,8 +12,8 @@ import sys
 from typing import TYPE_CHECKING, List, Optional
 
 from .. import KEEPALIVED_VERSION, __version__
-from ..parent.signal_numbers import SIGNALS
-from .run_options import GENHASH, OptionError, parse, split
+from ..parent.run_options import GENHASH, OptionError, parse, split
+from ..system.signal_numbers import SIGNALS
 
 if TYPE_CHECKING:
     from types import SimpleNamespace
@@ -65,7 +65,8 @@ def _serve(options: SimpleNamespace) -> int:
 
     lazy_dataclasses.install()
 
-    from ..control import handover, logs, unix  # noqa: PLC0415
+    from ..control import logs, unix  # noqa: PLC0415
+    from ..ipc import handover_file  # noqa: PLC0415
     from ..parent.start import REFUSED, UNREADABLE, serve  # noqa: PLC0415
 
     if options.umask is not None:
@@ -78,9 +79,9 @@ def _serve(options: SimpleNamespace) -> int:
     )
     status = serve(options)
     if status in (REFUSED, UNREADABLE):
-        from .. import prepared_table_io  # noqa: PLC0415
+        from ..config import prepared_table_io  # noqa: PLC0415
 
-        prepared_table_io.take_back(handover.path_of(options.socket or unix.PATH))
+        prepared_table_io.take_back(handover_file.path_of(options.socket or unix.PATH))
     return status
 
 

@@ -11,10 +11,10 @@ import sys
 from ipaddress import ip_network
 from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
+from ..config.load import Unreadable, load
 from ..control.requests import drain_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
-from ..reading import Unreadable, load
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3

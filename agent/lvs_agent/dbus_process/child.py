@@ -13,21 +13,21 @@ from jeepney.bus_messages import DBus
 from jeepney.low_level import HeaderFields, MessageFlag, MessageType, Parser
 from jeepney.wrappers import new_method_return
 
-from ..control import lasting
+from ..control import reconnecting
+from ..ipc import messages
+from ..ipc.child_loop import follow_parent
+from ..ipc.events import InstanceMoved
 from ..loop import Loop
-from ..parent import messages
-from ..parent.child_loop import follow_parent
 from ..plan import dbus as plan_dbus
 from ..plan import runnable
-from ..plan.happened import InstanceMoved
 from . import objects
 from .bus_io import connect, machine
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..parent.channel import Channel
-    from ..plan.happened import Happened
+    from ..ipc.channel import Channel
+    from ..ipc.events import Happened
 
 log = logging.getLogger("lvs-agent")
 
@@ -66,7 +66,7 @@ class Service:
 
     def __init__(self, loop: Loop, tell: messages.Send) -> None:
         self._tell = tell
-        self._connection = lasting.Connection(loop, "D-Bus", connect, self._connected, self._take, self._lost)
+        self._connection = reconnecting.Connection(loop, "D-Bus", connect, self._connected, self._take, self._lost)
         self._there = objects.Objects("", {})
         self._name = ""
         self._states: Dict[str, str] = {}

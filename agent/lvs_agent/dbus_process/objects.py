@@ -11,7 +11,7 @@ import re
 from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Tuple, Union
 from xml.sax.saxutils import quoteattr
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from jeepney.low_level import HeaderFields
 from jeepney.wrappers import DBusAddress, new_error, new_method_return, new_signal
 

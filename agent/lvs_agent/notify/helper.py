@@ -25,8 +25,8 @@ from collections import deque
 from dataclasses import dataclass
 from typing import Any, Callable, Deque, Dict, List, Mapping, Optional, Tuple
 
-from ..parent.signal_numbers import REPORTS
-from ..run_as import run_as
+from ..system.run_as import run_as
+from ..system.signal_numbers import REPORTS
 from .mail import Mail, Outbox
 
 log = logging.getLogger("lvs-agent")

@@ -7,11 +7,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
 
-from ..plan.life import Life
+from ..plan.parent import Life
 
 if TYPE_CHECKING:
+    from ..config.load import Config
     from ..plan.checks import Service
-    from ..reading import Config
     from .child import ChildKind
 
 

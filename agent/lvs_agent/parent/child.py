@@ -15,11 +15,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, List, Mapping, Optional, Tuple, Type
 
 from ..control import events
-from . import signal_numbers as signums
-from .channel import Channel, pair
-from .messages import Fact, Message, Send, Stop
+from ..ipc.channel import Channel, pair
+from ..ipc.messages import Fact, Message, Send, Stop
+from ..system import signal_numbers as signums
+from ..system.title_io import rename
 from .respawn import Respawn
-from .title_io import rename
 
 if TYPE_CHECKING:
     from ..loop import Loop

@@ -11,21 +11,21 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Callable, Mapping, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..checker_process import child as checker_child
+from ..ipc import messages as m
 from ..plan import dbus as plan_dbus
+from ..plan import monitoring as plan_snmp
 from ..plan import peers as plan_peers
-from ..plan import snmp as plan_snmp
-from ..plan.life import VRRP_PARTS
-from . import messages as m
+from ..plan.parent import VRRP_PARTS
 from .child import ChildKind
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ..ipc.channel import Channel
     from ..plan.checks import Plan
-    from .channel import Channel
     from .options import Options
 
 

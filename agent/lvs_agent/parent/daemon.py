@@ -4,7 +4,7 @@
 
 The parent reads and validates the file, forks the children, restarts them when they die, passes reloads on to them,
 answers on the control socket, and notifies the service manager. It sets no addresses and no IPVS table itself. If it is
-killed, the children stop gracefully unless a new parent takes over in time (control/handover.py).
+killed, the children stop gracefully unless a new parent takes over in time (ipc/handover_file.py).
 
 Signals are keepalived's: HUP reloads, TERM and INT stop; the signals for data, statistics and JSON write the status.
 """
@@ -21,25 +21,27 @@ import time
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional
 
 from .. import __version__
-from ..control import events, files, requests, systemd, unix
-from ..control.exposition import Listener
-from ..control.handover import CLAIM, path_of
+from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile
+from ..ipc import messages
+from ..ipc.handover_file import CLAIM, path_of
 from ..loop import Loop
-from ..plan.life import Life
-from . import life_io, messages, observers, watchdog
-from . import signal_numbers as signums
+from ..monitoring.dumps.files_io import Dumps
+from ..monitoring.http_io import Listener
+from ..plan.parent import Life
+from ..system import pid_files, systemd_io
+from ..system import signal_numbers as signums
+from ..system.title_io import Title, rename
+from . import observers, settings_io, watchdog
 from . import status as parent_status
 from .child import Child, ChildKind, tell_bug
-from .dumps_io import Dumps
 from .handover import Handover
 from .relay import Relay
 from .supervisor import Hooks, Supervisor
-from .title_io import Title, rename
 
 if TYPE_CHECKING:
+    from ..config.load import Config
     from ..control.client import Answer
-    from ..reading import Config
     from .callbacks import Callbacks
     from .options import Options
 
@@ -86,7 +88,7 @@ class Parent:
         )
         self.supervisor = Supervisor(self.loop, options, self.children, self.handover, hooks, facts)
         self.life, self.title = callbacks.life(config.document), Title()
-        self.timetable = life_io.Timetable(self.loop, self.reload)
+        self.timetable = settings_io.Timetable(self.loop, self.reload)
         self._restarting = False
         self._socket_error = ""  # why there is no control socket, '' if there is one
 
@@ -101,17 +103,17 @@ class Parent:
         """Serve until told to stop."""
         self._show_name()
         self._watch_signals()
-        files.write_pid(self.options.pid_file, os.getpid())
+        pid_files.write_pid(self.options.pid_file, os.getpid())
         self._maintain_socket(0.0)
         self.handover.read()
         if not self.handover.succeeds:  # a restart is no start for the clients
-            life_io.run("startup_script", self.life.startup, self.life.startup_limit, self.options.scripts_umask)
+            settings_io.run("startup_script", self.life.startup, self.life.startup_limit, self.options.scripts_umask)
         self.timetable.configure(self.life)
         gc.freeze()  # so that the garbage collector writes to no pages that the children share
         self._apply_roles()
         gc.enable()
         self.handover.end_idle()
-        period = systemd.watchdog_period()
+        period = systemd_io.watchdog_period()
         if period is not None:
             watchdog.start(self.loop, self.children.values(), period)
         self._turn()
@@ -125,9 +127,9 @@ class Parent:
             self.options.pid_file,
             *self.options.child_pid_files.values(),
         ):
-            files.remove(path)
+            pid_files.remove(path)
         self.handover.write_kept(self.options.keep)
-        life_io.run("shutdown_script", self.life.shutdown, self.life.shutdown_limit, self.options.scripts_umask)
+        settings_io.run("shutdown_script", self.life.shutdown, self.life.shutdown_limit, self.options.scripts_umask)
         log.info("stopped")
         return 0
 
@@ -174,7 +176,7 @@ class Parent:
         if self.stopping or not all(c.ready for c in self.children.values() if c.wanted and not c.kind.observes):
             return
         names = ", ".join(c.name for c in self.children.values() if c.wanted) or "nothing to run in this file"
-        systemd.notify("READY=1", f"STATUS=serving: {names}")
+        systemd_io.notify("READY=1", f"STATUS=serving: {names}")
 
     def _on_message(self, child: Child, message: messages.Message) -> None:
         if isinstance(message, messages.Ready):
@@ -262,7 +264,7 @@ class Parent:
         if self.stopping:
             return
         self.stopping = True
-        systemd.notify("STOPPING=1")
+        systemd_io.notify("STOPPING=1")
         has_addresses = any(child.pid for child in self.children.values() if child.kind.advertises)
         self._stop_children(lambda kind: not (kind.observes or (kind.fills_table and has_addresses)))
         self._reap()
@@ -289,10 +291,10 @@ class Parent:
 
     def reload(self) -> List[str]:
         """Read the file again and return the findings as text. A file with errors changes nothing."""
-        systemd.notify("RELOADING=1", f"MONOTONIC_USEC={time.clock_gettime_ns(time.CLOCK_MONOTONIC) // 1000}")
-        with life_io.reading(self.life):
+        systemd_io.notify("RELOADING=1", f"MONOTONIC_USEC={time.clock_gettime_ns(time.CLOCK_MONOTONIC) // 1000}")
+        with settings_io.reading(self.life):
             config = self._reread().at_reload(self.config)
-        life_io.report(self.life, config.rendered)
+        settings_io.report(self.life, config.rendered)
         if config.errors:
             self.reloads["refused"] += 1
             self.last_refusal = config.rendered
@@ -375,8 +377,7 @@ class Parent:
         def told(answer: str) -> None:
             status = json.loads(answer)
             document = self.config.document
-            from ..control import metrics  # noqa: PLC0415 - few files enable them
-            from . import exporter_metrics  # noqa: PLC0415
+            from ..monitoring import exporter_metrics, metrics  # noqa: PLC0415 - few files enable them
 
             cluster = self._callbacks.add_traffic(document, status)
             take(metrics.render(status, cluster) + exporter_metrics.render(document, status, cluster))

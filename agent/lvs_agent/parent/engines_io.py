@@ -16,9 +16,10 @@ import struct
 import time
 from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
 
-from ..cli.run_options import OptionError, split
-from ..control import handover, unix
+from ..control import unix
+from ..ipc import handover_file
 from ..text import octets
+from .run_options import OptionError, split
 
 _FLOCK = struct.Struct("hhqqi4x")
 """struct flock (fcntl(2)): type, whence, start, length, pid; with 64-bit offsets."""
@@ -78,7 +79,7 @@ def place(socket_path: str, identity: Identity, *, fixed: bool = False) -> str:
     """
     folder, name = os.path.split(socket_path)
     own = os.path.join(folder, identity.name or f"net-{identity.namespace}", name)
-    if not fixed and os.path.exists(handover.path_of(own)):
+    if not fixed and os.path.exists(handover_file.path_of(own)):
         socket_path = own  # the path before a restart
     other, theirs = agent(socket_path, identity)
     if not other:

@@ -10,8 +10,8 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Callable, Collection, Dict, Mapping, Optional
 
-from ..control import handover
-from .messages import Begin
+from ..ipc import handover_file
+from ..ipc.messages import Begin
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -29,19 +29,19 @@ class Handover:
     def __init__(self, loop: Loop, path: str, children: Mapping[str, Child], sha256: Callable[[], str]) -> None:
         """sha256: gives the digest of the file that is served."""
         self._loop, self.path, self._children, self._sha256 = loop, path, children, sha256
-        self._orphans: Dict[str, handover.Orphan] = {}
+        self._orphans: Dict[str, handover_file.Orphan] = {}
         """Children of the previous parent that serve until ours start."""
         self._left: Dict[str, str] = {}
         """The last report of its checker, even if that has ended: its services and the settings it changed."""
-        self._advertises: Optional[handover.Orphan] = None
+        self._advertises: Optional[handover_file.Orphan] = None
         """The old VRRP process, which is ended when ours is ready."""
 
     def read(self) -> None:
         """Read the previous parent's handover file."""
-        self._orphans = handover.read(self.path, self._sha256())
+        self._orphans = handover_file.read(self.path, self._sha256())
         for child in self._children.values():
             if child.kind.fills_table:
-                self._left = handover.told(child.name, self.path)
+                self._left = handover_file.told(child.name, self.path)
 
     @property
     def succeeds(self) -> bool:
@@ -52,7 +52,7 @@ class Handover:
         """End the old children that the new file does not need."""
         for name, orphan in self._orphans.items():
             log.info("the %s process %d of the agent before this one has nothing to do in this file", name, orphan.pid)
-            handover.end(orphan, keep=False)
+            handover_file.end(orphan, keep=False)
         self._orphans = {}
 
     def take_over_from(self, kind: ChildKind) -> Dict[str, str]:
@@ -95,22 +95,22 @@ class Handover:
         serving = dict(self._orphans)
         for each in self._children.values():
             if each.pid:
-                serving[each.name] = handover.Orphan(each.pid, handover.born(each.pid), each.states)
+                serving[each.name] = handover_file.Orphan(each.pid, handover_file.born(each.pid), each.states)
         self._write(serving)
 
     def write_kept(self, keep: Collection[str]) -> None:
         """Write what a stop leaves in the kernel (-I, -V), so that the next agent recognises it as its own."""
         children = self._children
         if keep:
-            self._write({name: handover.Orphan(0, -1, children[name].states) for name in keep if name in children})
+            self._write({name: handover_file.Orphan(0, -1, children[name].states) for name in keep if name in children})
 
-    def _write(self, children: Dict[str, handover.Orphan]) -> None:
+    def _write(self, children: Dict[str, handover_file.Orphan]) -> None:
         try:
-            handover.write(self.path, self._sha256(), children)
+            handover_file.write(self.path, self._sha256(), children)
         except OSError as error:
             log.warning("cannot write %s: %s; a restart will not be without a gap", self.path, error.strerror)
 
 
-def _end(name: str, orphan: handover.Orphan, *, keep: bool) -> None:
+def _end(name: str, orphan: handover_file.Orphan, *, keep: bool) -> None:
     log.info("the %s process %d of the agent before this one is succeeded", name, orphan.pid)
-    handover.end(orphan, keep=keep)
+    handover_file.end(orphan, keep=keep)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Dict, Iterable, List, Optional
 
 if TYPE_CHECKING:
-    from ..control.exposition import Listener
+    from ..monitoring.http_io import Listener
     from .child import Child
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable, Dict, Optional, Tuple
 
-from .messages import Request, Send
+from ..ipc.messages import Request, Send
 
 Answer = Callable[[Dict[str, Any]], None]
 

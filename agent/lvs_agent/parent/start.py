@@ -11,18 +11,22 @@ import sys
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from .. import __version__, namespaces_io, prepared_table, prepared_table_io
+from .. import __version__
 from ..checker_process import notices as checker_notices
-from ..checker_process import preview, traffic, traffic_io
-from ..control import handover, unix
-from ..plan import life, runnable
+from ..config import prepared_table, prepared_table_io
+from ..config import trial_plans as planning
+from ..config.load import Config, Unreadable, load
+from ..control import unix
+from ..ipc import handover_file
+from ..monitoring import traffic, traffic_io
+from ..plan import parent as life
 from ..plan import process as plan_process
-from ..plan import whole as planning
-from ..reading import Config, Unreadable, load
-from . import children, life_io
+from ..plan import runnable, table_diff
+from ..system import namespaces_io
+from . import children, settings_io
 from . import engines_io as engines
 from .callbacks import Callbacks
 from .daemon import BECOME, Parent
@@ -53,7 +57,9 @@ def serve(options: SimpleNamespace) -> int:
         path = getattr(options, name)
         if path:
             setattr(options, name, os.path.abspath(path))
-    handover.claim(handover.path_of(options.socket or unix.PATH))  # first: reading may take longer than orphans wait
+    handover_file.claim(
+        handover_file.path_of(options.socket or unix.PATH)
+    )  # first: reading may take longer than orphans wait
     cache, planner = Cache(), _Planner()
     show = _dump if options.dump_conf else _dump_nothing
     gc.disable()  # until the parent serves: objects made now are kept, and collecting would double the time
@@ -76,7 +82,7 @@ def serve(options: SimpleNamespace) -> int:
     keep = {
         name for name, kept in (("vrrp", options.dont_release_vrrp), ("checker", options.dont_release_ipvs)) if kept
     }
-    chosen = life_io.with_pid_files(life.plan(config.document), _daemon_options(options, frozenset(keep)))
+    chosen = settings_io.with_pid_files(life.plan(config.document), _daemon_options(options, frozenset(keep)))
     if mask is None and options.umask is None:
         chosen = replace(chosen, scripts_umask=SCRIPTS_UMASK)
     try:
@@ -152,7 +158,7 @@ def _callbacks(chosen: Options, planner: _Planner) -> Callbacks:
     return Callbacks(
         kinds=children.kinds(chosen, lambda: planner.last),
         sweep=_release,
-        places=preview.places,
+        places=table_diff.places,
         metrics=_metrics,
         services=services,
         add_traffic=add,
@@ -170,7 +176,10 @@ def _preparing(identity: str, chosen: Options, planner: _Planner) -> Callable[[C
             return
         inputs = {**config.inputs, f"{prepared_table.IDLE}{chosen.journal}": ""}
         made = prepared_table.prepare(config.document, planned, inputs)
-        path, left = prepared_table_io.path_of(os.path.dirname(chosen.journal)), handover.path_of(chosen.socket_path)
+        path, left = (
+            prepared_table_io.path_of(os.path.dirname(chosen.journal)),
+            handover_file.path_of(chosen.socket_path),
+        )
         if made is not None:
             asked, report, batches = made
             try:
@@ -245,7 +254,7 @@ def _with_paths(options: Options, document: model.Document, *, fixed: bool) -> O
     patience = engines.LEAVING if "NOTIFY_SOCKET" in os.environ else 0.0
     path = engines.patiently(look, patience)
     if path == options.socket_path:  # of several agents, the one at the default path is the host's main one
-        return options if fixed else life_io.usual_pid_files(options)
+        return options if fixed else settings_io.usual_pid_files(options)
     log.info("another agent serves beside this one, whose control socket is %s", path)
     return options.at(os.path.dirname(path), path)
 

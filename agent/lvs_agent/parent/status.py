@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Set
 
 from .. import __file__ as package
 from .. import __version__
-from .messages import AskStatusPart
+from ..ipc.messages import AskStatusPart
 
 if TYPE_CHECKING:
     from ..loop import Loop

@@ -11,8 +11,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Optional
 
-from ..control import events, files
-from . import messages
+from ..control import events
+from ..ipc import messages
+from ..system import pid_files
 from .child import tell_bug
 from .respawn import FREE, after_death
 
@@ -93,7 +94,7 @@ class Supervisor:
         self._publish_states(child, send=False)
         if document is not wanted:
             child.reload(wanted)
-        files.write_pid(self._options.child_pid_files.get(child.name), child.pid)
+        pid_files.write_pid(self._options.child_pid_files.get(child.name), child.pid)
         self._handover.write_handover()
         log.info(events.CHILD_STARTED, child.name, child.pid)
 

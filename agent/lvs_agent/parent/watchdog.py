@@ -7,8 +7,8 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Collection
 
-from ..control import systemd
-from .messages import Ping
+from ..ipc.messages import Ping
+from ..system import systemd_io
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -24,7 +24,7 @@ def start(loop: Loop, children: Collection[Child], period: float) -> None:
         served = [c for c in children if not c.kind.observes and c.channel is not None]
         channels = [c.channel for c in served if c.channel is not None and c.ready]
         if all(channel.alive for channel in channels):
-            systemd.notify("WATCHDOG=1")
+            systemd_io.notify("WATCHDOG=1")
         else:
             late = [c.name for c in served if c.channel is not None and not c.channel.alive]
             log.error("no sign of life from: %s", ", ".join(late))

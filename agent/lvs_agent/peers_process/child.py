@@ -7,15 +7,15 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any, Mapping
 
+from ..ipc import messages
+from ..ipc.child_loop import follow_parent
 from ..loop import Loop
-from ..parent import messages
-from ..parent.child_loop import follow_parent
 from ..plan import peers as plan_peers
 from . import status
 from .directors import Directors
 
 if TYPE_CHECKING:
-    from ..parent.channel import Channel
+    from ..ipc.channel import Channel
 
 log = logging.getLogger("peers")
 

@@ -15,13 +15,13 @@ import os
 from dataclasses import replace
 from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, List, Mapping, Optional, Tuple
 
-from ..parent import messages
+from ..ipc import messages
 from ..peers import reach, returning, two_masters
-from ..peers.quiet import Quiet
-from ..peers.quiet_io import Rules
 from ..peers.returning import Peer, Said
 from ..peers.session import NAME
 from ..peers.stream_io import Caller, Listener, Stream
+from ..peers.takeover_filter import Quiet
+from ..peers.takeover_filter_io import Rules
 from . import samples
 from .exchange import Exchange, Taken
 from .nodes_io import Nodes

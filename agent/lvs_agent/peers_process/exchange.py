@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Dict, List, Optional,
 
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
-from ..namespaces_io import inside
-from .handing_io import Giver, Taker
+from ..system.namespaces_io import inside
+from .transfer_io import Giver, Taker
 
 if TYPE_CHECKING:
     from ..ipvs.stats import Daemon

@@ -11,7 +11,7 @@ import socket
 from typing import TYPE_CHECKING, Dict, Tuple
 
 from ..checks.endpoint import Endpoint
-from ..checks.ping import PingCheck
+from ..checks.protocols.ping import PingCheck
 
 if TYPE_CHECKING:
     from ..checks.exchange import Exchange

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Callable, Iterator, List, Optional, Set, 
 
 from ..ipvs import connections, transfer
 from . import slices
-from .handing_io import listed
+from .transfer_io import listed
 
 if TYPE_CHECKING:
     from ..loop import Loop

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, Iterator, List, Map
 from ..link.state import Hop, Route
 
 if TYPE_CHECKING:
-    from ..pool import pool_state
+    from ..pool import state as pool_state
     from .checks import Service
 
 PREFERRED, LAST_RESORT = 100, 200

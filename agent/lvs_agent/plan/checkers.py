@@ -8,24 +8,25 @@ import functools
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
-from ..checks import track_file
-from ..checks.agent import AgentCheck
-from ..checks.bfd import BfdCheck
-from ..checks.dns import DnsCheck, question
 from ..checks.endpoint import Endpoint
-from ..checks.http import HttpCheck, Url
-from ..checks.match import Match
-from ..checks.misc import MiscCheck
-from ..checks.ping import PingCheck
+from ..checks.protocols import track_file
+from ..checks.protocols.bfd import BfdCheck
+from ..checks.protocols.dns import DnsCheck, question
+from ..checks.protocols.http import HttpCheck, Url
+from ..checks.protocols.load_agent import AgentCheck
+from ..checks.protocols.match import Match
+from ..checks.protocols.misc import MiscCheck
+from ..checks.protocols.ping import PingCheck
+from ..checks.protocols.smtp import SmtpCheck
+from ..checks.protocols.tcp import TcpCheck
+from ..checks.protocols.track_file import FileCheck
+from ..checks.protocols.udp import PAYLOAD, UdpCheck
 from ..checks.scheduler import Schedule
-from ..checks.smtp import SmtpCheck
-from ..checks.tcp import TcpCheck
 from ..checks.tls_settings import Tls
-from ..checks.track_file import FileCheck
-from ..checks.udp import PAYLOAD, UdpCheck
 
 if TYPE_CHECKING:
     from ..checks.runner_io import Check

@@ -26,17 +26,20 @@ from typing import (
     Tuple,
 )
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs import table as ipvs
-from ..pool import load, pool_state
+from ..pool import state as pool_state
+from ..pool import weights
 from . import paths as plan_paths
 from .checkers import HOLD, CheckKey, Real, checks_of, undone
 from .real_servers import with_shared
 from .services import forwarding, kernel_services, mark_family
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
 
@@ -313,16 +316,16 @@ def _service(
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 
 
-def _following(block: model.VirtualServer) -> Optional[load.Following]:
+def _following(block: model.VirtualServer) -> Optional[weights.Following]:
     """How weights follow the load agents; None if the block has none."""
     if block.agent_check is None and all(real.agent_check is None for real in block.real_servers):
         return None
-    known = load.Following()
+    known = weights.Following()
 
     def said(value: Optional[int], default: int) -> int:
         return default if value is None else value
 
-    return load.Following(
+    return weights.Following(
         said(block.agent_damping, known.damping),
         said(block.agent_step, known.step),
         said(block.agent_floor, known.floor),

@@ -11,11 +11,14 @@ from __future__ import annotations
 import itertools
 from dataclasses import dataclass, replace
 from ipaddress import ip_interface
-from typing import Dict, Iterable, Iterator, Mapping, Optional, Set, Tuple
+from typing import TYPE_CHECKING, Dict, Iterable, Iterator, Mapping, Optional, Set, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.state import IPVLAN_BRIDGE, IPVLAN_PRIVATE, IPVLAN_VEPA, Address, Device, Raised, Thing
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 _IPVLAN = {"bridge": IPVLAN_BRIDGE, "private": IPVLAN_PRIVATE, "vepa": IPVLAN_VEPA}
 _NODAD = 0x02

@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
-from typing import Optional
+from typing import TYPE_CHECKING, Optional
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..vrrp import trailer
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 
 def hmac_keys(document: model.Document, block: model.VrrpInstance) -> trailer.Keys:

@@ -9,17 +9,19 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, List, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.debounce import Delay
 from ..link.guard import Guard
 from ..link.state import Address
-from ..vrrp_process.pacing import Pace
+from ..vrrp.pacing import Pace
 from . import address as plan_address
 from . import devices as plan_devices
 from . import routes as plan_routes
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..link.state import Thing
 
 _DEFAULT_INTERFACE = "eth0"

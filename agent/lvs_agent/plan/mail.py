@@ -13,11 +13,11 @@ import pwd
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, FrozenSet, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..checks.misc import LATE
+from ..checks.protocols.misc import LATE
 from ..notify.mail import HERE, Mail, Server
-from ..pool import pool_events
+from ..pool import events
 from ..vrrp.events import Notice
 
 if TYPE_CHECKING:
@@ -136,17 +136,17 @@ def mailing(document: model.Document) -> VrrpMail:
     )
 
 
-def quorum(post: MailPlan, service: Service, effect: pool_events.Effect) -> Optional[Mail]:
+def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Optional[Mail]:
     """The mail about a gained or lost quorum; None for other changes."""
-    if not isinstance(effect, (pool_events.QuorumUp, pool_events.QuorumDown)):
+    if not isinstance(effect, (events.QuorumUp, events.QuorumDown)):
         return None
-    up = isinstance(effect, pool_events.QuorumUp)
+    up = isinstance(effect, events.QuorumUp)
     said = "Gained quorum" if up else "Lost quorum"
     if effect.at_start:
         said = "Starting with quorum up" if up else "Starting with quorum down"
     pool = service.pool
     body = f"=> {said} {pool.quorum}+{pool.hysteresis}={effect.threshold} <= {effect.sum} <="
-    if isinstance(effect, pool_events.QuorumDown) and effect.at_stop:
+    if isinstance(effect, events.QuorumDown) and effect.at_stop:
         body = "=> Shutting down <="
     return post.mail(f"Virtualserver {service.told}", ("UP" if up else "DOWN", body))
 

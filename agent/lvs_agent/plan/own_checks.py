@@ -7,18 +7,19 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Callable, Dict, Optional
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
-from ..checks.ftp import FtpCheck
-from ..checks.ldap import LdapCheck
-from ..checks.mail import ImapCheck, PopCheck
-from ..checks.mysql import MysqlCheck
-from ..checks.nntp import NntpCheck
-from ..checks.pgsql import PgsqlCheck
-from ..checks.radius import RadiusCheck
-from ..checks.simpletcp import SimpletcpCheck
-from ..checks.sip import SipCheck, SipStreamCheck
+from ..checks.protocols.ftp import FtpCheck
+from ..checks.protocols.ldap import LdapCheck
+from ..checks.protocols.mail import ImapCheck, PopCheck
+from ..checks.protocols.mysql import MysqlCheck
+from ..checks.protocols.nntp import NntpCheck
+from ..checks.protocols.pgsql import PgsqlCheck
+from ..checks.protocols.radius import RadiusCheck
+from ..checks.protocols.simpletcp import SimpletcpCheck
+from ..checks.protocols.sip import SipCheck, SipStreamCheck
 from ..checks.tls_settings import Tls
 from ..text import octets
 

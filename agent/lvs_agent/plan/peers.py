@@ -10,13 +10,15 @@ from dataclasses import astuple, dataclass
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.table import Forward
-from ..peers.quiet import Quiet
+from ..peers.takeover_filter import Quiet
 from . import checks as plan_checks
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from . import shares as plan_shares
     from .checks import Plan as Services
 

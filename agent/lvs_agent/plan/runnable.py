@@ -11,8 +11,10 @@ from __future__ import annotations
 from dataclasses import fields, is_dataclass, replace
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Tuple, TypeVar, Union
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model, rules_scripts
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.runnable import Machine, Refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Document, Script
@@ -93,7 +95,7 @@ class _Scripts:
             script: Optional[Script] = getattr(block, word)
             if script is None or not script.argv:
                 continue
-            run = self._runs(script, rules_scripts.owner(self._glob, block))
+            run = self._runs(script, scripts.owner(self._glob, block))
             if isinstance(run, Refusal):
                 self.refused.append(f"{_name(block)}{word} {script.argv[0]}: {run.reason}")
                 found[word] = model.Script(()) if word == "notify_deleted" else None  # valid without a script

@@ -7,8 +7,8 @@ from __future__ import annotations
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Dict, FrozenSet, List, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.alone import Router
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.segment.local_findings import Router
 
 from . import vrrp as plan_vrrp
 

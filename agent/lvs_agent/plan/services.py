@@ -6,11 +6,14 @@ from __future__ import annotations
 
 from ipaddress import ip_address, ip_network
 from socket import AF_INET, AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
-from typing import Any, Dict, Iterator
+from typing import TYPE_CHECKING, Any, Dict, Iterator
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs import table as ipvs
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 _PROTOCOLS = {"TCP": IPPROTO_TCP, "UDP": IPPROTO_UDP, "SCTP": IPPROTO_SCTP}
 _FORWARD = {"NAT": ipvs.Forward.MASQ, "DR": ipvs.Forward.DR, "TUN": ipvs.Forward.TUN}

@@ -14,7 +14,7 @@ from socket import AF_INET, AF_INET6, IPPROTO_UDP
 from typing import Dict, Iterable, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from ..ipvs import table as ipvs
-from ..pool import pool_state
+from ..pool import state as pool_state
 from ..simulate import outcome, servers
 from .checks import Service, entries_of, placed, server_name
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Dict, FrozenSet, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.guard import Guard
 from ..link.state import Address, Device, Raised, Route, Rule, Thing
@@ -30,8 +30,10 @@ from .hmac_keys import hmac_keys
 from .vrrp_limits import unsupported
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..link.debounce import Delay
-    from ..vrrp_process.pacing import Pace
+    from ..vrrp.pacing import Pace
 
 __all__ = ["Group", "Instance", "Plan", "Scripts", "plan", "unsupported"]
 

@@ -10,15 +10,18 @@ from __future__ import annotations
 
 import functools
 from ipaddress import ip_address
-from typing import Callable, Iterator, List, Tuple
+from typing import TYPE_CHECKING, Callable, Iterator, List, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.state import Device
 from . import devices as plan_devices
 from . import routes as plan_routes
 from .hmac_keys import hmac_keys
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 _COMFORT = ("ttl_propagate", "fastopen_no_cookie", "placing")  # without these, packets take the same path
 _NAME = 15  # IFNAMSIZ - 1

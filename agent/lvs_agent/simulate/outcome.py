@@ -11,15 +11,15 @@ from __future__ import annotations
 from collections import Counter
 from typing import Callable, Dict, List, Mapping, NamedTuple, Optional, Sequence
 
-from . import buckets, least, maglev, rounds
+from . import least, maglev, rounds, schedulers
 from .servers import Client, Server, Service
 
 Scheduler = Callable[[Sequence[Server], Sequence[Client], Service], List[Optional[str]]]
 
 SCHEDULERS: Dict[str, Scheduler] = {
     "mh": maglev.choose,
-    "sh": buckets.source,
-    "dh": buckets.destination,
+    "sh": schedulers.source,
+    "dh": schedulers.destination,
     "rr": rounds.equal,
     "wrr": rounds.weighted,
     "lc": least.connections,

@@ -8,22 +8,22 @@ import sys
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..checker_process.traffic import of_server, of_service
 from ..ipvs.table import F_SCHED1, F_SCHED2, F_SCHED3
-from ..plan.command import command, path
-from ..plan.shown_servers import last_address, weight
+from ..monitoring.command import command, path
+from ..monitoring.shown_servers import last_address, weight
+from ..monitoring.traffic import of_server, of_service
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, nested, numbered, scalar
-from .world import KEEPALIVED, family, packed
+from .snapshot import KEEPALIVED, family, packed
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipvs.stats import Counters
     from ..plan.checks import Service
-    from .world import World
+    from .snapshot import World
 
 ROOT = (*KEEPALIVED, 3)
 _SCHEDULERS = ["rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "fo", "ovf", "mh", "twos"]

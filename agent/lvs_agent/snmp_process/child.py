@@ -15,30 +15,30 @@ from collections import deque
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable, Deque, List, Mapping, Optional, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from .. import KEEPALIVED_VERSION
-from ..checker_process.traffic import Counted
-from ..checker_process.traffic_io import Statistics
-from ..control.lasting import Connection
+from ..control.reconnecting import Connection
+from ..ipc import messages
+from ..ipc.child_loop import Handlers, follow_parent
 from ..loop import Loop
-from ..parent import messages
-from ..parent.child_loop import Handlers, follow_parent
+from ..monitoring.traffic import Counted
+from ..monitoring.traffic_io import Statistics
 from ..plan import checks as plan_checks
+from ..plan import monitoring as plan_snmp
 from ..plan import runnable
-from ..plan import snmp as plan_snmp
 from ..snmp import agentx
 from ..snmp.session import LostError, Session
 from ..snmp.tree import Tree
 from . import checker_tables, global_tables, notifications, rfc_tables, route_tables, tracking_tables, vrrp_tables
 from .host_io import links, master
-from .world import KEEPALIVED, World
+from .snapshot import KEEPALIVED, World
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..parent.channel import Channel
-    from ..plan.happened import Happened
+    from ..ipc.channel import Channel
+    from ..ipc.events import Happened
 
 log = logging.getLogger("lvs-agent")
 

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, List, Optional, Sequence, Tuple
 
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, numbered, scalar
-from .world import KEEPALIVED, family, packed
+from .snapshot import KEEPALIVED, family, packed
 
 if TYPE_CHECKING:
-    from .world import World
+    from .snapshot import World
 
 ROOT = (*KEEPALIVED, 1)
 

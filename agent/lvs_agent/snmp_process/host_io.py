@@ -10,9 +10,9 @@ import socket
 import sys
 from typing import Dict
 
-from ..control import lasting
-from ..snmp.place import place
-from .world import Link
+from ..control import reconnecting
+from ..snmp.address import place
+from .snapshot import Link
 
 _SIOCGIFHWADDR, _IFREQ = 0x8927, 40
 _ETHERNET = (1).to_bytes(2, sys.byteorder)
@@ -22,10 +22,10 @@ def master(text: str) -> socket.socket:
     """Start a connection to the master agent. Raises OSError, and ValueError for an invalid address."""
     where = place(text)
     if isinstance(where.address, str):
-        return lasting.begin(where.address, socket.AF_UNIX)
+        return reconnecting.begin(where.address, socket.AF_UNIX)
     family = socket.AF_INET6 if where.kind == "tcp6" else socket.AF_INET
     found = socket.getaddrinfo(*where.address, family, socket.SOCK_STREAM)[0][-1]
-    return lasting.begin((str(found[0]), int(found[1])), family)
+    return reconnecting.begin((str(found[0]), int(found[1])), family)
 
 
 def links() -> Dict[str, Link]:

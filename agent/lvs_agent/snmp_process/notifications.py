@@ -6,18 +6,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, List, Optional, Sequence, Tuple, Union
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..plan.happened import AdvertRefused, GroupMoved, Happened, InstanceMoved, QuorumMoved, ServerMoved
+from ..ipc.events import AdvertRefused, GroupMoved, Happened, InstanceMoved, QuorumMoved, ServerMoved
 from ..snmp.agentx import Binding, Kind, Oid, Value
 from . import checker_tables, rfc_tables, vrrp_tables
-from .world import KEEPALIVED, family, packed, state
+from .snapshot import KEEPALIVED, family, packed, state
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..plan.snmp import Wanted
-    from .world import World
+    from ..plan.monitoring import Wanted
+    from .snapshot import World
 
 TRAP = (1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0)
 """snmpTrapOID.0, whose value identifies the notification."""

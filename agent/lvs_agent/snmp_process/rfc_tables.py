@@ -9,14 +9,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, keyed, scalar
-from .world import Router, packed
+from .snapshot import Router, packed
 
 if TYPE_CHECKING:
-    from .world import World
+    from .snapshot import World
 
 V2, V3 = (1, 3, 6, 1, 2, 1, 68), (1, 3, 6, 1, 2, 1, 207)
 _AUTHENTICATION = {"PASS": 2, "AH": 3}

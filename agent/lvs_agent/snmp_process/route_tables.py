@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..link import state as link
-    from .world import World
+    from .snapshot import World
 
 
 class Route(NamedTuple):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from ..plan.command import command, path
+from ..monitoring.command import command, path
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, nested, numbered
 from .vrrp_tables import ROOT, groups
@@ -14,7 +14,7 @@ from .vrrp_tables import ROOT, groups
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .world import World
+    from .snapshot import World
 
 _MILLION = 1000000
 

@@ -6,22 +6,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, List, NamedTuple, Optional, Sequence, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ..monitoring import keepalived_text
+from ..monitoring.command import command
 from ..plan import address as plan_address
 from ..plan import host as plan_host
-from ..plan import shown
-from ..plan.command import command
 from ..plan.names import number
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, nested, numbered
-from .world import KEEPALIVED, Router, family, packed, state
+from .snapshot import KEEPALIVED, Router, family, packed, state
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..link import state as link
-    from .world import World
+    from .snapshot import World
 
 ROOT = (*KEEPALIVED, 2)
 _AUTHENTICATION = {"PASS": 1, "AH": 2}
@@ -161,7 +161,7 @@ def addresses(world: World) -> List[List[Address]]:
             [
                 Address(world, each.address, there, not excluded)
                 for excluded in (False, True)
-                for each in shown.addresses(own, one.block, excluded=excluded)
+                for each in keepalived_text.addresses(own, one.block, excluded=excluded)
             ]
         )
     return found

@@ -15,27 +15,26 @@ import os
 import time
 from typing import TYPE_CHECKING, Dict, Mapping, Optional
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.runnable import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
 
-from ..control import handover
+from ..ipc import handover_file, messages
+from ..ipc.child_loop import follow_parent, keep_what_is_made
 from ..link import filter_io as packet_filter
 from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink, batch
 from ..loop import Loop
 from ..notify.scripts import Scripts
-from ..parent import messages
-from ..parent.child_loop import follow_parent, keep_what_is_made
-from ..parent.title_io import rename
 from ..plan import runnable
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
+from ..system.title_io import rename
 from . import status
 from .routers import Routers
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..parent.channel import Channel
+    from ..ipc.channel import Channel
 
 log = logging.getLogger("lvs-agent")
 
@@ -75,7 +74,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
         },
         first={messages.MastershipRequests},
-        without_parent=handover.outliving(loop, channel.kept),
+        without_parent=handover_file.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
     keep_what_is_made()

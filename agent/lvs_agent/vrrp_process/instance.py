@@ -21,14 +21,14 @@ from ..vrrp import ah, announce, packet, trailer
 from ..vrrp.events import Announce, Effect, Notify, RemoveAddresses, SendAdvert, SetAddresses
 from ..vrrp.router import OWNER, Settings, State, create, wake_at
 from ..vrrp.socket_io import Frames
-from .place import Place, look, text
+from .interface import Place, look, text
 from .reasons import Reasons
 
 if TYPE_CHECKING:
-    from ..parent import messages
+    from ..ipc import messages
     from ..plan.vrrp import Instance
+    from ..vrrp.pacing import Pacer
     from ..vrrp.socket_io import AdvertSocket
-    from .pacing import Pacer
 
 log = logging.getLogger("lvs-agent")
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Sequence, Tuple
 
 from ..control import events
-from ..parent import messages
+from ..ipc import messages
 from ..vrrp import planned
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
 from ..vrrp.router import State

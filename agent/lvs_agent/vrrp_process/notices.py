@@ -7,9 +7,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable, Dict, List, Optional, Tuple
 
+from ..ipc.events import GroupMoved, Happened, InstanceMoved
 from ..notify.fifo import Fifo
 from ..notify.scripts import Job
-from ..plan.happened import GroupMoved, Happened, InstanceMoved
 from ..vrrp.events import Notice
 
 if TYPE_CHECKING:

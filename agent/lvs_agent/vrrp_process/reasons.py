@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Optional
 
-from ..parent import messages
-from ..plan.happened import AdvertRefused
+from ..ipc import messages
+from ..ipc.events import AdvertRefused
 from ..vrrp.packet import Discard
 from ..vrrp.router import OWNER
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterable, Mapping
 
-from ..parent import messages
+from ..ipc import messages
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import OWNER, State

@@ -14,10 +14,10 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional, Tuple, Union
 
 from ..control import events
+from ..ipc import messages
 from ..link import debounce
 from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink
-from ..parent import messages
 from ..plan import vrrp as plan_vrrp
 from ..vrrp import group, track
 from ..vrrp.batching import next_wake
@@ -37,13 +37,13 @@ from ..vrrp.events import (
     Startup,
     TimerExpired,
 )
+from ..vrrp.pacing import Pacer
 from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
-from . import renamed, resuming
+from . import carry_over, resuming
 from .instance import VirtualRouter
 from .mastership import Mastership, Ports
 from .notices import Notices
-from .pacing import Pacer
 from .packet_filter import Filter
 from .repairs import Repairs
 from .returning import Returning
@@ -148,7 +148,7 @@ class Routers:
     def reload(self, plan: plan_vrrp.Plan) -> None:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
-        names = renamed.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
+        names = carry_over.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
         self.gone = True
         for name in [name for name in self.routers if name not in names]:
             self._deliver(name, Shutdown())

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Dict
 
 from ..vrrp import group
-from .place import text
+from .interface import text
 
 if TYPE_CHECKING:
     from .instance import VirtualRouter

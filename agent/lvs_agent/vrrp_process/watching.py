@@ -10,8 +10,8 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Callable, Collection, Dict, List, Mapping, Optional, Set
 
-from .. import watched_files_io as files
-from ..checks.track_file import parse
+from ..checks.protocols.track_file import parse
+from ..system import watched_files_io as files
 from ..vrrp import process
 from ..vrrp import processes_io as processes
 

@@ -18,13 +18,12 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, Tuple
 
-from ..configuration import file_io as configuration
-from ..configuration import original_state, secret
-from ..drill.detach import DetachError, detach
-from ..package import files_io as package
-from ..package import layout
-from ..service import plan
-from ..service import systemd_io as service
+from ..director_files import file_io as configuration
+from ..director_files import original_state, output
+from ..engine import commands, layout
+from ..engine import install_io as package
+from ..engine import systemd_io as service
+from ..host.detach import DetachError, detach
 from ..text import from_octets
 from . import undo, watch
 from .observer import Observer, run
@@ -68,7 +67,7 @@ class Change:
     path: str
     data: bytes
     before: Optional[bytes]
-    orders: Tuple[plan.Order, ...]
+    orders: Tuple[commands.Order, ...]
     engine: str
     engine_was: Optional[str]
     program_was: Optional[str]
@@ -119,17 +118,17 @@ class Director:
             anew = bool(digest) and package.installed() != digest
             if anew:
                 package.switch(digest)
-            run(["systemctl", "reset-failed", *plan.ENGINES.values()])
+            run(["systemctl", "reset-failed", *commands.ENGINES.values()])
             restart = anew and change.engine_was == "agent"
             units = service.read_units(run_list)
-            service.carry_out(run_list, plan.orders(units, change.engine_was, reload=True, restart=restart))
+            service.carry_out(run_list, commands.orders(units, change.engine_was, reload=True, restart=restart))
             if self._first_service:
                 keepalived = service.read_units(run_list)["keepalived"]
-                service.carry_out(run_list, plan.restored(keepalived, *change.keepalived_was))
+                service.carry_out(run_list, commands.restored(keepalived, *change.keepalived_was))
                 original_state.forget(original_state.KEEPALIVED)
             # After an error this is not called, so that undo.py tries again when the guard has ended.
             self._remove_recovery()
-        except (OSError, service.ServiceError, plan.UnitError) as error:
+        except (OSError, service.ServiceError, commands.UnitError) as error:
             wrong.append(str(error))
         return wrong
 
@@ -144,7 +143,7 @@ class Director:
             remember(self.change)
             self._remove_recovery()
         texts = "\n".join(from_octets(data) for data in (self.change.data, self.change.before) if data)
-        write_state(state, tuple(secret.masked_as_in(reason, texts) for reason in reasons))
+        write_state(state, tuple(output.masked_as_in(reason, texts) for reason in reasons))
 
     def arm(self) -> None:
         """Prepare the recovery for the case that the guard is killed, see undo.arm. Raises ChangeError."""

@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Dict, FrozenSet, Iterator, Mapping, NamedTuple, Tuple
 
-from ..drill.frames import SHARED_MAC
+from ..segment.frames import SHARED_MAC
 
 NOBODY: FrozenSet[str] = frozenset()
 SELF = "this host"

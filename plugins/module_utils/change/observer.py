@@ -13,11 +13,11 @@ import subprocess
 import time
 from typing import Any, Dict, FrozenSet, List, Optional, Sequence, Set, Tuple
 
-from ..drill.loop import Loop
-from ..drill.segment_listener import SegmentListener
+from ..engine.commands import ENGINES
+from ..engine.systemd_io import ask_agent
 from ..host.real_server import LINKS
-from ..service.plan import ENGINES
-from ..service.systemd_io import ask_agent
+from ..segment.listener import SegmentListener
+from ..segment.loop import Loop
 from . import kernel_table
 from .judge import NOBODY, SELF, Expected, View
 

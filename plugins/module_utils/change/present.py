@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any, Optional, Tuple
 
-from ..configuration import file_io as configuration
-from ..service import plan
-from ..service import systemd_io as service
+from ..director_files import file_io as configuration
+from ..engine import commands
+from ..engine import systemd_io as service
 
 
 class Present:
@@ -28,11 +28,11 @@ class Present:
         """Whether the file differs from the one with this digest."""
         return self.before is None or configuration.digest(self.before) != digest
 
-    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> Tuple[plan.Order, ...]:
+    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> Tuple[commands.Order, ...]:
         """The arguments for systemctl that apply the file with this digest."""
         units = dict(self.units)
         if check_mode and not units[engine].exists:
             # In a normal run, an earlier task would have installed the engine.
-            units[engine] = plan.Unit("loaded", "inactive", "disabled")
+            units[engine] = commands.Unit("loaded", "inactive", "disabled")
         fresh = self.differs(digest) or self.stale
-        return plan.orders(units, engine, fresh, restart or self.outdated)
+        return commands.orders(units, engine, fresh, restart or self.outdated)

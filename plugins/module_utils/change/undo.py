@@ -16,9 +16,9 @@ import shlex
 import time
 from typing import List, Optional
 
-from ..configuration import file_io as configuration
-from ..package import layout
-from ..service.plan import ENGINES
+from ..director_files import file_io as configuration
+from ..engine import layout
+from ..engine.commands import ENGINES
 from .observer import run
 
 FOLDER = "/var/lib/lvs-cluster/unconfirmed"

@@ -17,8 +17,8 @@ Opener as `opener`.
 from __future__ import annotations
 
 from .findings import ERROR, NOTE, WARNING, Finding, strictly
-from .outcome import Reading
-from .reading import read
+from .parse import read
+from .result import Reading
 from .writer import write
 
 __all__ = ["ERROR", "NOTE", "WARNING", "Finding", "Reading", "read", "strictly", "write"]

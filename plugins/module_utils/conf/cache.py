@@ -18,23 +18,23 @@ import zlib
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 
 from . import model
-from .expand import AGENT, Expander
-from .outcome import Reading, in_order
-from .positions import Positions
-from .reader import Known, Reader, made
-from .rule_context import Part, RuleContext, moved
+from .model.spec import BLOCK, Spec, spec
+from .reader.blocks import Known, Reader, made
+from .result import Reading, in_order
 from .rules import run
-from .rules_lvs import SERVER_RULES, real_servers_are_sound
-from .spec import BLOCK, Spec, spec
-from .tree import Builder
-from .words import split
+from .rules.context import Part, RuleContext, moved
+from .rules.lvs import SERVER_RULES, real_servers_are_sound
+from .syntax.expand import AGENT, Expander
+from .syntax.positions import Positions
+from .syntax.tree import Builder
+from .syntax.words import split
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
     from .findings import Finding
-    from .rule_context import Left
-    from .tree import Node
+    from .rules.context import Left
+    from .syntax.tree import Node
 
 # variables, sequences, conditions and includes can affect other blocks; keywords of the agent do not
 _REACHES = re.compile(rf"\$|^[ \t]*(?:~|@(?!{AGENT}[ \t])|(?:@{AGENT}[ \t]+)*include|@{AGENT}[ \t]+[@~])", re.MULTILINE)

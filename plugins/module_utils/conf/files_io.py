@@ -20,15 +20,15 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Callable, Optional
 
-from .own_host import OwnHost
-from .reading import read
-from .runnable import Machine
+from .parse import read
+from .rules.machine import Machine
+from .rules.own_host import OwnHost
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from .cache import Cache
-    from .outcome import Reading
+    from .result import Reading
 
 Noted = Callable[[str, str, Any], None]
 """Called for everything that an include looks at: ("file", path, its text or None), ("folder", path, its names or None)

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from .fields import Declared
-from .reader import made
-from .spec import spec
+from .kinds.fields import Declared
+from .model.spec import spec
+from .reader.blocks import made
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from .rule_context import Left
+    from .rules.context import Left
 
 _T = TypeVar("_T", bound=Declared)
 

@@ -16,15 +16,15 @@ from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import model
-from .fields import keywords
-from .spec import homes
+from .kinds.fields import keywords
+from .model.spec import homes
 from .suggest import nearest
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from .fields import Keyword
     from .findings import Finding
+    from .kinds.fields import Keyword
 
 MASK = "********"
 _USED = 8  # only so many characters of auth_pass are used, and messages quote only these

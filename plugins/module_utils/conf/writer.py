@@ -9,14 +9,14 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Callable
 
-from .blocks import Block, Checks, GroupBlocks
-from .expand import AGENT
-from .items import MemberLines
-from .spec import spec
-from .tree import LONGEST_LINE
+from .kinds.blocks import Block, Checks, GroupBlocks
+from .kinds.items import MemberLines
+from .model.spec import spec
+from .syntax.expand import AGENT
+from .syntax.tree import LONGEST_LINE
 
 if TYPE_CHECKING:
-    from .fields import Keyword
+    from .kinds.fields import Keyword
     from .model import Document
 
 _INDENT = "    "

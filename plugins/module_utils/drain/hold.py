@@ -43,7 +43,8 @@ class PoolEntry(NamedTuple):
 
 def pool_entries(document: model.Document) -> Iterator[PoolEntry]:
     """All real servers of the configuration, in order."""
-    from ..conf import effective, model  # noqa: PLC0415 - takes half a second, and only hosts with keepalived need it
+    from ..conf import model  # noqa: PLC0415 - takes half a second, and only hosts with keepalived need it
+    from ..conf.model import effective  # noqa: PLC0415 - takes half a second, and only hosts with keepalived need it
 
     files = {block.name: (block.file, block.weight) for block in document.track_files if block.file}
     for block in document.virtual_servers:

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Dict
 
-from . import socket_io
-from .loop import READ
-from .new_connections import Log, word
+from ..segment import socket_io
+from ..segment.loop import READ
+from .new_connections import word
 
 if TYPE_CHECKING:
-    from .loop import Loop
+    from ..segment.listener import Log
+    from ..segment.loop import Loop
     from .settings import Settings
 
 PREFIX = b"lvs-drill "

@@ -20,8 +20,8 @@ import time
 from dataclasses import dataclass
 from typing import Any, Dict, List, Optional, Tuple
 
+from ..host.detach import detach
 from . import marks
-from .detach import detach
 
 FOLDER = "/run/lvs-drill"
 COMMAND_LIMIT = 60.0

@@ -11,15 +11,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Optional
 
-from . import socket_io
-from .loop import READ, WRITE
-from .new_connections import Log, request, word
-from .response import Response, ResponseError
+from ..segment import socket_io
+from ..segment.loop import READ, WRITE
+from .http_response import Response, ResponseError
+from .new_connections import request, word
 
 if TYPE_CHECKING:
     import socket
 
-    from .loop import Loop
+    from ..segment.listener import Log
+    from ..segment.loop import Loop
     from .settings import Settings
 
 AGAIN = 0.2

@@ -10,19 +10,19 @@ http) or that of the end of the handshake (tcp).
 from __future__ import annotations
 
 import errno
-from typing import TYPE_CHECKING, Callable, Dict, Optional
+from typing import TYPE_CHECKING, Dict, Optional
 
-from . import socket_io
-from .loop import READ, WRITE
-from .response import Response, ResponseError
+from ..segment import socket_io
+from ..segment.loop import READ, WRITE
+from .http_response import Response, ResponseError
 
 if TYPE_CHECKING:
     import socket
 
-    from .loop import Loop
+    from ..segment.listener import Log
+    from ..segment.loop import Loop
     from .settings import Settings
 
-Log = Callable[..., None]
 ERRORS = {
     errno.ECONNREFUSED: "refused",
     errno.ECONNRESET: "reset",

@@ -14,8 +14,8 @@ from __future__ import annotations
 
 from typing import Any, Collection, Dict, List, Mapping, Sequence
 
-from .frames import SHARED_MAC
-from .watch import holds
+from ..segment.findings import holds
+from ..segment.frames import SHARED_MAC
 
 PROVE, PROVEN = "prove", "proven"
 LIMIT = 120.0

@@ -11,7 +11,8 @@ import socket
 import time
 from typing import List, Optional, Tuple
 
-from . import marks, proof, socket_io
+from ..segment import socket_io
+from . import marks, proof
 
 IP_FREEBIND = 15
 AGAIN = 0.2

@@ -14,8 +14,8 @@ import subprocess
 from dataclasses import dataclass
 from typing import Callable, Dict, List, Sequence
 
-from ..drill import socket_io
-from ..drill.loop import READ, Loop
+from ..segment import socket_io
+from ..segment.loop import READ, Loop
 from . import capture
 
 TCPDUMP, PROBE = "tcpdump", "probe"

@@ -10,9 +10,10 @@ import os
 from typing import Any, Callable, Dict, List, Optional
 
 from ..change import director_io, watch
-from ..conf import effective, masking, model, write
+from ..conf import masking, model, write
 from ..conf.files_io import read_file
-from ..configuration import file_io, secret
+from ..conf.model import effective
+from ..director_files import file_io, output
 from ..text import from_octets, printable_lines
 
 DIFFERENCE = 200
@@ -74,7 +75,7 @@ def _written(path: str) -> Optional[float]:
 
 
 def _difference(before: str, after: str) -> List[str]:
-    old, new = (printable_lines(secret.masked(text)).splitlines() for text in (before, after))
+    old, new = (printable_lines(output.masked(text)).splitlines() for text in (before, after))
     lines = [line for line in difflib.unified_diff(old, new, lineterm="", n=1) if not line.startswith(("---", "+++"))]
     if not lines and before != after:
         return ["only secrets differ"]

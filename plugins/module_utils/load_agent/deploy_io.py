@@ -8,8 +8,8 @@ from __future__ import annotations
 import inspect
 from typing import TYPE_CHECKING, Any, Mapping
 
+from ..engine.install_io import interpreter
 from ..host.linux_io import has_systemd
-from ..package.files_io import interpreter
 from . import program_io, service
 
 if TYPE_CHECKING:

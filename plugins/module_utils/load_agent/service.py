@@ -8,8 +8,8 @@ from __future__ import annotations
 import hashlib
 from typing import Any, Dict, List, Mapping, Sequence
 
+from ..engine.layout import argument
 from ..host.settings import UNITS, Kind, Setting, Want
-from ..package.layout import argument
 
 OWNER = "load agent"
 """The name of this owner in the host's record."""

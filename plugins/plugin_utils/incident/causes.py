@@ -16,8 +16,8 @@ from .keepalived_lines import ENDED
 from .time_text import clock, lasted
 
 if TYPE_CHECKING:
-    from .happenings import Happening
-    from .past import Past
+    from .event_index import Past
+    from .events import Happening
 
 NEAR = 3.0
 """The time in seconds within which a log line about a link or a script explains a later event."""

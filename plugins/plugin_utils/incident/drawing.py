@@ -8,7 +8,7 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.picture import (
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.picture import (
     GAP,
     LEFT,
     LEVEL,

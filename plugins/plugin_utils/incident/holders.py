@@ -12,7 +12,7 @@ import math
 import typing as t
 
 if t.TYPE_CHECKING:
-    from .happenings import Happening, Log
+    from .events import Happening, Log
 
 
 class Member(t.NamedTuple):

@@ -9,7 +9,7 @@ import datetime as dt
 import pathlib
 import typing as t
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.drill_page import template
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import template
 
 from . import drawing
 from .time_text import clock, lasted

@@ -13,9 +13,9 @@ import json
 import typing as t
 import zlib
 
-from . import causes, happenings, holders, overheard, packets, rows
+from . import capture_events, causes, events, holders, packets, rows
 from .clocks import Clock
-from .past import Past
+from .event_index import Past
 from .time_text import clock, lasted
 
 FORMAT = "lvs.cluster incident report"
@@ -84,9 +84,9 @@ def report(
     logs = {host: unpacked(answer["log"]) for host, answer in answers.items()}
     clocks = {host: Clock(**answer["clock"]) for host, answer in answers.items()}
     routers = holders.Routers({host: log["routers"] for host, log in logs.items()})
-    read = {host: _within(happenings.of_host(host, log, clocks[host]), since, until) for host, log in logs.items()}
+    read = {host: _within(events.of_host(host, log, clocks[host]), since, until) for host, log in logs.items()}
     files = [*files, *(one for host, log in logs.items() for one in _on_host(host, log, clocks[host]))]
-    names = overheard.Names({host: log.get("addresses", ()) for host, log in logs.items()}, routers)
+    names = capture_events.Names({host: log.get("addresses", ()) for host, log in logs.items()}, routers)
     captures, captured = _captures(files, since, until, names)
     past = Past(read, clocks, routers, tuple(missing), captures)
     doubt = LEAST + sum(each.uncertainty for each in clocks.values())
@@ -132,8 +132,8 @@ def _on_host(host: str, log: t.Mapping[str, t.Any], clock_of: Clock) -> list[Cap
 
 
 def _captures(
-    files: t.Iterable[CaptureFile], since: float, until: float, names: overheard.Names
-) -> tuple[list[overheard.Capture], list[dict[str, t.Any]]]:
+    files: t.Iterable[CaptureFile], since: float, until: float, names: capture_events.Names
+) -> tuple[list[capture_events.Capture], list[dict[str, t.Any]]]:
     """What the files prove, and a row for each file with something of this time, or with a problem."""
     found, told = [], []
     for one in files:
@@ -146,19 +146,19 @@ def _captures(
             else:
                 if not read.end:
                     continue
-                found.append(overheard.capture(one.host, read, names))
+                found.append(capture_events.capture(one.host, read, names))
                 row.update(messages=len(read.packets), begin=round(read.begin, 3), end=round(read.end, 3), cut=read.cut)
         told.append(row)
     return found, told
 
 
-def _within(log: happenings.Log, since: float, until: float) -> happenings.Log:
+def _within(log: events.Log, since: float, until: float) -> events.Log:
     """The part of the log in the requested time. More was read because clocks can be wrong. Earlier states are kept."""
     earlier = [one for one in log.happened if one.at < since and one.kind == "vrrp-state"]
-    return happenings.Log([one for one in log.happened if since <= one.at <= until], [*log.before, *earlier])
+    return events.Log([one for one in log.happened if since <= one.at <= until], [*log.before, *earlier])
 
 
-def _director(host: str, log: t.Mapping[str, t.Any], read: happenings.Log, clock_of: Clock) -> dict[str, t.Any]:
+def _director(host: str, log: t.Mapping[str, t.Any], read: events.Log, clock_of: Clock) -> dict[str, t.Any]:
     engines = {one["by"].partition("_")[0].lower() for one in log["entries"]} & {"lvs-agent", "keepalived"}
     return {
         "host": host,
@@ -174,7 +174,7 @@ def _span(span: holders.Span, past: Past) -> dict[str, t.Any]:
     return {**span._asdict(), "addresses": list(past.routers.addresses(span.router))}
 
 
-def _outages(happened: t.Iterable[happenings.Happening]) -> list[dict[str, t.Any]]:
+def _outages(happened: t.Iterable[events.Happening]) -> list[dict[str, t.Any]]:
     """The times in which each director had a server of a service down. end: None if that lasted until the end."""
     out: dict[tuple[str, str, str], dict[str, t.Any]] = {}
     found: list[dict[str, t.Any]] = []

@@ -11,11 +11,11 @@ import typing as t
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import explain
 
 from . import causes, holders
-from .happenings import WARNING, Happening
+from .events import WARNING, Happening
 from .time_text import clock, lasted
 
 if t.TYPE_CHECKING:
-    from .past import Past
+    from .event_index import Past
 
 MOST = 2000
 """The largest number of rows on a page. The page shows how many were left out."""

@@ -16,7 +16,7 @@ import pytest
 from agent_cluster import VIP, Cluster, Load
 from netns import becomes, wait
 
-from lvs_agent.control import handover
+from lvs_agent.ipc import handover_file
 
 pytestmark = pytest.mark.uml(limit=400)
 
@@ -155,8 +155,8 @@ def test_what_the_old_file_had_goes_with_a_restart_under_a_new_file(cluster) -> 
     d1.program.send_signal(signal.SIGHUP)
     assert wait(lambda: len(d1.ipvs()) == 3, 60) is not None
     # The parent records a service after the kernel has it. One that is not recorded counts as somebody else's.
-    record = handover.path_of(d1.socket)
-    assert wait(lambda: len(json.loads(handover.told("checker", record)["services"])) == 3, 15) is not None
+    record = handover_file.path_of(d1.socket)
+    assert wait(lambda: len(json.loads(handover_file.told("checker", record)["services"])) == 3, 15) is not None
     d1.write(after=LOADED)
     watch = Watch(cluster)
     d1.killed()

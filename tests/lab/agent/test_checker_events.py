@@ -9,7 +9,8 @@ import os
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
-from lvs_agent.parent import channel, children, messages
+from lvs_agent.ipc import channel, messages
+from lvs_agent.parent import children
 from lvs_agent.parent.options import Options
 
 pytestmark = pytest.mark.netns

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from lvs_agent.cli import main as cli
-from lvs_agent.cli.run_options import OPTIONS
-from lvs_agent.parent.signal_numbers import SIGNALS
+from lvs_agent.parent.run_options import OPTIONS
+from lvs_agent.system.signal_numbers import SIGNALS
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -7,7 +7,7 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.plugin_utils import announce, bird_config
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
 ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65000, "bfd": True}]
 

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import daemon, observe, prover
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, prover
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 from netns import Host, bridge, plug
 
 pytestmark = pytest.mark.netns(limit=120)
@@ -24,7 +25,7 @@ def test_the_proof_finds_its_way_back(family, vip, lan, rest) -> None:
     client.batch(f"route add {vip} nexthop via {lan}1 nexthop via {lan}2")
     log = f"/run/probe{family}.jsonl"
     with client:
-        daemon.start(Settings(log, 100, vip, port=0, waits=True, mark_port=8749, mark_token="word"))
+        probe.start(Settings(log, 100, vip, port=0, waits=True, mark_port=8749, mark_token="word"))
     try:
         for host in directors:
             host.batch(f"route add local {vip} dev lo protocol 76", f"route add blackhole {vip} table 9651 protocol 76")
@@ -34,4 +35,4 @@ def test_the_proof_finds_its_way_back(family, vip, lan, rest) -> None:
             with host:
                 prover.prove(vip, (f"{lan}3", 8749), "word", host.name, 8, routed=True)
     finally:
-        daemon.stop(log)
+        probe.stop(log)

@@ -11,8 +11,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Callable, Dict, Iterator, List, Tuple
 
 import pytest
+from monitored_director import KEEPALIVED, Watched, pair
 from netns import wait
-from watched import KEEPALIVED, Watched, pair
 
 if TYPE_CHECKING:
     Event = Callable[[Watched], object]

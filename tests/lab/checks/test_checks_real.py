@@ -23,7 +23,7 @@ from real_servers import DIGEST, EXIM, UNBOUND, Daemon, Datagrams, FaultyServers
 
 from lvs_agent.checks import genhash
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.ping import PingCheck
+from lvs_agent.checks.protocols.ping import PingCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.checks.script_io import REAP_EVERY

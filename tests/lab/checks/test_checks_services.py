@@ -22,13 +22,13 @@ from delay import Delay
 from netns import SLOWER
 from service_servers import V4, V6
 
-from lvs_agent.checker_process import prove
 from lvs_agent.checks.outcome import Conversation, Outcome, Step
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.tls_io import TlsConversation, context
 from lvs_agent.checks.tls_settings import Tls
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
+from lvs_agent.prove import checks_can_fail
 
 pytestmark = pytest.mark.netns(limit=150)
 
@@ -274,9 +274,9 @@ def test_scripts_are_proven_in_a_network_of_their_own(servers: Dict[str, service
     text = "virtual_server 10.0.0.1 80 {\nprotocol TCP\nreal_server 10.0.0.2 80 {\n"
     for path in (ask, "/usr/bin/true", "/usr/bin/false"):
         text += f'MISC_CHECK {{\nmisc_path "{path}"\nuser root\n}}\n'
-    proofs = prove.prove(conf.read(text + "}\n}\n", "keepalived.conf").document)
+    proofs = checks_can_fail.prove(conf.read(text + "}\n}\n", "keepalived.conf").document)
     assert subprocess.run(ask.split(), check=False).returncode == 0
-    assert [(proof.green, proof.open) for proof in proofs] == [([], ""), ([prove.Fault.CLOSED], ""), ([], "")]
+    assert [(proof.green, proof.open) for proof in proofs] == [([], ""), ([checks_can_fail.Fault.CLOSED], ""), ([], "")]
 
 
 @pytest.mark.parametrize("speed", DELAYS)

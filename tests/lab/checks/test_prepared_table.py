@@ -27,7 +27,7 @@ TEXT = (
     + virtual("fwmark 7", *PLAIN, servers=(("10.0.0.1 80", " weight 3\n uthreshold 9"),), check=GOOD)
     + virtual("fd00::80 80", *PLAIN, "lvs_method TUN", servers=(("fd00::1 80", ""), ("fd00::2 80", "")), check=GOOD)
 )
-EARLY = "import sys; from lvs_agent.prepared_table_io import send; print(send(sys.argv[1:]))"
+EARLY = "import sys; from lvs_agent.config.prepared_table_io import send; print(send(sys.argv[1:]))"
 """What `run` does first, and no more."""
 
 

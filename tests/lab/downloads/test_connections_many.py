@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
-from kept import VIP, Lab, Steps, established, take_turns
+from failover_pair import VIP, Lab, Steps, established, take_turns
 from netns import wait
 
 from lvs_agent.ipvs import sync

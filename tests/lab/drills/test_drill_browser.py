@@ -12,9 +12,8 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import picture
-from ansible_collections.lvs.cluster.plugins.plugin_utils import game_day
-from ansible_collections.lvs.cluster.plugins.plugin_utils.drill_page import page
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import game_day, picture
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import page
 from drill_reports import NAMES, drawn
 
 if TYPE_CHECKING:

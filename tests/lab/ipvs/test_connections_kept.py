@@ -9,7 +9,7 @@ The director that returns knows nothing: it takes the address when the other one
 from __future__ import annotations
 
 import pytest
-from kept import Lab, take_turns
+from failover_pair import Lab, take_turns
 
 pytestmark = pytest.mark.uml(limit=150)
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Dict, Iterator, List
 
 import pytest
-from kept import established
+from failover_pair import established
 from netns import Host, plug, wait
 from sharing import CLIENTS, NAMES, VIP, Segment
 
@@ -88,7 +88,7 @@ def segment() -> Iterator[Segment]:
             plug(server, "eth0", "br0", f"10.0.0.{last}/24")
             server.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
             server.batch(f"addr add {VIP}/32 dev lo", f"route add {CLIENTS} via 10.0.0.9")
-            program = str(Path(__file__).parents[1] / "held.py")
+            program = str(Path(__file__).parents[1] / "support" / "held_connections.py")
             server.start(sys.executable, program, "serve", "0.0.0.0", "80", log=f"/run/{server.name}.log")
         for name in NAMES:
             made.boot(name)

@@ -96,7 +96,7 @@ def client(directors: List[Director]) -> Iterator[Host]:
         plug(server, "eth0", "br0", f"10.0.0.{server.name[1:]}/24")
         server.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
         server.batch(f"addr add {VIP}/32 dev lo", f"route add {CLIENTS} via 10.0.0.9")
-        program = str(Path(__file__).parents[1] / "held.py")
+        program = str(Path(__file__).parents[1] / "support" / "held_connections.py")
         server.start(sys.executable, program, "serve", "0.0.0.0", "80", log=f"/run/{server.name}.log")
         with server:
             assert wait(listens, 30, 0.5) is not None

@@ -8,8 +8,8 @@ import html.parser
 import re
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import compare, picture
-from ansible_collections.lvs.cluster.plugins.plugin_utils.drill_page import page
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare, picture
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import page
 from drill_reports import NAMES, drawn
 
 VOID = {"meta", "br", "hr", "img", "input", "link"}

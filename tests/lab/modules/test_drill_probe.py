@@ -15,8 +15,10 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import bounds, daemon, records, report, timeline
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe as daemon
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, report, timeline
 from netns import Host, bridge, plug, wait
 
 pytestmark = pytest.mark.netns(limit=240)

@@ -11,9 +11,9 @@ import threading
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import socket_io
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture, capture_io, changes_io
-from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import holders, overheard, packets
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import socket_io
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import capture_events, holders, packets
 from netns import Host, bridge, plug, wait
 from speaker import Speaker
 
@@ -92,8 +92,8 @@ def seen():
 
 def timeline(taken, routers):
     """[(time, text without times)]."""
-    names = overheard.Names({"a": ["10.0.0.1", "fe80::1"]}, routers)
-    told = overheard.capture("b", packets.read(taken.data, 0, 4e9), names)
+    names = capture_events.Names({"a": ["10.0.0.1", "fe80::1"]}, routers)
+    told = capture_events.capture("b", packets.read(taken.data, 0, 4e9), names)
     return [(one.at, re.sub(r"\d\d:\d\d:\d\d\.\d", "T", one.text)) for one in told.happened]
 
 

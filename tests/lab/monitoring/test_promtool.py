@@ -13,13 +13,12 @@ import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent.control import metrics
-from lvs_agent.parent import exporter_metrics
+from lvs_agent.monitoring import exporter_metrics, metrics
 
 ROOT = Path(__file__).parents[3]
 RULES = ROOT / "extensions" / "monitoring" / "lvs-agent.rules.yml"
 PROMTOOL = ROOT / ".cache" / "promtool" / "promtool"
-sys.path.insert(0, str(ROOT / "tests" / "unit" / "agent"))
+sys.path.insert(0, str(ROOT / "tests" / "unit" / "monitoring"))
 
 from test_dumps import CONF  # noqa: E402 - the unit tests' own
 from test_dumps import STATUS as WATCHED  # noqa: E402 - as above

@@ -10,8 +10,8 @@ import time
 from typing import Iterator, List, Tuple
 
 import pytest
+from monitored_director import Watched, differences, pair
 from netns import wait
-from watched import Watched, differences, pair
 from watched_files import IPVS
 
 pytestmark = pytest.mark.uml(limit=400)

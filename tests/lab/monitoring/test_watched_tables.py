@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Iterator, Tuple
 
 import pytest
-from watched import Watched, differences, pair
+from monitored_director import Watched, differences, pair
 from watched_files import VRRP
 
 pytestmark = pytest.mark.netns(limit=400)

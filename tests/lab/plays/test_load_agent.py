@@ -17,7 +17,7 @@ import pytest
 from cluster import Cluster
 from topology import HostSpec, Topology
 
-from lvs_agent.checks.agent import Answer, read
+from lvs_agent.checks.protocols.load_agent import Answer, read
 
 pytestmark = pytest.mark.hosts
 

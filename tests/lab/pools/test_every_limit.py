@@ -27,7 +27,8 @@ from long_answers import CHECKS, Server, outcome_of
 from netns import wait
 from speaker import Speaker
 
-from lvs_agent.control import client, exposition, logs, unix
+from lvs_agent.control import client, logs, unix
+from lvs_agent.monitoring import http_io
 from lvs_agent.notify import mail as mails
 from lvs_agent.notify import scripts
 from lvs_agent.notify.fifo import Fifo
@@ -248,7 +249,7 @@ def unread(director: Director, times: int) -> str:
 
 
 def scrapes(director: Director, times: int) -> str:
-    held = [director.connect(b"G", metrics=True) for _one in range(exposition.CLIENTS * times)]
+    held = [director.connect(b"G", metrics=True) for _one in range(http_io.CLIENTS * times)]
     said = director.asks(metrics=True)
     for sock in held:
         sock.close()
@@ -256,7 +257,7 @@ def scrapes(director: Director, times: int) -> str:
 
 
 def scrape(director: Director, times: int) -> str:
-    words = b"GET /metrics HTTP/1.0\r\nX: " + b"x" * (exposition.LONGEST * times - 30) + b"\r\n\r\n"
+    words = b"GET /metrics HTTP/1.0\r\nX: " + b"x" * (http_io.LONGEST * times - 30) + b"\r\n\r\n"
     with director.connect(words, metrics=True) as sock:
         try:
             said = sock.recv(12).decode()
@@ -273,7 +274,7 @@ def scrapes_at_once(director: Director, times: int) -> str:
         with director.connect(b"GET /metrics HTTP/1.0\r\n\r\n", metrics=True) as sock:
             got.append(sock.recv(12)[-3:].decode())
 
-    threads = [threading.Thread(target=one) for _one in range((exposition.CLIENTS - 1) * times)]
+    threads = [threading.Thread(target=one) for _one in range((http_io.CLIENTS - 1) * times)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -290,7 +291,7 @@ PARENT = {
     Row("control socket", "invalid requests"): chatter,
     Row("control socket", "unread answers of all connections"): unread,
     Row("metrics", "connections"): scrapes,
-    Row("metrics", "duration of a connection"): partial(idle, exposition.PATIENCE, b"GET", metrics=True),
+    Row("metrics", "duration of a connection"): partial(idle, http_io.PATIENCE, b"GET", metrics=True),
     Row("metrics", "a request"): scrape,
     Row("metrics", "queries of the agent's status at one time"): scrapes_at_once,
 }

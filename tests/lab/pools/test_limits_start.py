@@ -10,7 +10,7 @@ from unittest import mock
 import pytest
 from limit_trials import MIB, Row, apart, edge_and_beyond, tried
 
-from lvs_agent import prepared_table, prepared_table_io
+from lvs_agent.config import prepared_table, prepared_table_io
 
 pytestmark = pytest.mark.netns(limit=120)
 

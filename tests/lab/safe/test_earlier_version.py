@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-import earlier
 import plays
+import previous_release
 import pytest
 from netns import wait
 
@@ -15,18 +15,18 @@ pytestmark = pytest.mark.hosts
 @pytest.fixture(scope="module")
 def case(tmp_path_factory):
     """(cluster, inventory, the hosts before anybody set them up), set up by the earlier version."""
-    root = earlier.checkout(tmp_path_factory.mktemp("earlier"), earlier.COMMITS["format-1"])
-    made = earlier.up(tmp_path_factory.mktemp("kept") / "lab")
+    root = previous_release.checkout(tmp_path_factory.mktemp("earlier"), previous_release.COMMITS["format-1"])
+    made = previous_release.up(tmp_path_factory.mktemp("kept") / "lab")
     before = {name: plays.state(made, name) for name in made.hosts}
-    path = plays.inventory(tmp_path_factory.mktemp("inventory"), plays.description(earlier.METHODS))
-    earlier.set_up(made, path, root)
+    path = plays.inventory(tmp_path_factory.mktemp("inventory"), plays.description(previous_release.METHODS))
+    previous_release.set_up(made, path, root)
     yield made, path, before
     made.down()
 
 
 def drained(cluster):
     """Whether each director's kernel sends nothing new to the server that was taken out."""
-    tables = [cluster.ssh(name, f"ipvsadm -Ln | grep -F '{earlier.DRAINED}:'").stdout for name in ("d1", "d2")]
+    tables = [cluster.ssh(name, f"ipvsadm -Ln | grep -F '{previous_release.DRAINED}:'").stdout for name in ("d1", "d2")]
     return all(line.split()[3] == "0" for table in tables for line in table.splitlines())
 
 
@@ -34,9 +34,9 @@ def test_the_first_play_keeps_what_operators_asked_for(case):
     cluster, path, _before = case
     play = plays.Play(cluster, path)
     assert play.good, play.output
-    assert wait(lambda: drained(cluster), earlier.SETTLED, 0.5) is not None
-    assert wait(lambda: earlier.holders(cluster) == ["d2"], earlier.SETTLED, 0.5) is not None
-    assert earlier.DRAINED in cluster.ssh("d1", "lvs-agent drain").stdout.split()
+    assert wait(lambda: drained(cluster), previous_release.SETTLED, 0.5) is not None
+    assert wait(lambda: previous_release.holders(cluster) == ["d2"], previous_release.SETTLED, 0.5) is not None
+    assert previous_release.DRAINED in cluster.ssh("d1", "lvs-agent drain").stdout.split()
 
 
 def test_the_second_play_changes_nothing(case):

@@ -15,9 +15,10 @@ from typing import Iterator
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import daemon, observe, proof, prover, records, watch
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, proof, prover, records
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import timeline
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings, observe
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import timeline
 from netns import Host, get, wait
 from sharing import NAMES, VIP, Segment
 
@@ -114,9 +115,9 @@ def test_a_drill_kills_the_director_of_its_probe(segment: Segment) -> None:
     hosts, log = {**segment.directors, "client": segment.client}, Path("/run/probe.jsonl")
     with ThreadPoolExecutor(len(hosts)) as pool:
         views = dict(zip(hosts, pool.map(view, hosts.values())))
-    cluster = watch.Cluster((VIP,), dict.fromkeys(NAMES, watch.DIRECTOR), {})
-    assert watch.judge(cluster, views) == []
-    assert watch.mode(cluster, {name: views[name] for name in NAMES}, VIP) == watch.ACTIVE_ACTIVE
+    cluster = findings.Cluster((VIP,), dict.fromkeys(NAMES, findings.DIRECTOR), {})
+    assert findings.judge(cluster, views) == []
+    assert findings.mode(cluster, {name: views[name] for name in NAMES}, VIP) == findings.ACTIVE_ACTIVE
     macs = [mac for name in NAMES for mac in proof.macs(VIP, views[name], shared=True)]
     assert proof.refusal(VIP, {"via": "", "dev": "eth0"}, views["client"]["sightings"], macs) == ""
 
@@ -127,7 +128,7 @@ def test_a_drill_kills_the_director_of_its_probe(segment: Segment) -> None:
 
     with segment.client:
         serving = get(VIP, timeout=5)
-        daemon.start(Settings(str(log), 60, VIP, interval=0.05, held=0, mark_port=8749, mark_token="word"))
+        probe.start(Settings(str(log), 60, VIP, interval=0.05, held=0, mark_port=8749, mark_token="word"))
     try:
         with ThreadPoolExecutor(len(NAMES)) as pool:
             proved = list(pool.map(proves, [hosts[name] for name in NAMES]))
@@ -137,4 +138,4 @@ def test_a_drill_kills_the_director_of_its_probe(segment: Segment) -> None:
         assert wait(lambda: set(answers()) == {"d1", "d3"}, 30, 0.1) is not None
         print("without an answer", max(answers().values()) - answers()[serving])
     finally:
-        daemon.stop(str(log))
+        probe.stop(str(log))

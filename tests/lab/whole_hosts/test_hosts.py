@@ -76,7 +76,7 @@ def test_every_device_has_its_address_and_network(cluster):
 
 def test_client_asks_a_web_server(cluster):
     cluster.ssh("h2", "systemctl start web")
-    asked = f"import sys; sys.path.insert(0, {str(Path(__file__).parents[1])!r}); from netns import *; print(wait(lambda: get('10.7.0.2') == 'h2', 10))"
+    asked = f"import sys; sys.path.insert(0, {str(Path(__file__).parents[1] / 'support')!r}); from netns import *; print(wait(lambda: get('10.7.0.2') == 'h2', 10))"
     assert float(cluster.run([sys.executable, "-c", asked]).stdout) > 0
     own = subprocess.run(["ip", "-o", "address"], capture_output=True, text=True, check=True).stdout
     assert " 10.7.0.10/" not in own, "the client is in the lab's namespace, not in the machine's"

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, undo, watch
-from ansible_collections.lvs.cluster.plugins.module_utils.package import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 
 OLD = b"old \xff\n"
 AGENT, KEEPALIVED = "lvs-agent.service", "keepalived.service"

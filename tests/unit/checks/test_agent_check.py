@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.checks.agent import MOST_LINE, AgentCheck, Answer, read
 from lvs_agent.checks.endpoint import Endpoint
+from lvs_agent.checks.protocols.load_agent import MOST_LINE, AgentCheck, Answer, read
 
 
 @pytest.mark.parametrize(

@@ -16,11 +16,12 @@ import time
 
 import pytest
 
-from lvs_agent.checks import ber, stream_io
+from lvs_agent.checks import stream_io
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.genhash import main as genhash
-from lvs_agent.checks.http import HttpCheck, Url
-from lvs_agent.checks.ldap import LdapCheck, message
+from lvs_agent.checks.protocols import ber
+from lvs_agent.checks.protocols.http import HttpCheck, Url
+from lvs_agent.checks.protocols.ldap import LdapCheck, message
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.checks.tls_settings import Tls

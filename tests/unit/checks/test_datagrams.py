@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.checks.dns import DnsCheck, question
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.ping import PAYLOAD as ECHOED
-from lvs_agent.checks.ping import PingCheck, checksum
-from lvs_agent.checks.udp import UdpCheck
+from lvs_agent.checks.protocols.dns import DnsCheck, question
+from lvs_agent.checks.protocols.ping import PAYLOAD as ECHOED
+from lvs_agent.checks.protocols.ping import PingCheck, checksum
+from lvs_agent.checks.protocols.udp import UdpCheck
 
 V4, V6 = Endpoint("192.0.2.1", 53), Endpoint("2001:db8::1", 53)
 

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.http import HttpCheck, Url, request
-from lvs_agent.checks.match import MOST_BODY, Match
+from lvs_agent.checks.protocols.http import HttpCheck, Url, request
+from lvs_agent.checks.protocols.match import MOST_BODY, Match
 from lvs_agent.checks.tls_settings import Tls
 
 V4 = Endpoint("192.0.2.1", 80)

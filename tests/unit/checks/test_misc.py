@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.checks.misc import AS_CONFIGURED, MiscCheck
+from lvs_agent.checks.protocols.misc import AS_CONFIGURED, MiscCheck
 
 
 @pytest.mark.parametrize(

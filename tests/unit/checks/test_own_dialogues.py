@@ -8,16 +8,16 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
-from lvs_agent.checks import ber, ldap, mysql, pgsql
-from lvs_agent.checks.dialogue import MOST_REPLY
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.ftp import FtpCheck
-from lvs_agent.checks.mail import ImapCheck, PopCheck
-from lvs_agent.checks.nntp import NntpCheck
+from lvs_agent.checks.protocols import ber, ldap, mysql, pgsql
+from lvs_agent.checks.protocols.dialogue import MOST_REPLY
+from lvs_agent.checks.protocols.ftp import FtpCheck
+from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
+from lvs_agent.checks.protocols.nntp import NntpCheck
+from lvs_agent.checks.protocols.sip import SipCheck, SipStreamCheck
+from lvs_agent.checks.protocols.tcp import ACCEPTED
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule, begin, judge
-from lvs_agent.checks.sip import SipCheck, SipStreamCheck
-from lvs_agent.checks.tcp import ACCEPTED
 from lvs_agent.checks.tls_settings import Tls
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks

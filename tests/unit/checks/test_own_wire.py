@@ -8,10 +8,10 @@ import hashlib
 
 import pytest
 
-from lvs_agent.checks import ber, ldap, mysql, pgsql, radius, sip
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.checks.scram import MOST_ITERATIONS, Scram, ScramError
+from lvs_agent.checks.protocols import ber, ldap, mysql, pgsql, radius, sip
+from lvs_agent.checks.protocols.scram import MOST_ITERATIONS, Scram, ScramError
 
 END = Endpoint("192.0.2.1", 1812)
 

@@ -8,15 +8,15 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, read
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.http import HttpCheck, Url
-from lvs_agent.checks.misc import MiscCheck
+from lvs_agent.checks.protocols.http import HttpCheck, Url
+from lvs_agent.checks.protocols.misc import MiscCheck
+from lvs_agent.checks.protocols.tcp import TcpCheck
 from lvs_agent.checks.scheduler import Schedule
-from lvs_agent.checks.tcp import TcpCheck
 from lvs_agent.checks.tls_settings import Tls
 from lvs_agent.ipvs import save
 from lvs_agent.ipvs.table import Destination, Entry, Forward, table
 from lvs_agent.plan import checks as plan_checks
-from lvs_agent.pool import pool_state
+from lvs_agent.pool import state as pool_state
 
 NAT, DR, TUN = model.Forwarding("NAT"), model.Forwarding("DR"), model.Forwarding("TUN")
 

@@ -10,7 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from lvs_agent.checker_process.notices import line_of
 from lvs_agent.ipvs import save
 from lvs_agent.plan import checks as plan_checks
-from lvs_agent.pool import pool_events
+from lvs_agent.pool import events
 
 
 def planned(text: str) -> plan_checks.Plan:
@@ -46,7 +46,7 @@ def test_a_mark_has_a_service_for_each_family(words) -> None:
 def test_services_have_names_of_their_own_and_pipes_hear_keepalived_s() -> None:
     plan = planned(FOUR + SIX + virtual("fwmark 2", "fd00::1", words="") + FOUR)
     assert list(plan.services) == ["FWM 1", "FWM 1 IPv6", "FWM 2"]
-    lines = [line_of(service, pool_events.QuorumUp(1, 1)) for service in plan.services.values()]
+    lines = [line_of(service, events.QuorumUp(1, 1)) for service in plan.services.values()]
     assert lines == ["VS FWM 1 UP", "VS FWM 1 UP", "VS FWM 2 UP"]
 
 
@@ -54,7 +54,7 @@ def test_a_group_s_users_are_counted() -> None:
     text = GROUP.format("192.0.2.1 80") + "".join(
         virtual("group G", "10.0.0.1", words=f"protocol {protocol}") for protocol in ("TCP", "UDP")
     )
-    lines = [line_of(service, pool_events.QuorumUp(1, 1)) for service in planned(text).services.values()]
+    lines = [line_of(service, events.QuorumUp(1, 1)) for service in planned(text).services.values()]
     assert lines == ["VS [G]:0 UP", "VS [G]:1 UP"]
 
 

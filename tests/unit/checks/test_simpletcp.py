@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.simpletcp import MOST_ANSWER, SimpletcpCheck
+from lvs_agent.checks.protocols.simpletcp import MOST_ANSWER, SimpletcpCheck
 from lvs_agent.plan.own_checks import unescaped
 
 END = Endpoint("10.0.0.1", 7)

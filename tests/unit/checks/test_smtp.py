@@ -8,7 +8,7 @@ import pytest
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.checks.smtp import MOST_REPLY, SmtpCheck
+from lvs_agent.checks.protocols.smtp import MOST_REPLY, SmtpCheck
 
 GOOD = ["220 mail.example ESMTP Postfix\r\n", "250 mail.example\r\n", "221 2.0.0 Bye\r\n"]
 

@@ -13,14 +13,14 @@ import threading
 
 import pytest
 
-from lvs_agent.checks.agent import AgentCheck
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.http import HttpCheck, Url
-from lvs_agent.checks.misc import MiscCheck
-from lvs_agent.checks.mysql import MysqlCheck, packet
+from lvs_agent.checks.protocols.http import HttpCheck, Url
+from lvs_agent.checks.protocols.load_agent import AgentCheck
+from lvs_agent.checks.protocols.misc import MiscCheck
+from lvs_agent.checks.protocols.mysql import MysqlCheck, packet
+from lvs_agent.checks.protocols.smtp import SmtpCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
-from lvs_agent.checks.smtp import SmtpCheck
 from lvs_agent.checks.tls_settings import Tls
 from lvs_agent.loop import Loop
 

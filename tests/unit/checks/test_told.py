@@ -9,11 +9,11 @@ import socket
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-from lvs_agent.checks.bfd import BfdCheck
 from lvs_agent.checks.endpoint import Endpoint
+from lvs_agent.checks.protocols.bfd import BfdCheck
+from lvs_agent.checks.protocols.tcp import TcpCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
-from lvs_agent.checks.tcp import TcpCheck
 from lvs_agent.loop import Loop
 from lvs_agent.plan import bfd as plan_bfd
 from lvs_agent.plan import checks as plan_checks

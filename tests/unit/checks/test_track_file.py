@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.checks.track_file import FileCheck, parse
-from lvs_agent.watched_files_io import Texts
+from lvs_agent.checks.protocols.track_file import FileCheck, parse
+from lvs_agent.system.watched_files_io import Texts
 
 
 @pytest.mark.parametrize(

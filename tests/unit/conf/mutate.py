@@ -32,8 +32,8 @@ if __name__ == "__main__":
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, explain, mapping, model, read, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.layout import CannotFormat, fmt
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.spec import spec
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.formatter import CannotFormat, fmt
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import spec
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -24,13 +24,14 @@ if __name__ == "__main__":
     sys.path[:0] = [str(Path(__file__).parents[3]), str(Path(__file__).parents[1])]
     import conftest  # noqa: F401 - makes the collection importable
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import blocks, model, read, write
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.fields import keywords
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, read, write
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import blocks
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import keywords
 from hypothesis import HealthCheck, Phase, given, seed, settings
 
-from lvs_agent import reading
+from lvs_agent.config import load
+from lvs_agent.config import trial_plans as planning
 from lvs_agent.plan import vrrp as plan_vrrp
-from lvs_agent.plan import whole as planning
 from lvs_agent.vrrp_process.rehearsal import rehearse
 
 if __name__ == "__main__":
@@ -145,7 +146,7 @@ def accepted(document: model.Document) -> str:
         found = _read("\n".join(lines))
         wrong = [one.line for one in found.errors]
         if not wrong:
-            undone = any(one.level == "error" for one in reading.undone(found.served, "made.conf"))
+            undone = any(one.level == "error" for one in load.undone(found.served, "made.conf"))
             wrong = [number for number, line in enumerate(lines, 1) if line in _OFTEN_UNDONE] if undone else []
             if undone and not wrong:
                 return ""

@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules_checks import BAD_REGEX
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.checks import BAD_REGEX
 
 FOLDER = Path(__file__).parents[3] / "plugins" / "module_utils" / "conf"
 _CALL = re.compile(r'(?:context\.(?:error|warning|note|tolerated)|find)\(\s*"([a-z0-9-]+)"')
-RULES = frozenset(code for file in FOLDER.glob("rules_*.py") for code in _CALL.findall(file.read_text())) | {BAD_REGEX}
+RULES = frozenset(code for file in FOLDER.glob("rules/*.py") for code in _CALL.findall(file.read_text())) | {BAD_REGEX}

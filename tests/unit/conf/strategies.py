@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import (
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import (
     blocks,
     expressions,
     hmac_keys,
@@ -14,13 +15,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import (
     ipvs_lines,
     items,
     lines,
-    model,
     routes,
+    scalars,
     schedulers,
-    value_types,
-    vmacs,
+    vrrp_lines,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.fields import head_names, keywords
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import head_names, keywords
 from hypothesis import strategies as st
 
 _LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
@@ -52,7 +52,7 @@ def maybe(strategy: st.SearchStrategy[Any]) -> st.SearchStrategy[Any]:
     return st.one_of(st.none(), strategy)
 
 
-def seconds(kind: value_types.Seconds) -> st.SearchStrategy[float]:
+def seconds(kind: scalars.Seconds) -> st.SearchStrategy[float]:
     unit = 1_000_000 if kind.scale == 1 else 1000
     low, high = round(kind.low * unit), round(min(kind.high, 100_000) * unit)
     return st.integers(low, max(low, high)).map(lambda number: round(number / unit, 6))
@@ -259,7 +259,7 @@ def status_codes() -> st.SearchStrategy[tuple[tuple[int, int], ...]]:
     return st.lists(pair, min_size=1, max_size=3).map(tuple)
 
 
-def hexadecimal(kind: value_types.HexBytes) -> st.SearchStrategy[str]:
+def hexadecimal(kind: scalars.HexBytes) -> st.SearchStrategy[str]:
     digits = st.text(kind.digits, min_size=0 if kind.bare else 2, max_size=8)
     return digits.map(lambda made: made if len(made) % 2 == 0 else f"{made}0").filter(lambda made: kind.bare or made)
 
@@ -269,35 +269,35 @@ def granularity() -> st.SearchStrategy[str]:
 
 
 VALUES: dict[type, Any] = {
-    value_types.Flag: lambda _kind: st.just(True),
-    value_types.OnOff: lambda _kind: st.booleans(),
-    value_types.Int: lambda kind: (
+    scalars.Flag: lambda _kind: st.just(True),
+    scalars.OnOff: lambda _kind: st.booleans(),
+    scalars.Int: lambda kind: (
         st.integers(kind.low, kind.high) | (st.just(kind.bare) if kind.bare is not None else st.nothing())
     ),
-    value_types.Seconds: seconds,
-    value_types.Milliseconds: seconds,
-    value_types.Word: lambda kind: words_of(kind.longest),
+    scalars.Seconds: seconds,
+    scalars.Milliseconds: seconds,
+    scalars.Word: lambda kind: words_of(kind.longest),
     expressions.ExpressionWord: lambda _kind: st.sampled_from(
         ["ok", "^\\d+ \\w", "a\"b'c", "\\\\", "a$A$", "é\udcff\x011", "x{2}#!", "[[:alpha:]]", "include", "\\"]
     ),
-    value_types.OptionalWord: lambda kind: st.just("") | words_of(kind.longest),
-    value_types.Words: lambda kind: st.lists(
-        words_of(kind.longest), min_size=kind.least, max_size=min(4, kind.most)
-    ).map(tuple),
-    value_types.Numbers: lambda kind: st.lists(
+    scalars.OptionalWord: lambda kind: st.just("") | words_of(kind.longest),
+    scalars.Words: lambda kind: st.lists(words_of(kind.longest), min_size=kind.least, max_size=min(4, kind.most)).map(
+        tuple
+    ),
+    scalars.Numbers: lambda kind: st.lists(
         st.integers(kind.low, kind.high), min_size=kind.least, max_size=min(4, kind.most)
     ).map(tuple),
-    value_types.Choice: lambda kind: st.sampled_from([*kind.choices, *([kind.bare] if kind.bare is not None else [])]),
+    scalars.Choice: lambda kind: st.sampled_from([*kind.choices, *([kind.bare] if kind.bare is not None else [])]),
     schedulers.Scheduler: lambda kind: st.sampled_from(kind.choices),
-    value_types.Address: lambda kind: (
+    scalars.Address: lambda kind: (
         st.sampled_from([a for a in ("224.0.0.18", "ff02::12") if kind.family == 0 or (":" in a) == (kind.family == 6)])
         if kind.multicast
         else {0: address, 4: ipv4, 6: ipv6}[kind.family]
     ),
-    value_types.GranularityLine: lambda _kind: granularity(),
-    value_types.HexBytes: hexadecimal,
-    value_types.StatusCodes: lambda _kind: status_codes(),
-    value_types.InitFileLine: lambda _kind: st.sampled_from([(), ("overwrite",), ("12",), ("-3", "overwrite")]),
+    scalars.GranularityLine: lambda _kind: granularity(),
+    scalars.HexBytes: hexadecimal,
+    scalars.StatusCodes: lambda _kind: status_codes(),
+    scalars.InitFileLine: lambda _kind: st.sampled_from([(), ("overwrite",), ("12",), ("-3", "overwrite")]),
     lines.ScriptLine: lambda kind: script(kind.owner) | (st.just(model.Script(())) if kind.bare else st.nothing()),
     lines.UserLine: lambda _kind: st.builds(model.UserGroup, user, maybe(user)),
     lines.FifoLine: lambda _kind: st.builds(model.Fifo, word) | st.builds(model.Fifo, word, user, maybe(user)),
@@ -310,8 +310,8 @@ VALUES: dict[type, Any] = {
     lines.ForwardingLine: lambda _kind: forwarding(),
     hmac_keys.HmacKeyLine: lambda _kind: hmac_key(),
     hmac_keys.PeerKeyLine: lambda _kind: key_value(),
-    vmacs.VmacLine: lambda _kind: vmac(),
-    vmacs.IpvlanLine: lambda _kind: ipvlan(),
+    vrrp_lines.VmacLine: lambda _kind: vmac(),
+    vrrp_lines.IpvlanLine: lambda _kind: ipvlan(),
     lines.WeightLine: weight,
     items.NameList: lambda _kind: st.lists(word, min_size=1, max_size=3).map(tuple),
     items.AddressLines: virtual_address,
@@ -333,7 +333,7 @@ VALUES: dict[type, Any] = {
 }
 
 
-def value_of(kind: value_types.Kind) -> st.SearchStrategy[Any]:
+def value_of(kind: scalars.Kind) -> st.SearchStrategy[Any]:
     """Values of one kind (of one item, when the kind is a list)."""
     return VALUES[type(kind)](kind)
 

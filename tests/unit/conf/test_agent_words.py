@@ -7,9 +7,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import layout, mapping, model, read, write
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import formatter, mapping, model, read, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.spec import BLOCK, Spec, spec
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import BLOCK, Spec, spec
 
 VECTOR = Path(__file__).parents[2] / "vectors" / "conf" / "keywords.tsv"
 KEEPALIVED = {tuple(line.split("\t")) for line in VECTOR.read_text().splitlines() if line and line[0] != "#"}
@@ -96,13 +96,13 @@ def test_it_is_written_as_it_is_read() -> None:
 def test_fmt_lays_the_prefix_at_the_margin_of_the_block() -> None:
     rough = '@lvs_agent   SIMPLETCP_CHECK{connect_timeout    2  # quick\n  @lvs_agent receive "^220 " }'
     smooth = BLOCK_LINES.replace("CHECK {", "CHECK {  # quick")
-    assert layout.fmt(file(rough)) == file(smooth)
-    assert layout.fmt(file(smooth)) == file(smooth)
+    assert formatter.fmt(file(rough)) == file(smooth)
+    assert formatter.fmt(file(smooth)) == file(smooth)
 
 
 def test_fmt_of_conditions_and_variables_behind_the_prefix() -> None:
     text = "@lvs_agent $A=1\n@lvs_agent @lvs_agent include x.conf\n"
-    assert layout.fmt(text) == text
+    assert formatter.fmt(text) == text
 
 
 def test_an_included_file_is_behind_the_prefix_of_its_include() -> None:

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.expand import Expander
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.positions import Positions
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.reader import Reader
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.tree import Builder
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.reader.blocks import Reader
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.expand import Expander
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.positions import Positions
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.tree import Builder
 
 from .test_mistakes import MISTAKES
 

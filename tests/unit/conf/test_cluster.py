@@ -7,7 +7,8 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, explain, explain_cluster, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, explain, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import cluster as explain_cluster
 
 FACTS = {"d1": {"eth0": ["10.0.0.11/24", "fe80::11/64"]}, "d2": {"eth0": ["10.0.0.12/24"]}}
 CODES = re.findall(r"^@ (\S+)$", explain_cluster.CATALOGUE, re.MULTILINE)

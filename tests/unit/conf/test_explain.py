@@ -7,14 +7,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import (
-    cluster,
-    explain,
-    explain_convert,
-    explain_description,
-    read,
-)
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.runnable import Machine, Refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, explain, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import convert, description
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
 
 from .rule_codes import FOLDER
 from .test_cluster import FACTS, directors
@@ -26,9 +21,9 @@ _WORDS = {"receive-only", "flag-1", "flag-2", "flag-3", "sh-port", "sh-fallback"
     "utf-8",
 }
 _CODE = re.compile(r'"([a-z0-9]+(?:-[a-z0-9]+)+|unused|contradiction)"')
-SOURCES = [file for file in FOLDER.glob("*.py") if not file.name.startswith("explain")]
+SOURCES = [file for file in FOLDER.rglob("*.py") if file.parent.name not in ("explain", "model")]
 # plugins/test_description and convert/test_explanations have those
-OF_YAML = set(re.findall(r"^@ (\S+)$", explain_description.CATALOGUE + explain_convert.CATALOGUE, re.MULTILINE))
+OF_YAML = set(re.findall(r"^@ (\S+)$", description.CATALOGUE + convert.CATALOGUE, re.MULTILINE))
 USED = {code for file in SOURCES for code in _CODE.findall(file.read_text())} - _WORDS
 
 

@@ -8,8 +8,8 @@ import ast
 from functools import cache
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.ignored import ignored
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.spec import BLOCK, spec
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import BLOCK, spec
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.ignored import ignored
 
 from .rule_codes import FOLDER
 
@@ -21,7 +21,7 @@ def read_by_the_agent(*but: str) -> frozenset[str]:
     """Every attribute that the agent's code takes from something, by name or through getattr; convert only writes."""
     found: set[str] = set()
     files = [file for file in AGENT.rglob("*.py") if file.parent.name not in ("convert", *but)]
-    for file in (*files, FOLDER / "effective.py"):
+    for file in (*files, FOLDER / "model" / "effective.py"):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Attribute):
                 found.add(node.attr)

@@ -7,19 +7,16 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import (
-    ERROR,
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, model, read, write
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import (
     expressions,
     hmac_keys,
     ipvs_lines,
     lines,
-    model,
-    read,
-    value_types,
-    vmacs,
-    write,
+    scalars,
+    vrrp_lines,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.spec import BLOCK, Entry, Spec, spec
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import BLOCK, Entry, Spec, spec
 
 from .rule_codes import RULES
 
@@ -55,31 +52,31 @@ GOOD = {
     lines.ForwardingLine: "TUN type gue port 6080 csum",
     hmac_keys.HmacKeyLine: "1 hex:" + "0123456789abcdef" * 4,
     hmac_keys.PeerKeyLine: "hex:" + "0123456789abcdef" * 4,
-    vmacs.VmacLine: "name vrrp9 00:00:5f:00:01:09 netlink_notify_msg group 5",
-    vmacs.IpvlanLine: "ipv0 10.0.0.5 private",
+    vrrp_lines.VmacLine: "name vrrp9 00:00:5f:00:01:09 netlink_notify_msg group 5",
+    vrrp_lines.IpvlanLine: "ipv0 10.0.0.5 private",
     lines.WeightLine: "-10 reverse",
-    value_types.Flag: "",
-    value_types.OnOff: "off",
-    value_types.GranularityLine: "255.255.255.0",
-    value_types.HexBytes: "00ff",
-    value_types.StatusCodes: "200-299 404",
-    value_types.InitFileLine: "5 overwrite",
+    scalars.Flag: "",
+    scalars.OnOff: "off",
+    scalars.GranularityLine: "255.255.255.0",
+    scalars.HexBytes: "00ff",
+    scalars.StatusCodes: "200-299 404",
+    scalars.InitFileLine: "5 overwrite",
 }
 
 
-def example(kind: value_types.Kind) -> str:
+def example(kind: scalars.Kind) -> str:
     """Words that a kind accepts."""
-    if isinstance(kind, value_types.Int):
+    if isinstance(kind, scalars.Int):
         return str(kind.high)
-    if isinstance(kind, value_types.Seconds):
-        return value_types.plain_number(min(kind.high, max(kind.low, 2)) * kind.scale)
-    if isinstance(kind, value_types.Choice):
+    if isinstance(kind, scalars.Seconds):
+        return scalars.plain_number(min(kind.high, max(kind.low, 2)) * kind.scale)
+    if isinstance(kind, scalars.Choice):
         return kind.choices[0]
-    if isinstance(kind, value_types.Address):
+    if isinstance(kind, scalars.Address):
         return ("ff02::12" if kind.family == 6 else "224.0.0.18") if kind.multicast else "10.0.0.3"
-    if isinstance(kind, value_types.Words):
+    if isinstance(kind, scalars.Words):
         return " ".join(["word"] * max(1, kind.least))
-    if isinstance(kind, value_types.Numbers):
+    if isinstance(kind, scalars.Numbers):
         return " ".join([str(kind.low)] * kind.least)
     return GOOD.get(type(kind), "word")
 
@@ -139,14 +136,14 @@ def test_every_word_is_accepted_and_written_back(block: str, word: str) -> None:
     assert again.document == reading.document
 
 
-INTS = [(b, w) for b, w in WORDS if entry_of(b, w).mode == "line" and isinstance(entry_of(b, w).kind, value_types.Int)]
+INTS = [(b, w) for b, w in WORDS if entry_of(b, w).mode == "line" and isinstance(entry_of(b, w).kind, scalars.Int)]
 SECONDS = [
-    (b, w) for b, w in WORDS if entry_of(b, w).mode == "line" and isinstance(entry_of(b, w).kind, value_types.Seconds)
+    (b, w) for b, w in WORDS if entry_of(b, w).mode == "line" and isinstance(entry_of(b, w).kind, scalars.Seconds)
 ]
 CHOICES = [
     (b, w)
     for b, w in WORDS
-    if entry_of(b, w).mode == "line" and isinstance(entry_of(b, w).kind, (value_types.Choice, value_types.OnOff))
+    if entry_of(b, w).mode == "line" and isinstance(entry_of(b, w).kind, (scalars.Choice, scalars.OnOff))
 ]
 
 
@@ -169,11 +166,11 @@ def test_the_edges_of_durations(block: str, word: str) -> None:
     kind = entry_of(block, word).kind
     step = 0.000001 if kind.scale == 1 else 0.001
     low, high = kind.low * kind.scale, kind.high * kind.scale
-    assert said(block, [f"{word} {value_types.plain_number(low)}"]) == []
-    assert said(block, [f"{word} {value_types.plain_number(high)}"]) == []
-    assert said(block, [f"{word} {value_types.plain_number(high + max(step, 1))}"]) == ["out-of-range"]
+    assert said(block, [f"{word} {scalars.plain_number(low)}"]) == []
+    assert said(block, [f"{word} {scalars.plain_number(high)}"]) == []
+    assert said(block, [f"{word} {scalars.plain_number(high + max(step, 1))}"]) == ["out-of-range"]
     if low - step > 0:
-        assert said(block, [f"{word} {value_types.plain_number(low - step)}"]) == ["out-of-range"]
+        assert said(block, [f"{word} {scalars.plain_number(low - step)}"]) == ["out-of-range"]
     for text in ("-1", "ten", "1e3", "1.2.3"):
         assert said(block, [f"{word} {text}"]) == ["not-a-number"], text
 
@@ -193,15 +190,15 @@ def test_every_word_is_known_only_as_it_is_spelled(block: str, word: str) -> Non
 # What each other kind refuses: words, the code at their line.
 BAD = {
     expressions.ExpressionWord: [("", "missing-value"), ("two words", "extra-words"), ("it's", "open-quote")],
-    value_types.Word: [("", "missing-value")],
-    value_types.Words: [("", "missing-value")],
-    value_types.Numbers: [("", "missing-value"), ("x x x x", "not-a-number"), ("99999999999 0 0 0", "out-of-range")],
-    value_types.Milliseconds: [("", "missing-value"), ("x", "not-a-number"), ("-1", "not-a-number")],
-    value_types.Address: [("", "missing-value"), ("10.0.0.300", "bad-address"), ("word", "bad-address")],
-    value_types.HexBytes: [("zz", "not-hexadecimal")],
-    value_types.StatusCodes: [("", "missing-value"), ("99", "bad-value"), ("600", "bad-value"), ("200-100", "bad-value")],
-    value_types.InitFileLine: [("x", "not-a-number")],
-    value_types.GranularityLine: [("", "missing-value"), ("300", "out-of-range")],
+    scalars.Word: [("", "missing-value")],
+    scalars.Words: [("", "missing-value")],
+    scalars.Numbers: [("", "missing-value"), ("x x x x", "not-a-number"), ("99999999999 0 0 0", "out-of-range")],
+    scalars.Milliseconds: [("", "missing-value"), ("x", "not-a-number"), ("-1", "not-a-number")],
+    scalars.Address: [("", "missing-value"), ("10.0.0.300", "bad-address"), ("word", "bad-address")],
+    scalars.HexBytes: [("zz", "not-hexadecimal")],
+    scalars.StatusCodes: [("", "missing-value"), ("99", "bad-value"), ("600", "bad-value"), ("200-100", "bad-value")],
+    scalars.InitFileLine: [("x", "not-a-number")],
+    scalars.GranularityLine: [("", "missing-value"), ("300", "out-of-range")],
     lines.ScriptLine: [("", "missing-value")],
     lines.UserLine: [("", "missing-value")],
     lines.FifoLine: [("", "missing-value")],
@@ -219,17 +216,17 @@ BAD = {
                            ("eth0 port 65536", "out-of-range"), ("eth0 ttl 0", "out-of-range")],
     hmac_keys.HmacKeyLine: [("", "missing-value"), ("1", "missing-value"), ("256 hex:00", "out-of-range"),
                             ("1 hex:zz", "key-length")],
-    vmacs.VmacLine: [("00:00:zz", "bad-value")],
-    vmacs.IpvlanLine: [("a b c d e", "unknown-option")],
+    vrrp_lines.VmacLine: [("00:00:zz", "bad-value")],
+    vrrp_lines.IpvlanLine: [("a b c d e", "unknown-option")],
 }  # fmt: skip
 BARE = {  # these stand without a value as well
     "include_check", "init_file", "notify_deleted", "require_reply", "use_ipvlan", "use_vmac", "vrrp_ipsets",
     "vrrp_iptables",
 }  # fmt: skip
-NUMBERS = (value_types.Int, value_types.Seconds, value_types.Choice, value_types.OnOff)  # above
+NUMBERS = (scalars.Int, scalars.Seconds, scalars.Choice, scalars.OnOff)  # above
 ANYTHING = (
-    value_types.Flag,
-    value_types.OptionalWord,
+    scalars.Flag,
+    scalars.OptionalWord,
 )  # what follows them is ignored, as keepalived does, with a warning
 
 

@@ -8,7 +8,7 @@ import random
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import layout, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import formatter, read
 
 from .mutate import mutated, seeds, words
 
@@ -75,15 +75,15 @@ virtual_server 10.0.0.1 80 {
 
 
 def test_a_rough_file() -> None:
-    assert layout.fmt(ROUGH) == SMOOTH
-    assert layout.fmt(SMOOTH) == SMOOTH
+    assert formatter.fmt(ROUGH) == SMOOTH
+    assert formatter.fmt(SMOOTH) == SMOOTH
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.name)
 def test_the_handbook_files(file: Path) -> None:
     text = file.read_text()
-    laid = layout.fmt(text)
-    assert layout.fmt(laid) == laid
+    laid = formatter.fmt(text)
+    assert formatter.fmt(laid) == laid
     assert read(laid, "x").document == read(text, "x").document
     assert laid.count("#") + laid.count("!") == text.count("#") + text.count("!")
     assert "lb_algo" not in laid
@@ -104,8 +104,8 @@ def test_the_handbook_files(file: Path) -> None:
     ],
 )
 def test_files_that_are_refused(text: str, line: int) -> None:
-    with pytest.raises(layout.CannotFormat) as raised:
-        layout.fmt(text)
+    with pytest.raises(formatter.CannotFormat) as raised:
+        formatter.fmt(text)
     assert raised.value.line == line
 
 
@@ -113,7 +113,7 @@ def test_files_that_are_refused(text: str, line: int) -> None:
 def test_whatever_is_laid_out_is_stable(seed: int) -> None:
     for _turn, text in zip(range(120), mutated(random.Random(seed), seeds(), words())):
         try:
-            laid = layout.fmt(text)
-        except layout.CannotFormat:
+            laid = formatter.fmt(text)
+        except formatter.CannotFormat:
             continue
-        assert layout.fmt(laid) == laid
+        assert formatter.fmt(laid) == laid

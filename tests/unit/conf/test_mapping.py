@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, model, read, write
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.spec import spec
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import spec
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 

@@ -9,8 +9,8 @@ from typing import Any, Callable, Iterator
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, model, read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.blocks import Block, Checks
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.fields import head_names, keywords
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.blocks import Block, Checks
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import head_names, keywords
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 

@@ -10,12 +10,12 @@ from unittest import mock
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import pcre2_io, read, write
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.expressions import ExpressionWord
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.expressions import ExpressionWord
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from lvs_agent import reading
+from lvs_agent.config import load
 
 TAB = b"a\tb"
 
@@ -287,13 +287,13 @@ def test_without_the_library_a_controller_warns_and_an_agent_refuses(monkeypatch
     def said(findings) -> list[tuple[str, int, str]]:
         return [(one.level, one.line, one.message) for one in findings if one.code == "bad-regex"]
 
-    assert said(reading.load(str(file)).findings) == [
+    assert said(load.load(str(file)).findings) == [
         ("error", 7, "no regular expression: missing closing parenthesis, at character 3")
     ]
     monkeypatch.setattr(pcre2_io, "_LIBRARY", "libpcre2-8.so.none")
     pcre2_io._library.cache_clear()
     pcre2_io._compiled.cache_clear()
-    for found, level in ((read(TEXT, "x").findings, "warning"), (reading.load(str(file)).findings, "error")):
+    for found, level in ((read(TEXT, "x").findings, "warning"), (load.load(str(file)).findings, "error")):
         message = "nobody knows whether this is a regular expression: libpcre2-8.so.none is not on this machine"
         assert said(found) == [(level, 7, message)]
         assert any("install libpcre2-8" in one.help for one in found)

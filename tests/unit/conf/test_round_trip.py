@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, read, write
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.fields import keywords
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import SuspectValue
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.words import split
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import keywords
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.words import split
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 

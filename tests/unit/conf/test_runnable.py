@@ -8,8 +8,9 @@ import os
 import pwd
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model, read, runnable
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.runnable import Machine, Refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import machine
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
 
 ROOT = model.UserGroup("root")
 NOBODY = model.UserGroup("nobody")
@@ -66,7 +67,7 @@ def test_a_path_behind_a_less_than_sign_is_only_opened():
 def test_users_who_do_not_exist_run_nothing(folder, monkeypatch):
     assert asked(folder / "ok", model.UserGroup("nosuchuser")) == "there is no user nosuchuser"
     assert asked(folder / "ok", model.UserGroup("root", "nosuchgroup")) == "there is no group nosuchgroup"
-    monkeypatch.setattr(runnable, "DEFAULT_USER", "nosuchuser")
+    monkeypatch.setattr(machine, "DEFAULT_USER", "nosuchuser")
     assert asked(folder / "ok", None) == (f"{folder}/ok", "-x"), "root, where nothing forbids it"
     assert asked(folder / "ok", None, secure=True).startswith("enable_script_security forbids root")
 

@@ -7,7 +7,8 @@ from __future__ import annotations
 import tracemalloc
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import expand, model, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax import expand
 
 SAME = model.Document(global_defs=model.GlobalDefs(router_id="one", vrrp_version=3))
 

@@ -7,12 +7,13 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain, explain_convert
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import convert
 
 from lvs_agent.convert import conversion, source
 from lvs_agent.convert.names import NOWHERE
 
-CODES = re.findall(r"^@ (\S+)$", explain_convert.CATALOGUE, re.MULTILINE)
+CODES = re.findall(r"^@ (\S+)$", convert.CATALOGUE, re.MULTILINE)
 
 
 def test_every_code_is_there() -> None:

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.derive_config import derive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.inventory import Inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.derive import derive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 from lvs_agent.cli import main as cli
 from lvs_agent.convert import conversion

@@ -10,7 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.kernel_table im
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Asked
 
-from lvs_agent.checks.track_file import FileCheck
+from lvs_agent.checks.protocols.track_file import FileCheck
 
 M = hold.MARGIN
 WEB, TLS = "TCP 192.0.2.80:80", "TCP 192.0.2.80:443"

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import alone
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import local_findings
 
 VIP, OTHER, PEER = "10.1.0.100", "10.1.0.101", "10.1.0.2"
 MINE, THEIRS, SERVER, STRANGE = (f"02:00:00:00:00:0{n}" for n in range(1, 5))
-OWN = alone.Own("dir1", (alone.Router(51, (VIP,), (OTHER,)),), {SERVER: "10.1.0.11"})
+OWN = local_findings.Own("dir1", (local_findings.Router(51, (VIP,), (OTHER,)),), {SERVER: "10.1.0.11"})
 MASTER = ((VIP, "eth0"), (OTHER, "eth0"))
 
 
@@ -58,7 +58,7 @@ BOTH = [(VIP, THEIRS, "reply"), (OTHER, THEIRS, "reply")]
     ],
 )
 def test_healthy(healthy) -> None:
-    assert alone.judge(OWN, healthy) == []
+    assert local_findings.judge(OWN, healthy) == []
 
 
 @pytest.mark.parametrize(
@@ -83,12 +83,12 @@ def test_healthy(healthy) -> None:
     ],
 )
 def test_found(seen, code, host, words) -> None:
-    (finding,) = alone.judge(OWN, seen)
+    (finding,) = local_findings.judge(OWN, seen)
     assert (finding.code, finding.host) == (code, host)
     assert words in f"{finding.what}; {finding.mend}"
 
 
 def test_ipv6_is_mended_on_lo() -> None:
-    own = alone.Own("dir1", (alone.Router(51, ("fd00::100",)),), {SERVER: "fd00::11"})
-    (finding,) = alone.judge(own, view((("fd00::100", "eth0"),), [("fd00::100", SERVER, "reply")], [SENT]))
+    own = local_findings.Own("dir1", (local_findings.Router(51, ("fd00::100",)),), {SERVER: "fd00::11"})
+    (finding,) = local_findings.judge(own, view((("fd00::100", "eth0"),), [("fd00::100", SERVER, "reply")], [SENT]))
     assert finding.mend == "ip address replace fd00::100/128 dev lo"

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.bounds import Vrrp, bound, check_time
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import Vrrp, bound, check_time
 
 
 @pytest.mark.parametrize(

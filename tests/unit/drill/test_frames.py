@@ -8,7 +8,7 @@ import ipaddress
 import pathlib
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.frames import (
+from ansible_collections.lvs.cluster.plugins.module_utils.segment.frames import (
     Advert,
     Sighting,
     arp_probe,

@@ -7,9 +7,8 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import bounds, report
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import timeline
-from ansible_collections.lvs.cluster.plugins.plugin_utils import game_day
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, game_day, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import timeline
 
 from .logs import log
 

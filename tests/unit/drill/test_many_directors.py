@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import bounds, observe, proof, watch
-from ansible_collections.lvs.cluster.plugins.plugin_utils import drill_routers, drill_theory, segment_place
-from ansible_collections.lvs.cluster.plugins.plugin_utils.inventory import Inventory
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import proof
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings, observe
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import routers, segment_interface
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, failover_time
 
 from lvs_agent.peers.returning import SILENCE
 from lvs_agent.plan.announced import PROTOCOL
@@ -29,8 +31,8 @@ def test_the_numbers_are_those_of_the_agent():
 def test_behind_routers_a_director_has_to_announce(announcing, codes):
     quiet = {**view(OWN, OWN), "addresses": [], "sightings": [], "routed": [VIP]}
     views = {host: {**quiet, "announced": [VIP] * (host in announcing)} for host in CLUSTER.roles}
-    assert [each.code for each in watch.judge(CLUSTER, views)] == codes
-    assert watch.mode(CLUSTER, views, VIP) == "announce"
+    assert [each.code for each in findings.judge(CLUSTER, views)] == codes
+    assert findings.mode(CLUSTER, views, VIP) == "announce"
     # A probe that gets no MAC address asks for no proof.
     assert [host for host in views if proof.macs(VIP, views[host])] == announcing
 
@@ -49,7 +51,7 @@ def test_only_the_shared_mac_address_of_this_cluster_is_a_proof(shared, vrid, re
 )
 def test_the_theory_follows_the_files(text, seconds):
     kinds = ("silent", "graceful", "planned", "none")
-    assert [drill_theory.bound(kind, {"d1": text, "d2": text}, "d1", VIP, 9).seconds for kind in kinds] == seconds
+    assert [failover_time.bound(kind, {"d1": text, "d2": text}, "d1", VIP, 9).seconds for kind in kinds] == seconds
 
 
 @pytest.mark.parametrize(
@@ -61,6 +63,6 @@ def test_the_segment_is_that_of_the_routers(host, address, near):
     said = {"announce": {"as": 65010, "routers": [{"address": "10.2.0.1", "as": 65000}]}, "virtual_servers": [service]}
     hosts = {"d1": {"lvs_address": "10.2.0.2", "lvs_cluster": said}, "r1": {"lvs_address": "10.2.0.3"}}
     known = Inventory({"all": list(hosts), "directors": ["d1"], "real_servers": ["r1"]}, hosts.__getitem__)
-    assert drill_routers.near(host, [address], known) == near
+    assert routers.near(host, [address], known) == near
     if near:
-        assert segment_place.place(host, [address], known) == ("", near)
+        assert segment_interface.place(host, [address], known) == ("", near)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.observe import ObserveError, interface_to
+from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, interface_to
 
 VIP = "192.0.2.80"
 LINKS = {"lo": ["127.0.0.1/8", f"{VIP}/32"], "eth0": ["10.0.0.11/24"], "eth1": ["192.0.2.11/24"]}

@@ -7,8 +7,9 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import bounds, compare, junit, records, report
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.timeline import Attempt, gaps, spans, timeline
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, compare, junit, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Attempt, gaps, spans, timeline
 
 from .logs import NEW, OLD, VIP, log
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.response import Response, ResponseError
+from ansible_collections.lvs.cluster.plugins.module_utils.drill.http_response import Response, ResponseError
 
 LENGTH = b"HTTP/1.1 200 OK\r\nServer: x\r\nContent-Length: 4\r\n\r\nrs1\n"
 CHUNKED = b"HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\nX-Server: web7\r\n\r\n3\r\nabc\r\n0\r\n\r\n"

@@ -7,12 +7,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import watch
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings
 
 from lvs_agent.shares.rules import shared_mac
 
 VIP = "10.1.0.100"
-CLUSTER = watch.Cluster((VIP,), {"dir1": watch.DIRECTOR, "dir2": watch.DIRECTOR}, {})
+CLUSTER = findings.Cluster((VIP,), {"dir1": findings.DIRECTOR, "dir2": findings.DIRECTOR}, {})
 
 
 def view(mac: str, answer: str) -> dict[str, Any]:
@@ -32,4 +32,4 @@ def view(mac: str, answer: str) -> dict[str, Any]:
 )
 def test_two_have_it(answer: str, codes: list[str]) -> None:
     views = {f"dir{n}": view(f"02:00:00:00:00:0{n}", answer) for n in (1, 2)}
-    assert [each.code for each in watch.holders(CLUSTER, views, VIP)] == codes
+    assert [each.code for each in findings.holders(CLUSTER, views, VIP)] == codes

@@ -12,11 +12,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
-from ansible_collections.lvs.cluster.plugins.module_utils.configuration import original_state
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state
 from ansible_collections.lvs.cluster.plugins.module_utils.host import linux_io, real_server, units
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting, plan, with_owners
 
-from lvs_agent.control import handover, journal, mastership_requests
+from lvs_agent.checker_process import drain_file
+from lvs_agent.control import mastership_requests
+from lvs_agent.ipc import handover_file
 from lvs_agent.pool import drain
 
 STATE = Path(__file__).parents[2] / "vectors" / "state"
@@ -92,7 +94,7 @@ def test_what_was_confirmed_is_gone_back_to(kept, monkeypatch):
 
 
 def test_drains_go_on(kept):
-    (found,) = drain.load(journal.read(str(kept / "d2/var/lib/lvs-agent/drains.json")))
+    (found,) = drain.load(drain_file.read(str(kept / "d2/var/lib/lvs-agent/drains.json")))
     assert (found.text, found.deadline, found.since) == ("10.9.0.12", None, 1797561271.7038436)
 
 
@@ -103,8 +105,8 @@ def test_requests_for_the_mastership_go_on(kept, monkeypatch):
 
 
 def test_who_serves_is_found_by_the_next_agent(kept, monkeypatch):
-    monkeypatch.setattr(handover, "born", {871: 35812, 872: 35852}.get)
+    monkeypatch.setattr(handover_file, "born", {871: 35812, 872: 35852}.get)
     path = str(kept / "d2/run/lvs-agent/succession.json")
-    found = handover.read(path, json.loads(Path(path).read_text())["sha256"])
+    found = handover_file.read(path, json.loads(Path(path).read_text())["sha256"])
     assert {name: each.pid for name, each in found.items()} == {"vrrp": 871, "checker": 872}
     assert found["vrrp"].states == {"V4": "MASTER", "V6": "MASTER"}

@@ -7,8 +7,8 @@ from __future__ import annotations
 import sys
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
 from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, linux_io
-from ansible_collections.lvs.cluster.plugins.module_utils.package import files_io, layout
 
 
 def running(programs):
@@ -50,7 +50,7 @@ def test_the_python_that_runs_the_agent(system, says, agent_runs_on, tmp_path, m
     (tmp_path / "python3").chmod(0o755)
     monkeypatch.setattr(layout, "SYSTEM_PYTHON", str(tmp_path / "python3"))
     expected = {"system": layout.SYSTEM_PYTHON, "ansible_python_interpreter": sys.executable}[agent_runs_on]
-    assert files_io.interpreter(sys.executable).path == expected, system
+    assert install_io.interpreter(sys.executable).path == expected, system
 
 
 @pytest.mark.parametrize(

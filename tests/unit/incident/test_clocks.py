@@ -7,7 +7,7 @@ from __future__ import annotations
 import datetime as dt
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clocks, moments
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clocks, times
 
 NOW = dt.datetime(2026, 12, 18, 8, 30).astimezone()
 
@@ -26,24 +26,24 @@ NOW = dt.datetime(2026, 12, 18, 8, 30).astimezone()
     ],
 )
 def test_a_time(text, expected):
-    assert moments.moment(text, NOW.timestamp()) == expected.timestamp()
+    assert times.moment(text, NOW.timestamp()) == expected.timestamp()
 
 
 @pytest.mark.parametrize("text", ["", "yesterday", "25:00", "3", "2026-13-01", "03:00; reboot", "-1e999h", "10800"])
 def test_what_is_no_time(text):
     with pytest.raises(ValueError, match=r'since: .* is no time; write "03:00"'):
-        moments.moment(text, NOW.timestamp())
+        times.moment(text, NOW.timestamp())
 
 
 def test_a_window():
-    assert moments.window("-1h", "now", 7200.0) == (3600.0, 7200.0)
+    assert times.window("-1h", "now", 7200.0) == (3600.0, 7200.0)
     with pytest.raises(ValueError, match="nothing is between them"):
-        moments.window("04:00", "03:00", NOW.timestamp())
+        times.window("04:00", "03:00", NOW.timestamp())
 
 
 def test_a_host_is_asked_by_its_own_clock():
-    assert moments.on_host(10_000.0, 20_000.0, -40.0) == {"since": "9840", "until": "20080"}
-    assert moments.on_host(10_000.0, 20_000.0, -1e9) == {"since": "0", "until": "0"}  # since 1970 by its clock
+    assert times.on_host(10_000.0, 20_000.0, -40.0) == {"since": "9840", "until": "20080"}
+    assert times.on_host(10_000.0, 20_000.0, -1e9) == {"since": "0", "until": "0"}  # since 1970 by its clock
 
 
 def test_the_quickest_look_counts():

@@ -14,7 +14,7 @@ import urllib.request
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as program
 
-from lvs_agent.checks.agent import Answer, read
+from lvs_agent.checks.protocols.load_agent import Answer, read
 
 LIMIT = 10  # s
 

@@ -20,7 +20,7 @@ from lvs_agent.notify.mail import Mail, Server
 from lvs_agent.notify.scripts import Job, Scripts
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import mail as plan_mail
-from lvs_agent.pool.pool_events import QuorumDown, QuorumUp
+from lvs_agent.pool.events import QuorumDown, QuorumUp
 from lvs_agent.vrrp.events import Notice
 
 VECTORS = Path(__file__).parents[2] / "vectors" / "mail" / "keepalived-2.2.7.txt"

@@ -10,10 +10,10 @@ import pwd
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent import run_as as room
 from lvs_agent.plan import runnable
 from lvs_agent.plan.checks import plan
-from lvs_agent.run_as import run_as
+from lvs_agent.system import run_as as room
+from lvs_agent.system.run_as import run_as
 
 ME = pwd.getpwnam("nobody")
 

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Iterator, List, Tuple
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.runnable import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
 
 from lvs_agent.notify import helper
 from lvs_agent.notify import scripts as scripts_of

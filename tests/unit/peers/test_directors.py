@@ -15,13 +15,13 @@ from typing import Any, Callable, Iterator
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
+from lvs_agent.ipc import messages
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 from lvs_agent.loop import Loop
-from lvs_agent.parent import messages
-from lvs_agent.peers.quiet import Quiet
-from lvs_agent.peers_process import exchange, handing_io, samples
+from lvs_agent.peers.takeover_filter import Quiet
+from lvs_agent.peers_process import exchange, samples, transfer_io
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.status import report
 from lvs_agent.plan.peers import Plan
@@ -108,7 +108,7 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
     monkeypatch.setattr(exchange.Exchange, "unbuffered", lambda one: io.BytesIO(one.connections().read().encode()))
     monkeypatch.setattr(exchange, "Ipvs", ipvs)
     monkeypatch.setattr(
-        handing_io,
+        transfer_io,
         "_to_ourselves",
         lambda _daemon: (socket.socket(socket.AF_INET, socket.SOCK_DGRAM), current[0].sock.getsockname()),
     )
@@ -192,8 +192,8 @@ def test_a_table_that_is_slow_to_read_is_sampled_seldom() -> None:
 def test_the_answers_of_two_directors_are_compared_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:
     with contextlib.closing(Loop()) as loop, Kernel([]) as kernel:
         sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        monkeypatch.setattr(handing_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
-        taker = handing_io.Taker(loop, None, lambda: io.StringIO(HEAD))
+        monkeypatch.setattr(transfer_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
+        taker = transfer_io.Taker(loop, None, lambda: io.StringIO(HEAD))
         done = []
         taker.take(b"queued")
         for name in ("d2", "d3"):

@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent.peers import quiet_io
-from lvs_agent.peers.quiet import Quiet
+from lvs_agent.peers import takeover_filter_io
+from lvs_agent.peers.takeover_filter import Quiet
 from lvs_agent.plan import peers
 
 QUIET = Quiet(("192.0.2.1", "fd00::1"), (("10.0.0.2", 80),))
@@ -72,8 +72,8 @@ def test_the_digest_is_of_what_connections_need() -> None:
 def test_rules_of_a_program_that_took_too_long_are_removed(monkeypatch: pytest.MonkeyPatch) -> None:
     ran = []
     results = {"nft": False, "iptables-restore": None, "iptables-legacy-restore": True}
-    monkeypatch.setattr(quiet_io, "_run", lambda words, _text="": ran.append(words[0]) or results[words[0]])
-    rules = quiet_io.Rules()
+    monkeypatch.setattr(takeover_filter_io, "_run", lambda words, _text="": ran.append(words[0]) or results[words[0]])
+    rules = takeover_filter_io.Rules()
     rules.set(Quiet(("192.0.2.80",)))
     ran.clear()
     rules.remove()

@@ -13,7 +13,7 @@ import sys
 ROOT = pathlib.Path(__file__).parents[3]
 sys.path.insert(0, str(ROOT / "agent"))
 
-from lvs_agent.pool.load import Following, Load, answered  # noqa: E402
+from lvs_agent.pool.weights import Following, Load, answered  # noqa: E402
 
 PICTURE = ROOT / "docs" / "_static" / "load.svg"
 INTERVAL = 2  # s

@@ -11,10 +11,11 @@ from types import SimpleNamespace
 
 import pytest
 
+from lvs_agent.checker_process import drain_file
 from lvs_agent.checker_process.drains import Drains
-from lvs_agent.control import journal, requests
+from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
-from lvs_agent.pool import drain, pool_state
+from lvs_agent.pool import drain, state
 from lvs_agent.pool.drain import Drain, PoolEntry
 
 ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
@@ -118,8 +119,8 @@ def test_maintenance(name, out) -> None:
 
 def test_hosts(tmp_path) -> None:
     (tmp_path / "hosts").write_text("# x\n192.0.2.1 a.example a # b\nfe80::0:1 six\nnonsense y\n\n")
-    assert journal.hosts(str(tmp_path / "hosts")) == {"192.0.2.1": ["a.example", "a"], "fe80::1": ["six"]}
-    assert journal.hosts(str(tmp_path / "none")) == {}
+    assert drain_file.hosts(str(tmp_path / "hosts")) == {"192.0.2.1": ["a.example", "a"], "fe80::1": ["six"]}
+    assert drain_file.hosts(str(tmp_path / "none")) == {}
 
 
 @pytest.mark.parametrize(
@@ -172,12 +173,12 @@ class Clockwork:
 def pool():
     servers = {f"192.0.2.{n}": SimpleNamespace(address=f"192.0.2.{n}", port=80) for n in (1, 2)}
     service = SimpleNamespace(
-        pool=pool_state.Pool(tuple(pool_state.Server(key) for key in servers)),
+        pool=state.Pool(tuple(state.Server(key) for key in servers)),
         real_servers=servers,
         destinations=servers,
         services=(),
     )
-    return {"VS": service}, {"VS": pool_state.begin(service.pool, {})[0]}
+    return {"VS": service}, {"VS": state.begin(service.pool, {})[0]}
 
 
 @pytest.mark.parametrize(("inactive", "unread"), [(4, 39_999), (20_000, 50_000)])

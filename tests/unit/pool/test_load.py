@@ -10,7 +10,7 @@ import sys
 import load_model
 import pytest
 
-from lvs_agent.pool.load import Applied, Following, Load, answered, silent
+from lvs_agent.pool.weights import Applied, Following, Load, answered, silent
 
 
 def follow(following, load, share, times, **words):

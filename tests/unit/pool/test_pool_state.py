@@ -8,7 +8,7 @@ import random
 
 import pytest
 
-from lvs_agent.pool.pool_events import (
+from lvs_agent.pool.events import (
     QuorumDown,
     QuorumUp,
     ServerDown,
@@ -19,7 +19,7 @@ from lvs_agent.pool.pool_events import (
     SorryOut,
     WeightChanged,
 )
-from lvs_agent.pool.pool_state import (
+from lvs_agent.pool.state import (
     Pool,
     PoolEntry,
     Server,

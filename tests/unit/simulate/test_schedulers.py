@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from lvs_agent.simulate import buckets, least, maglev, rounds
+from lvs_agent.simulate import least, maglev, rounds, schedulers
 from lvs_agent.simulate.outcome import SCHEDULERS, Table, outcome
 from lvs_agent.simulate.servers import Client, Server, Service, Wanted, changed, fold
 
@@ -86,18 +86,18 @@ def test_connections_of_udp_never_count_as_active():
 
 
 def test_buckets_of_sh_are_dealt_by_weight():
-    names = [server.name for server in buckets.dealt(listed(1, 3, 0))]
+    names = [server.name for server in schedulers.dealt(listed(1, 3, 0))]
     assert "".join(names[:10]) == "abbbcabbbc"
     assert len(names) == 256
 
 
 def test_sh_finds_a_bucket_by_the_address():
     """1, 2 and 3 times 0x61C88647 begin with 0x61, 0xC3 and, cut to 32 bits, 0x25."""
-    assert [buckets._bucket(number) for number in (1, 2, 3)] == [0x61, 0xC3, 0x25]
+    assert [schedulers._bucket(number) for number in (1, 2, 3)] == [0x61, 0xC3, 0x25]
     servers = listed(1, 1)
-    assert buckets.source(servers, [Client(1, 1, 0)], PLAIN) == ["b"]
-    assert buckets.source(servers, [Client(1, 2, 0)], Service(port=True)) == ["b"]
-    assert buckets.source(servers, [Client(1, 0, 0)], Service(port=True)) == ["b"]
+    assert schedulers.source(servers, [Client(1, 1, 0)], PLAIN) == ["b"]
+    assert schedulers.source(servers, [Client(1, 2, 0)], Service(port=True)) == ["b"]
+    assert schedulers.source(servers, [Client(1, 0, 0)], Service(port=True)) == ["b"]
 
 
 def test_without_fallback_the_clients_of_a_drained_server_are_refused():
@@ -110,7 +110,7 @@ def test_without_fallback_the_clients_of_a_drained_server_are_refused():
 
 
 def test_dh_goes_by_what_is_asked_for():
-    assert set(buckets.destination(listed(1, 9, 1), many(50), PLAIN)) == {"abc"[buckets._bucket(0xC0000201) % 3]}
+    assert set(schedulers.destination(listed(1, 9, 1), many(50), PLAIN)) == {"abc"[schedulers._bucket(0xC0000201) % 3]}
 
 
 @pytest.mark.parametrize("scheduler", ["mh", "sh"])

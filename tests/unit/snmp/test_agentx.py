@@ -9,8 +9,8 @@ import struct
 import pytest
 
 from lvs_agent.snmp import agentx
+from lvs_agent.snmp.address import place
 from lvs_agent.snmp.agentx import Binding, Kind, Message, Pdu, Range, WrongMessageError
-from lvs_agent.snmp.place import place
 from lvs_agent.snmp.session import LostError, Session
 
 K = (1, 3, 6, 1, 4, 1, 9586, 100, 5)

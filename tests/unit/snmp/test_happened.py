@@ -9,14 +9,14 @@ from typing import Any, List
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent.checker_process import happened
+from lvs_agent.checker_process import snmp_events
+from lvs_agent.ipc.events import AdvertRefused, GroupMoved, InstanceMoved, QuorumMoved, ServerMoved
 from lvs_agent.plan import checks
-from lvs_agent.plan.happened import AdvertRefused, GroupMoved, InstanceMoved, QuorumMoved, ServerMoved
-from lvs_agent.plan.snmp import Wanted, wanted
-from lvs_agent.pool import pool_state
+from lvs_agent.plan.monitoring import Wanted, wanted
+from lvs_agent.pool import state as pool_state
 from lvs_agent.snmp.agentx import Kind
 from lvs_agent.snmp_process import notifications
-from lvs_agent.snmp_process.world import KEEPALIVED, Link, World
+from lvs_agent.snmp_process.snapshot import KEEPALIVED, Link, World
 from lvs_agent.vrrp.packet import Discard
 from lvs_agent.vrrp_process.reasons import PERIOD, Reasons
 
@@ -82,7 +82,7 @@ def test_changes_have_the_number_of_servers_between_them() -> None:
     before, _effects = pool_state.begin(pool, {})
     down = [pool_state.Verdict(key, check, up=False) for key in (TWO, THREE) for check in pool.by_key[key].checks]
     after, effects = pool_state.step(pool, before, down)
-    found = happened.changes(SERVICE, after, effects)
+    found = snmp_events.changes(SERVICE, after, effects)
     assert [each for each in found if isinstance(each, ServerMoved)] == [
         ServerMoved(SERVICE.name, TWO, up=False, servers_up=2, servers=3),
         ServerMoved(SERVICE.name, THREE, up=False, servers_up=1, servers=3),
@@ -93,7 +93,7 @@ def test_changes_have_the_number_of_servers_between_them() -> None:
 
 def test_the_end_is_told_of_every_server_that_was_up_and_of_the_quorum() -> None:
     state, _effects = pool_state.begin(SERVICE.pool, {})
-    *servers, quorum = happened.stop(SERVICE, state)
+    *servers, quorum = snmp_events.stop(SERVICE, state)
     assert [(each.server, each.servers_up) for each in servers] == [(ONE, 2), (TWO, 1), (THREE, 0)]
     assert quorum == QuorumMoved(SERVICE.name, up=False, servers_up=0, servers=3, stopping=True)
 

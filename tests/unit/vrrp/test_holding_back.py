@@ -9,7 +9,7 @@ from typing import Any, Callable, Hashable
 
 import pytest
 
-from lvs_agent.parent import messages
+from lvs_agent.ipc import messages
 from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import (
     AdvertReceived,

@@ -8,7 +8,7 @@ from typing import Dict, List, Optional, Tuple
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from lvs_agent.bfd.session import Config
 from lvs_agent.link import debounce
@@ -17,10 +17,10 @@ from lvs_agent.link.guard import Guard
 from lvs_agent.link.state import Address, Hop, Interface, Route, Rule
 from lvs_agent.plan import process as plan_process
 from lvs_agent.plan.bfd import BfdPeer
+from lvs_agent.vrrp.pacing import Pace, Pacer
 from lvs_agent.vrrp.process import Pattern, Quorum, Standing, judged
 from lvs_agent.vrrp.track import Tracked
-from lvs_agent.vrrp_process.pacing import Pace, Pacer
-from lvs_agent.vrrp_process.place import look
+from lvs_agent.vrrp_process.interface import look
 
 from .test_plan_vrrp import one, planned, said
 from .vectors import ip

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 from lvs_agent.plan import vrrp as plan_vrrp
-from lvs_agent.vrrp_process.renamed import goes_on
+from lvs_agent.vrrp_process.carry_over import goes_on
 
 Lines = Tuple[Tuple[str, int, str], ...]
 

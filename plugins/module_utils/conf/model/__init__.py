@@ -5,13 +5,13 @@
 """Everything keepalived.conf can say, as frozen dataclasses: one declared field a keyword, named by the keyword.
 
 A `-` in a keyword is a `_` in the attribute. Durations are seconds (float where the file allows fractions). An absent
-keyword is None, an absent list the empty tuple: defaults and inheritance are worked out in conf/effective.py, so that
+keyword is None, an absent list the empty tuple: defaults and inheritance are worked out in effective.py, so that
 what is written back is what was read. No reading, no writing, no checks here.
 """
 
 from __future__ import annotations
 
-from ..values import (
+from ..kinds.values import (
     AddressPort,
     Encap,
     Fifo,
@@ -57,7 +57,7 @@ from .check import (
     UdpCheck,
 )
 from .document import Document
-from .glob import GlobalDefs
+from .global_defs import GlobalDefs
 from .lvs import SCHEDULERS, RealServer, VirtualServer, VirtualServerGroup
 from .own_check import (
     OWN_CHECKS,

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from typing import ClassVar, Optional
 
-from ..blocks import Blocks
-from ..expressions import ExpressionWord
-from ..fields import Declared, declared, key
-from ..lines import ScriptLine, UserLine, WeightLine
-from ..value_types import Address, Choice, Flag, HexBytes, Int, Numbers, OnOff, Seconds, StatusCodes, Word, Words
-from ..values import Script, TrackWeight, UserGroup
+from ..kinds.blocks import Blocks
+from ..kinds.expressions import ExpressionWord
+from ..kinds.fields import Declared, declared, key
+from ..kinds.lines import ScriptLine, UserLine, WeightLine
+from ..kinds.scalars import Address, Choice, Flag, HexBytes, Int, Numbers, OnOff, Seconds, StatusCodes, Word, Words
+from ..kinds.values import Script, TrackWeight, UserGroup
 
 _U32 = 0xFFFFFFFF
 _U31 = 0x7FFFFFFF

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 from typing import Optional
 
-from ..blocks import Block, Blocks, GroupBlocks
-from ..fields import Declared, declared, key
-from ..iprules import RuleLines
-from ..items import AddressLines, DelayLines, LinkbeatLines
-from ..routes import RouteLines
-from ..value_types import Flag, Int, OptionalWord, Word
-from ..values import Linkbeat, Route, Rule, UpDownDelay, VirtualAddress
-from .glob import GlobalDefs
+from ..kinds.blocks import Block, Blocks, GroupBlocks
+from ..kinds.fields import Declared, declared, key
+from ..kinds.iprules import RuleLines
+from ..kinds.items import AddressLines, DelayLines, LinkbeatLines
+from ..kinds.routes import RouteLines
+from ..kinds.scalars import Flag, Int, OptionalWord, Word
+from ..kinds.values import Linkbeat, Route, Rule, UpDownDelay, VirtualAddress
+from .global_defs import GlobalDefs
 from .lvs import VirtualServer, VirtualServerGroup
 from .track import BfdInstance, GarpGroup, Ssl, TrackFile, TrackGroup, VrrpScript, VrrpTrackProcess
 from .vrrp import VrrpInstance, VrrpSyncGroup

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from typing import Optional
 
-from ..blocks import Blocks, Checks
-from ..fields import Declared, declared, key
-from ..lines import AddressPortLine, ForwardingLine, ScriptLine
-from ..schedulers import Scheduler
-from ..value_types import Choice, Flag, GranularityLine, Int, OnOff, Seconds, Word
-from ..values import AddressPort, Forwarding, GroupMember, Script
+from ..kinds.blocks import Blocks, Checks
+from ..kinds.fields import Declared, declared, key
+from ..kinds.lines import AddressPortLine, ForwardingLine, ScriptLine
+from ..kinds.scalars import Choice, Flag, GranularityLine, Int, OnOff, Seconds, Word
+from ..kinds.schedulers import Scheduler
+from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
 from .check import Check
 
 _U32 = 0xFFFFFFFF

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from typing import ClassVar, Optional
 
-from ..fields import declared, key
-from ..value_types import Choice, Flag, Int, OnOff, Word
+from ..kinds.fields import declared, key
+from ..kinds.scalars import Choice, Flag, Int, OnOff, Word
 from .check import NetworkCheck
 
 _LONGEST = 253

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from typing import Optional
 
-from ..fields import Declared, declared, key
-from ..fields import key as keyword
-from ..items import NameList
-from ..lines import ScriptLine, UserLine, WeightLine
-from ..value_types import Address, Choice, Flag, InitFileLine, Int, Milliseconds, OnOff, Seconds, Word, Words
-from ..values import Script, TrackWeight, UserGroup
+from ..kinds.fields import Declared, declared, key
+from ..kinds.fields import key as keyword
+from ..kinds.items import NameList
+from ..kinds.lines import ScriptLine, UserLine, WeightLine
+from ..kinds.scalars import Address, Choice, Flag, InitFileLine, Int, Milliseconds, OnOff, Seconds, Word, Words
+from ..kinds.values import Script, TrackWeight, UserGroup
 
 
 @declared

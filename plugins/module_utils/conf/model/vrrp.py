@@ -9,15 +9,15 @@ from __future__ import annotations
 
 from typing import Optional
 
-from ..blocks import Block
-from ..fields import Declared, declared, key
-from ..hmac_keys import HmacKeyLine
-from ..iprules import RuleLines
-from ..items import AddressLines, NameList, PeerLines, TrackLines
-from ..lines import GarpExtraLine, ScriptLine
-from ..routes import RouteLines
-from ..value_types import Address, Choice, Flag, Int, OnOff, Seconds, Word
-from ..values import (
+from ..kinds.blocks import Block
+from ..kinds.fields import Declared, declared, key
+from ..kinds.hmac_keys import HmacKeyLine
+from ..kinds.iprules import RuleLines
+from ..kinds.items import AddressLines, NameList, PeerLines, TrackLines
+from ..kinds.lines import GarpExtraLine, ScriptLine
+from ..kinds.routes import RouteLines
+from ..kinds.scalars import Address, Choice, Flag, Int, OnOff, Seconds, Word
+from ..kinds.values import (
     GarpExtraIf,
     HmacKey,
     Route,
@@ -29,7 +29,7 @@ from ..values import (
     UseVmac,
     VirtualAddress,
 )
-from ..vmacs import IpvlanLine, VmacLine
+from ..kinds.vrrp_lines import IpvlanLine, VmacLine
 
 _U32 = 0xFFFFFFFF
 _GARP_SECONDS = Int(0, 4294)

@@ -1,0 +1,81 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A conversation with a line-based server: a list of turns, each with a command and the expected answer."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple, Optional, Tuple
+
+from ..outcome import Conversation, Outcome, Step
+
+MOST_REPLY = 65536
+"""The longest reply in bytes, all its lines together."""
+
+
+class Turn(NamedTuple):
+    """One command and its answer. what: the name in verdicts; say: the command (b"" for the greeting).
+
+    last: matches the last line of an answer, other lines are ignored; good: matches that line if the answer is good;
+    enough: matches a good answer after which the next turn is skipped.
+    """
+
+    what: str
+    say: bytes
+    last: re.Pattern[bytes]
+    good: re.Pattern[bytes]
+    enough: Optional[re.Pattern[bytes]] = None
+
+
+ANY = re.compile(rb"")
+
+
+class Dialogue(Conversation):
+    """Runs the turns in order; it succeeds if all answers are good. With ANY the last answer does not matter."""
+
+    __slots__ = ("_buffer", "_passed", "_place", "_turns", "_verdict")
+
+    def __init__(self, turns: Tuple[Turn, ...], verdict: str) -> None:
+        self._turns, self._verdict = turns, verdict
+        self._place = self._passed = 0
+        self._buffer = b""
+
+    def opened(self) -> Step:
+        """Send the first command, unless the server begins."""
+        return self._turns[0].say, None
+
+    def received(self, data: bytes) -> Step:
+        """Handle part of an answer."""
+        self._buffer += data
+        turn, start = self._turns[self._place], 0
+        while self._passed + start <= MOST_REPLY:
+            end = self._buffer.find(b"\n", start)
+            if end < 0:
+                self._buffer = self._buffer[start:]
+                self._passed += start
+                if self._passed + len(self._buffer) > MOST_REPLY:
+                    break
+                return b"", None
+            line = self._buffer[start:end].rstrip(b"\r")
+            start = end + 1
+            if turn.last.match(line):
+                self._buffer, self._passed = self._buffer[start:], 0
+                return self._answer(turn, line)
+        return b"", Outcome(False, "reply without an end")
+
+    def ended(self) -> Outcome:
+        """The server closed the connection: a failure, unless only the answer to QUIT or LOGOUT is missing."""
+        turn = self._turns[self._place]
+        if turn.good is ANY:
+            return Outcome(True, self._verdict)
+        return Outcome(False, f"closed instead of answering {turn.what}")
+
+    def _answer(self, turn: Turn, line: bytes) -> Step:
+        if not turn.good.match(line):
+            return b"", Outcome(False, f"{turn.what}: {line[:80].decode('ascii', 'replace')}")
+        self._place += 1
+        if turn.enough is not None and turn.enough.match(line):
+            self._place += 1
+        if self._place == len(self._turns):
+            return b"", Outcome(True, self._verdict)
+        return self._turns[self._place].say, None

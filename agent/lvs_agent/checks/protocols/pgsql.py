@@ -1,0 +1,157 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""PGSQL_CHECK: expects an answer from PostgreSQL; can also log in and run a query that must return a row.
+
+PostgreSQL's documentation, chapter "Frontend/Backend Protocol" (version 3.0), "Message Flow" and "Message Formats".
+Supported authentication: cleartext, md5, SCRAM-SHA-256.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import secrets
+import struct
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Optional
+
+from ...text import octets
+from ..outcome import Conversation, Outcome, Step
+from .scram import Scram, ScramError
+
+if TYPE_CHECKING:
+    from ..endpoint import Endpoint
+
+MOST_MESSAGE = 1 << 20
+"""The longest message in bytes."""
+
+_SSL_REQUEST = struct.pack("!II", 8, 80877103)
+_VERSION = 196608
+_TERMINATE = b"X\0\0\0\x04"
+_OK, _CLEAR, _MD5, _SASL, _SASL_GO_ON, _SASL_END = 0, 3, 5, 10, 11, 12
+
+
+@dataclass(frozen=True)
+class PgsqlCheck:
+    """One PGSQL_CHECK. login: None checks only whether PostgreSQL answers; query: must return at least one row."""
+
+    endpoint: Endpoint
+    login: Optional[str] = None
+    passwd: str = ""
+    database: Optional[str] = None
+    query: Optional[str] = None
+    name = "PGSQL_CHECK"
+    steps = 1
+
+    def converse(self, _step: int) -> Conversation:
+        """Start one session."""
+        return _Greeting() if self.login is None else _Session(self, self.login, secrets.token_urlsafe(18))
+
+
+class _Greeting(Conversation):
+    """Checks without a login: PostgreSQL answers an SSLRequest with one letter."""
+
+    def opened(self) -> Step:
+        return _SSL_REQUEST, None
+
+    def received(self, data: bytes) -> Step:
+        if data in (b"S", b"N"):
+            return b"", Outcome(True, "answers")
+        return b"", Outcome(False, f"answer is not PostgreSQL's: {data[:40]!r}")
+
+    def ended(self) -> Outcome:
+        return Outcome(False, "closed without an answer")
+
+
+def message(kind: bytes, content: bytes) -> bytes:
+    """Encode one message."""
+    return kind + struct.pack("!I", len(content) + 4) + content
+
+
+class _Session(Conversation):
+    __slots__ = ("_buffer", "_check", "_in", "_login", "_nonce", "_rows", "_scram")
+
+    def __init__(self, check: PgsqlCheck, login: str, nonce: str) -> None:
+        self._check, self._login, self._nonce = check, login, nonce
+        self._buffer = b""
+        self._scram: Optional[Scram] = None
+        self._in = False
+        self._rows = 0
+
+    def opened(self) -> Step:
+        """Send the start-up message."""
+        words = ("user", self._login, "database", self._check.database or self._login, "application_name", "lvs-agent")
+        content = struct.pack("!I", _VERSION) + b"".join(octets(word) + b"\0" for word in words) + b"\0"
+        return struct.pack("!I", len(content) + 4) + content, None
+
+    def received(self, data: bytes) -> Step:
+        """Part of an answer."""
+        self._buffer += data
+        say = b""
+        while len(self._buffer) >= 5:
+            (size,) = struct.unpack_from("!I", self._buffer, 1)
+            if not 4 <= size <= MOST_MESSAGE:
+                return b"", Outcome(False, f"answer is not PostgreSQL's: {self._buffer[:40]!r}")
+            if len(self._buffer) < size + 1:
+                break
+            kind, content = self._buffer[:1], self._buffer[5 : size + 1]
+            self._buffer = self._buffer[size + 1 :]
+            try:
+                more, outcome = self._message(kind, content)
+            except (ScramError, struct.error) as error:
+                more, outcome = b"", Outcome(False, f"login: {error}")
+            say += more
+            if outcome is not None:
+                return say, outcome
+        return say, None
+
+    def ended(self) -> Outcome:
+        """The server closed the connection too early."""
+        return Outcome(False, "closed without an answer")
+
+    def _message(self, kind: bytes, content: bytes) -> Step:
+        if kind == b"E":
+            return b"", Outcome(False, f"{'query' if self._in else 'login'}: {_error(content)}")
+        if kind == b"R":
+            return self._authenticate(content), None
+        if kind == b"D":
+            self._rows += 1
+        if kind != b"Z":
+            return b"", None
+        query = self._check.query
+        if not self._in and query is not None:
+            self._in = True
+            return message(b"Q", octets(query) + b"\0"), None
+        if query is not None and not self._rows:
+            return _TERMINATE, Outcome(False, "query: no row")
+        return _TERMINATE, Outcome(True, "takes the login" if query is None else "the query gives a row")
+
+    def _authenticate(self, content: bytes) -> bytes:
+        (how,) = struct.unpack_from("!I", content)
+        rest, passwd = content[4:], self._check.passwd
+        if how == _OK:
+            return b""
+        if how == _CLEAR:
+            return message(b"p", octets(passwd) + b"\0")
+        if how == _MD5:
+            inner = hashlib.md5(octets(f"{passwd}{self._login}"), usedforsecurity=False).hexdigest()
+            return message(
+                b"p",
+                b"md5" + hashlib.md5(octets(inner) + rest[:4], usedforsecurity=False).hexdigest().encode() + b"\0",
+            )
+        if how == _SASL and b"SCRAM-SHA-256" in rest.split(b"\0"):
+            # PostgreSQL takes the user from the start-up message and ignores the name in SCRAM.
+            self._scram = Scram("", passwd, self._nonce)
+            first = self._scram.first()
+            return message(b"p", b"SCRAM-SHA-256\0" + struct.pack("!I", len(first)) + first)
+        if how == _SASL_GO_ON and self._scram is not None:
+            return message(b"p", self._scram.final(rest))
+        if how == _SASL_END and self._scram is not None:
+            self._scram.verify(rest)
+            return b""
+        raise ScramError(f"the server wants authentication of kind {how}, which this check has not")
+
+
+def _error(content: bytes) -> str:
+    """The message of an ErrorResponse."""
+    fields = {part[:1]: part[1:] for part in content.split(b"\0") if part}
+    return fields.get(b"M", b"error").decode("utf-8", "replace")[:120]

@@ -1,0 +1,82 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""SMTP_CHECK: expects 220 as greeting, 250 for HELO, and any answer to QUIT. RFC 5321, 4.1.1 and 4.2.
+
+Of multi-line replies the last line counts (4.2.1); keepalived does not support them.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Tuple
+
+from ...text import octets
+from ..outcome import Conversation, Outcome, Step
+
+if TYPE_CHECKING:
+    from ..endpoint import Endpoint
+
+MOST_REPLY = 65536
+"""The longest reply in bytes, all its lines together."""
+
+_SCRIPT: Tuple[Tuple[str, int], ...] = (("greeting", 220), ("HELO", 250), ("QUIT", 0))
+"""The expected replies: name and code (0: any)."""
+
+
+@dataclass(frozen=True)
+class SmtpCheck:
+    """One SMTP_CHECK, or one host block of it."""
+
+    endpoint: Endpoint
+    helo_name: str = "smtpchecker.keepalived.org"
+    name = "SMTP_CHECK"
+    steps = 1
+
+    def converse(self, _step: int) -> Conversation:
+        """Start one session."""
+        return _Session(self.helo_name)
+
+
+class _Session(Conversation):
+    __slots__ = ("_buffer", "_passed", "_place", "_say")
+
+    def __init__(self, helo_name: str) -> None:
+        self._say = (octets(f"HELO {helo_name}\r\n"), b"QUIT\r\n")
+        self._place = self._passed = 0
+        self._buffer = b""
+
+    def opened(self) -> Step:
+        """Wait for the server's greeting."""
+        return b"", None
+
+    def received(self, data: bytes) -> Step:
+        """Part of a reply."""
+        self._buffer += data
+        if self._passed + len(self._buffer) > MOST_REPLY:
+            return b"", Outcome(False, "reply without an end")
+        start = 0
+        while True:
+            end = self._buffer.find(b"\n", start)
+            if end < 0:
+                self._buffer = self._buffer[start:]
+                self._passed += start
+                return b"", None
+            line = self._buffer[start:end]
+            start = end + 1
+            if line[3:4] != b"-":
+                self._buffer, self._passed = self._buffer[start:], 0
+                return self._answer(line.rstrip(b"\r"))
+
+    def ended(self) -> Outcome:
+        """The server closed the connection too early."""
+        return Outcome(False, f"closed instead of answering {_SCRIPT[self._place][0]}")
+
+    def _answer(self, line: bytes) -> Step:
+        what, code = _SCRIPT[self._place]
+        legible = line[:3].isdigit() and line[3:4] in (b"", b" ")
+        if code and not (legible and int(line[:3]) == code):
+            return b"", Outcome(False, f"{what}: {line[:80].decode('ascii', 'replace')}")
+        if self._place == len(self._say):
+            return b"", Outcome(True, "greets and takes HELO")
+        self._place += 1
+        return self._say[self._place - 1], None

@@ -1,0 +1,211 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads and validates a configuration file, with the findings of the language and of the agent in one list."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import schedulers
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import checks, ignored
+
+from ..plan.parent import VRRP_PARTS
+from ..text import octets
+from . import prepared_table
+from . import trial_plans as planning
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
+
+
+Planner = Callable[["model.Document"], object]
+"""Makes all plans of a document; raises an exception if one fails."""
+
+
+class Unreadable(Exception):  # noqa: N818 - reads well in `raise` and `except`
+    """The file cannot be read; the text says which one and why."""
+
+
+@dataclass(frozen=True)
+class Config:
+    """The result of reading a file. `document` may be used only if `errors` is False."""
+
+    file: str
+    document: Any
+    findings: Tuple[conf.Finding, ...]
+    sha256: str
+    refusal: str = ""
+    """Why the file could not be read."""
+    config_id: Optional[str] = None
+    """The value for the file's @ID lines, if one was given."""
+    inputs: Mapping[str, str] = field(default_factory=dict, compare=False)
+    """All files and folders that were read, as prepared_table asks about them."""
+
+    @classmethod
+    def unreadable(cls, file: str, refusal: str) -> Config:
+        """The result of a reload that cannot read the file."""
+        return cls(file, None, (), "", refusal=refusal)
+
+    @property
+    def errors(self) -> bool:
+        """Whether the agent refuses the file."""
+        return bool(self.refusal) or any(finding.level == "error" for finding in self.findings)
+
+    def at_reload(self, served: Config) -> Config:
+        """The result for a reload: mistakes that a start tolerates are errors here, unless the running file has them
+        too. They may be in a block that serves now.
+        """
+        known = {(finding.code, finding.message) for finding in served.findings if finding.tolerated}
+        new = [one for one in self.findings if one.tolerated and (one.code, one.message) not in known]
+        return replace(self, findings=tuple(new)).strictly() if new else self
+
+    def strictly(self) -> Config:
+        """The result where no mistake is tolerated, such as for a file of which nothing else would be left."""
+        if not any(one.tolerated for one in self.findings):
+            return self
+        found = (replace(one, level="error", tolerated=False) if one.tolerated else one for one in self.findings)
+        return replace(self, findings=tuple(found))
+
+    @property
+    def starts_something(self) -> bool:
+        """Whether the file configures anything; an empty one does not, nor one with only another host's @ID lines."""
+        words = (*VRRP_PARTS, "virtual_servers", "bfd_instances")
+        return self.errors or any(getattr(self.document, word) for word in words)
+
+    @cached_property
+    def rendered(self) -> List[str]:
+        """The findings as plain text: only the errors if there are any, else the warnings; never notes."""
+        if self.refusal:
+            return [self.refusal]
+        level = "error" if self.errors else "warning"
+        return [finding.render(colour=False) for finding in self.findings if finding.level == level]
+
+
+def load(
+    path: str, config_id: Optional[str] = None, cache: Optional[Cache] = None, planner: Planner = planning.plans
+) -> Config:
+    """Read, check and plan one file with its includes. Raises Unreadable. cache: reuses unchanged parts."""
+    try:
+        return _load(path, config_id, cache, planner)
+    except MemoryError:
+        raise Unreadable(f"{path}: there is not enough memory to read it (ulimit -v, MemoryMax of the unit)") from None
+
+
+def _load(path: str, config_id: Optional[str], cache: Optional[Cache], planner: Planner) -> Config:
+    try:
+        text = files_io.read_text(path)
+        inputs: Dict[str, str] = {}
+        note = partial(_note, inputs)
+        note("file", os.path.abspath(path), text)
+        reading = files_io.read_file(path, config_id=config_id, cache=cache, text=text, noted=note)
+    except OSError as error:
+        raise Unreadable(f"{path}: {error.strerror}") from error
+    findings, document = list(reading.findings), reading.served
+    if not _wrong(findings):
+        findings += undone(document, path)
+        findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
+    if not _wrong(findings):
+        try:
+            planner(document)
+        except MemoryError:
+            raise
+        except Exception as error:  # noqa: BLE001 - any exception would end a child at every start
+            findings.append(_plan_failure(path, text, config_id, error))
+    digest = hashlib.sha256(octets(text)).hexdigest()
+    config = Config(path, document, tuple(findings), digest, config_id=config_id, inputs=inputs)
+    return config if config.starts_something else config.strictly()
+
+
+def _note(inputs: Dict[str, str], kind: str, path: str, content: Any) -> None:
+    """Note what was read, for the next start."""
+    if kind == "folder":
+        inputs[f"{prepared_table.FOLDER}{path}"] = "" if content is None else prepared_table.listing(content)
+    elif kind == "file":
+        inputs[f"{prepared_table.FILE}{path}"] = prepared_table.digest(None if content is None else octets(content))
+    if kind == "pattern" or (kind == "file" and "_ENV" in (content or "")):
+        inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
+
+
+def undone(document: model.Document, path: str) -> List[conf.Finding]:
+    """Findings for settings of a valid document that this agent does not support."""
+    found: List[conf.Finding] = []
+    if any(getattr(document, word) for word in VRRP_PARTS):
+        from ..plan import vrrp_limits  # noqa: PLC0415 - it imports half of the agent
+
+        found += vrrp_limits.unsupported(document, path)
+    if document.virtual_servers or document.track_files:
+        from ..plan import checks as plan_checks  # noqa: PLC0415 - not needed for virtual routers only
+
+        found += plan_checks.unsupported(document, path)
+    found += ignored.ignored(document, path)
+    help_text = "mend it or leave it out"
+    neglected = planning.ignored(document)
+    return found + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
+
+
+def _wrong(findings: Sequence[conf.Finding]) -> bool:
+    return any(finding.level == "error" for finding in findings)
+
+
+def _plan_failure(path: str, text: str, config_id: Optional[str], error: Exception) -> conf.Finding:
+    """The finding for a file that passes all rules but whose plans fail."""
+    whole = conf.read(text, path, opener=files_io.Opener(path), config_id=config_id, environ=dict(os.environ))
+    tolerated = sum(one.tolerated for one in whole.findings)
+
+    def fails(part: str) -> bool:
+        read = conf.read(part, path, opener=files_io.Opener(path), config_id=config_id, environ=dict(os.environ))
+        try:
+            # if other parts are ignored without this one, that does not show that it is at fault
+            lacks = sum(one.tolerated for one in read.findings) > tolerated
+            planning.plans(read.served)
+            return lacks or bool(read.errors)
+        except Exception:  # noqa: BLE001 - as above
+            return True
+
+    number = planning.line_at_fault(text, fails)
+    line = text.split("\n")[number - 1]
+    column = len(line) - len(line.lstrip()) + 1
+    message = f"lvs-agent fails at this line: {type(error).__name__}: {error}"
+    help_text = "a mistake of lvs-agent, please report it; until it is mended, write the line another way"
+    finding = conf.Finding(conf.ERROR, "unsupported", message, help_text, path, number, column, line)
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import masking  # noqa: PLC0415 - as good as never
+
+    return masking.without_secrets([finding])[0]
+
+
+def _check_scheduler(finding: conf.Finding) -> conf.Finding:
+    """Turn the finding for an unknown scheduler into an error if this machine has no module for it."""
+    if finding.code != schedulers.UNKNOWN:
+        return finding
+    from ..ipvs import netlink_io as ipvs  # noqa: PLC0415 - rarely needed
+
+    name = finding.message.split("'")[1]
+    if ipvs.has_scheduler(name):
+        return finding
+    return replace(finding, level="error", message=f"'{name}' is no scheduler here: there is no module ip_vs_{name}")
+
+
+def _check_regex(finding: conf.Finding) -> conf.Finding:
+    """Turn the finding for an unverifiable regular expression into an error, because it cannot be run here either."""
+    return replace(finding, level="error") if finding.code == checks.BAD_REGEX else finding
+
+
+def cluster(configs: Sequence[Config]) -> Tuple[conf.Finding, ...]:
+    """Findings about contradictions between the files of a cluster's directors, each without errors of its own."""
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster  # noqa: PLC0415 - rarely asked
+
+    return cluster.check(
+        [
+            cluster.Director(
+                one.file, one.document, one.file, files_io.read_text(one.file), files_io.Opener(one.file), one.config_id
+            )
+            for one in configs
+        ]
+    )

@@ -1,0 +1,162 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sends the prepared table at the start of the agent, and writes it for the next start.
+
+`send` runs before all other modules are imported, because a director that has booted serves nobody until it returns.
+This file therefore imports as little as prepared_table.py.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+
+from .. import __version__
+from ..ipvs.socket_io import IpvsSocket, NoIpvsError
+from .prepared_table import FILE, FOLDER, MOST, Damaged, Prepared, digest, listing, pack, unpack
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Sequence
+
+_MORE = 1 << 16
+"""Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""
+STATE = "/var/lib/lvs-agent"
+PID_FILE = "/run/keepalived.pid"
+"""The pid file of keepalived, and of an agent."""
+
+
+def path_of(folder: str) -> str:
+    """The path of the prepared table."""
+    return os.path.join(folder, "prepared-table")
+
+
+def identity(words: Sequence[str], folder: str) -> str:
+    """What a prepared table belongs to besides files: the program, the host, and the command line with its folder.
+
+    A restart adds -n to the command line (parent/start.py).
+    """
+    added = len(words) > 1 and words[-1] == "-n" and not words[-2].startswith("-")
+    program = (__version__, os.path.dirname(os.path.abspath(__file__)))  # an installed version has its own folder
+    return repr((*program, os.uname().nodename, folder, *(words[:-1] if added else words)))
+
+
+def answer(question: str) -> str:
+    """The present answer to a question about a path."""
+    path = question.partition(" ")[2]
+    try:
+        if question.startswith(FILE):
+            with open(path, "rb") as file:
+                return digest(file.read(min(MOST, os.fstat(file.fileno()).st_size + _MORE)))
+        if question.startswith(FOLDER):
+            return listing(os.listdir(path))
+        if os.path.isdir(path):
+            return "drains" if os.listdir(path) else ""
+        with open(path, "rb") as file:
+            return "" if file.read(64).strip() in (b"", b"[]") else "drains"
+    except FileNotFoundError:
+        return ""
+    except OSError as error:
+        return str(error)
+
+
+def send(words: Sequence[str]) -> bool:
+    """Send the prepared table if it is that of this command line, and the kernel has no service yet; return whether it
+    was sent. A damaged one is ignored with a message.
+
+    Nothing is sent where another engine may run, nor where the processes of a former agent go on.
+    """
+    folder = os.path.dirname(words[words.index("--socket") + 1]) if "--socket" in words[:-1] else STATE
+    path = path_of(folder)
+    try:
+        prepared = unpack(_read(path))
+        if prepared.identity != identity(words, os.getcwd()):
+            return False
+        if any(answer(question) != known for question, known in prepared.inputs.items()):
+            return False
+        if os.path.exists(prepared.left) or _is_running(PID_FILE):
+            return False
+        with _ipvs() as ipvs:
+            if not ipvs.is_empty():
+                return False
+            _write(prepared.left, prepared.report.encode())
+            ipvs.send_all(prepared.batches)  # what is refused the checker repeats and logs
+    except (FileNotFoundError, NoIpvsError):
+        return False
+    except (OSError, ValueError) as error:
+        print(f"lvs-agent: the prepared table {path} is not used: {error}", file=sys.stderr)
+        return False
+    return True
+
+
+def take_back(left: str) -> None:
+    """Remove the services that `send` has sent, because the agent does not start. left: the handover file."""
+    import json  # noqa: PLC0415 - see above
+
+    from ..ipc import handover_file  # noqa: PLC0415
+    from ..ipvs.diff import diff  # noqa: PLC0415
+    from ..ipvs.netlink_io import Ipvs  # noqa: PLC0415
+    from ..ipvs.table import ServiceKey  # noqa: PLC0415
+
+    told = handover_file.told("checker", left)
+    if "prepared" not in told:
+        return  # nothing was sent
+    try:
+        with Ipvs() as ipvs:
+            ipvs.apply(diff(ipvs.dump([ServiceKey(*key) for key in json.loads(told["services"])]), {}))
+        os.unlink(left)
+    except OSError as error:
+        print(f"lvs-agent: the prepared table stays in the kernel: {error}", file=sys.stderr)
+
+
+def _ipvs() -> IpvsSocket:
+    """The socket; at the first start after boot the module may have to be loaded."""
+    try:
+        return IpvsSocket()
+    except NoIpvsError:
+        os.waitpid(os.posix_spawnp("modprobe", ["modprobe", "-q", "ip_vs"], os.environ), 0)
+        return IpvsSocket()
+
+
+def _is_running(pid_file: str) -> bool:
+    """Whether a pid file names a running process."""
+    try:
+        with open(pid_file, encoding="ascii") as file:
+            return os.path.exists(f"/proc/{int(file.read())}")
+    except (OSError, ValueError):
+        return False
+
+
+def _read(path: str) -> bytes:
+    """The content of a file that only the user of this process can have written. Raises OSError, Damaged."""
+    descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
+    with open(descriptor, "rb") as file:
+        found = os.fstat(descriptor)
+        if found.st_mode & 0o170077 != 0o100000 or found.st_uid != os.geteuid():  # a regular file, for its owner alone
+            raise Damaged("others than root may have written it")
+        if found.st_size > MOST:
+            raise Damaged(f"it is larger than {MOST >> 20} MiB")
+        return file.read(found.st_size)
+
+
+def write(path: str, prepared: Prepared) -> None:
+    """Write the table for the next start, if it differs from the one that is there. Raises OSError."""
+    data = pack(prepared)
+    try:
+        if _read(path) == data:
+            return
+    except (OSError, Damaged):
+        pass  # it is replaced
+    os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
+    _write(path, data)
+
+
+def _write(path: str, data: bytes) -> None:
+    """Replace a file atomically, readable for root only."""
+    os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
+    descriptor = os.open(path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600)
+    with open(descriptor, "wb") as file:
+        file.write(data)
+        file.flush()
+        os.fsync(descriptor)  # a director may start next after a power cut
+    os.replace(path + ".new", path)

@@ -1,0 +1,126 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes all plans of a document before it is accepted, to find errors early. Pure.
+
+A plan that fails in a child would end that child at every start. So the file is refused instead, with the line at
+fault, and the running configuration stays.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Callable, List, Optional
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+from ..plan import process as plan_process
+from ..plan.parent import VRRP_PARTS
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..plan import checks as plan_checks
+
+Fails = Callable[[str], bool]
+"""Returns whether a text has errors or its plans fail."""
+_FEW = 30
+
+
+def plans(
+    document: model.Document,
+    script_user: Optional[model.UserGroup] = None,
+    before: Optional[plan_checks.Plan] = None,
+) -> Optional[plan_checks.Plan]:
+    """Make all plans of a valid document; exceptions are passed on.
+
+    Returns the checker's plan if there are virtual servers, so that the forked child need not make it again.
+    script_user, before: as for plan_checks.plan. Modules that the document does not need are not imported, to keep
+    `lvs-agent check` fast.
+    """
+    glob = effective.global_defs(document)
+    plan_process.umask(glob)
+    if any(getattr(document, word) for word in VRRP_PARTS):
+        from ..plan import vrrp as plan_vrrp  # noqa: PLC0415 - as above
+        from ..vrrp_process.rehearsal import rehearse  # noqa: PLC0415 - as above
+
+        rehearse(plan_vrrp.plan(document))
+        if glob.segment_watch is not None:
+            from ..plan import segment as plan_segment  # noqa: PLC0415 - as above
+
+            plan_segment.routers(document)
+            plan_segment.servers(document)
+    if document.bfd_instances:
+        from ..plan import bfd as plan_bfd  # noqa: PLC0415 - as above
+
+        plan_bfd.bfd_sessions(document, {each.name for each in document.bfd_instances})
+    if not document.virtual_servers:
+        return None
+    from ..plan import checks as plan_checks  # noqa: PLC0415 - as above
+
+    if glob.smtp_server is not None:
+        from ..plan import mail as plan_mail  # noqa: PLC0415 - as above
+
+        plan_mail.office(document)
+    return plan_checks.plan(document, script_user, before)
+
+
+def ignored(document: model.Document) -> List[str]:
+    """Warnings for settings that are invalid and ignored, as in keepalived."""
+    glob = effective.global_defs(document)
+    found = []
+    if glob.umask is not None and plan_process.umask(glob) is None:
+        found.append(f"umask {' '.join(glob.umask)} is no mask: it is ignored")
+    lines = [line for block in document.vrrp_instances for line in block.virtual_ipaddress]
+    lines += [line for block in document.vrrp_instances for line in block.virtual_ipaddress_excluded]
+    peers = [line for line in (*lines, *document.static_ipaddress) if line.peer]
+    if peers:
+        from ..plan import address as plan_address  # noqa: PLC0415 - as above
+
+        ignored = [line for line in peers if plan_address.peer(line)[0] is None]
+        found += [f"{line.address}: peer {line.peer} is no address of its family: it is ignored" for line in ignored]
+    return found
+
+
+def line_at_fault(text: str, fails: Fails) -> int:
+    """The line, counted from 1, without which the plans of a text do not fail; 1 if there is no single one.
+
+    It tests the top-level blocks first, then the lines inside the block at fault.
+    """
+    lines = text.split("\n")
+    first, last, found = 0, len(lines), 1
+    while True:
+        part = _at_fault(lines, _parts(lines, first, last), fails, known=found > 1)
+        if part is None:
+            return found
+        found = part.start + 1
+        if len(part) < 2:
+            return found
+        first, last = part.start + 1, part.stop - 1
+
+
+def _at_fault(lines: List[str], parts: List[range], fails: Fails, *, known: bool) -> Optional[range]:
+    """The part without which nothing fails. known: the fault is certainly in one of the parts."""
+
+    def without(some: List[range]) -> str:
+        gone = {number for part in some for number in part}
+        return "\n".join("" if number in gone else line for number, line in enumerate(lines))
+
+    while len(parts) > _FEW:  # bisect, because parsing may take seconds
+        half = parts[: len(parts) // 2]
+        parts = parts[len(parts) // 2 :] if fails(without(half)) else half
+    if known and len(parts) == 1:
+        return parts[0]
+    return next((part for part in parts if not fails(without([part]))), None)
+
+
+def _parts(lines: List[str], first: int, last: int) -> List[range]:
+    """The single lines and whole blocks between two lines, without empty ones."""
+    found: List[range] = []
+    depth, start = 0, first
+    for number in range(first, last):
+        line = lines[number].partition("#")[0].partition("!")[0]
+        if depth == 0:
+            start = number
+        depth = max(0, depth + line.count("{") - line.count("}"))
+        if depth == 0 and line.strip():
+            found.append(range(start, number + 1))
+    return found

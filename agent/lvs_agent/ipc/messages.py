@@ -1,0 +1,240 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The messages between the parent and its children.
+
+A child sends all its messages to the parent. The parent passes each on to the other children that hear its type
+(`ChildKind.hears`).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Callable, Dict, Mapping, Tuple
+
+
+class Message:
+    """Any message."""
+
+
+class Fact(Message):
+    """A message whose last value the parent keeps, and gives to each child that hears it before that child starts."""
+
+
+Send = Callable[[Message], None]
+
+# -- between the parent and every child ----------------------------------------------
+
+
+@dataclass(frozen=True)
+class Ready(Message):
+    """The child serves."""
+
+
+@dataclass(frozen=True)
+class States(Message):
+    """What the next process of this child's kind continues from."""
+
+    states: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class Reload(Message):
+    """Apply this document, and answer Reloaded."""
+
+    document: Any
+
+
+@dataclass(frozen=True)
+class Reloaded(Message):
+    """The oldest document that was not confirmed yet is applied."""
+
+
+@dataclass(frozen=True)
+class AskStatusPart(Message):
+    """Answer StatusPart with this number."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class StatusPart(Message):
+    """A child's part of the status: an object, or text that is already JSON."""
+
+    number: int
+    part: Any
+
+
+@dataclass(frozen=True)
+class Request(Message):
+    """An operator's command, as control/requests.py has read it. The child answers Answer with this number."""
+
+    number: int
+    kind: str
+    words: Tuple[Any, ...]
+
+
+@dataclass(frozen=True)
+class Answer(Message):
+    """The answer for the client of the control socket."""
+
+    number: int
+    document: Dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Ping(Message):
+    """Answered with Pong by the child's event loop, for the watchdog."""
+
+
+@dataclass(frozen=True)
+class Pong(Message):
+    """The child's event loop runs."""
+
+
+@dataclass(frozen=True)
+class Stop(Message):
+    """End gracefully. keep: leave the settings in the kernel."""
+
+    keep: bool
+
+
+# -- the start and the end of the VRRP process ---------------------------------------
+
+
+@dataclass(frozen=True)
+class Prepared(Message):
+    """All is set up; it sends no advert before Begin."""
+
+
+@dataclass(frozen=True)
+class Begin(Message):
+    """Start the virtual routers. after_another: a previous VRRP process was ended for this."""
+
+    after_another: bool
+
+
+@dataclass(frozen=True)
+class Released(Message):
+    """The virtual routers have stopped; only their notify scripts may still run."""
+
+
+# -- facts ---------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Journal(Fact):
+    """The path of the file with the drained servers."""
+
+    path: str
+
+
+@dataclass(frozen=True)
+class VrrpStates(Fact):
+    """The States of the VRRP process."""
+
+    states: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class BfdStates(Fact):
+    """The known states of BFD sessions by name: 1 up, 0 down."""
+
+    states: Mapping[str, int]
+
+
+@dataclass(frozen=True)
+class MastershipRequests(Fact):
+    """By virtual router: `takeover` or `standby`, and when that ends, in monotonic seconds."""
+
+    requests: Mapping[str, Tuple[str, float]]
+
+
+# -- between the VRRP process, the peers process and the checker -----------------------
+
+
+@dataclass(frozen=True)
+class Returning(Message):
+    """Virtual routers delay their preemption until Returned."""
+
+
+@dataclass(frozen=True)
+class Returned(Message):
+    """The returning director may take over. switch: another director serves now."""
+
+    switch: bool
+
+
+@dataclass(frozen=True)
+class TakingOver(Message):
+    """A virtual router will preempt in a moment."""
+
+
+@dataclass(frozen=True)
+class GiveWay(Message):
+    """Whether this director leaves the addresses to one that reaches more of the network."""
+
+    gives: bool
+
+
+@dataclass(frozen=True)
+class AskSettled(Message):
+    """The checker answers Settled."""
+
+
+@dataclass(frozen=True)
+class Settled(Message):
+    """Whether every check has a result."""
+
+    settled: bool
+
+
+@dataclass(frozen=True)
+class Advertise(Message):
+    """Send an advert of this virtual router now."""
+
+    router: str
+
+
+@dataclass(frozen=True)
+class Announce(Message):
+    """Announce the addresses of this virtual router to the neighbours."""
+
+    router: str
+
+
+# -- SNMP and D-Bus ------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Event(Message):
+    """Something has happened (ipc/events.py)."""
+
+    what: Any
+
+
+@dataclass(frozen=True)
+class AskStatus(Message):
+    """The parent answers Status."""
+
+
+@dataclass(frozen=True)
+class Status(Message):
+    """The whole status as JSON."""
+
+    text: str
+
+
+@dataclass(frozen=True)
+class Perform(Message):
+    """what: RELOAD, GARP of the virtual router, or a dump by the name of its signal. The parent answers Done."""
+
+    number: int
+    what: str
+    router: str
+
+
+@dataclass(frozen=True)
+class Done(Message):
+    """The Perform with this number is done."""
+
+    number: int

@@ -1,0 +1,101 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""keepalived.json from the agent's status: a list of {data, stats}; with json_version 2 an object. Pure."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any, Dict, List, Mapping
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+from ..command import command
+from . import vrrp
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+
+def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.Counts) -> str:
+    """keepalived.json, without passwords. Whole numbers are integers, because exporters expect them."""
+    found = []
+    for running in vrrp.instances(document, status):
+        block, one, _own = running
+        garp = effective.garp(document, block)
+        values: Dict[str, Any] = {
+            "iname": block.name,
+            "dont_track_primary": int(bool(block.dont_track_primary)),
+            "skip_check_adv_addr": int(effective.skip_check_adv_addr(document, block)),
+            "strict_mode": int(effective.strict(document, block)),
+            "vmac_ifname": "" if running.interface == running.base else running.interface,
+            "ifp_ifname": running.interface,
+            "master_priority": one["master_priority"] or 0 if one["state"] == "BACKUP" else 0,
+            "last_transition": one["since"],
+            "garp_delay": garp.master_delay,
+            "garp_refresh": garp.master_refresh,
+            "garp_rep": garp.master_repeat,
+            "garp_refresh_rep": garp.master_refresh_repeat,
+            "garp_lower_prio_delay": garp.lower_prio_delay,
+            "garp_lower_prio_rep": garp.lower_prio_repeat,
+            "lower_prio_no_advert": int(effective.lower_prio_no_advert(document, block)),
+            "higher_prio_send_advert": int(effective.higher_prio_send_advert(document, block)),
+            "vrid": one["virtual_router_id"],
+            "base_priority": one["priority"],
+            "effective_priority": one["effective_priority"],
+            "vipset": one["state"] == "MASTER",
+            "promote_secondaries": bool(block.promote_secondaries),
+            "adver_int": _integral(one["advert_int"]),
+            "master_adver_int": _integral(one["advert_int"]),
+            "accept": int(effective.accept(document, block)),
+            "nopreempt": effective.nopreempt(block),
+            "preempt_delay": _integral(effective.preempt_delay(document, block)),
+            "state": vrrp.STATES.get(one["state"], 0),
+            "wantstate": vrrp.STATES.get(vrrp.wanted_state(one), 0),
+            "version": one["version"],
+            "smtp_alert": bool(effective.vrrp_smtp_alert(document, block)),
+            "notify_deleted": bool(block.notify_deleted),
+            **_scripts(block),
+            "vips": running.addresses(excluded=False),
+        }
+        excluded = running.addresses(excluded=True)
+        if excluded:
+            values["evips"] = excluded
+        values.update(_tracked(document, block))
+        values["auth_type"] = {"PASS": 1, "AH": 2}.get(
+            (block.authentication and block.authentication.auth_type) or "", 0
+        )
+        found.append({"data": values, "stats": vrrp.since(vrrp.counted(one), cleared.get(block.name, {}))})
+    whole: Any = {"vrrp": found} if effective.global_defs(document).json_version == 2 else found
+    return json.dumps(whole, separators=(",", ":")) + "\n"
+
+
+_SCRIPTS = {
+    "script_backup": "notify_backup",
+    "script_master": "notify_master",
+    "script_fault": "notify_fault",
+    "script_stop": "notify_stop",
+    "script_deleted": "notify_deleted",
+    "script": "notify",
+    "script_master_rx_lower_pri": "notify_master_rx_lower_pri",
+}
+
+
+def _scripts(block: model.VrrpInstance) -> Dict[str, str]:
+    """The notify scripts by keepalived's names."""
+    found = {name: command(getattr(block, word)) for name, word in _SCRIPTS.items()}
+    return {name: text for name, text in found.items() if text}
+
+
+def _tracked(document: model.Document, block: model.VrrpInstance) -> Dict[str, List[str]]:
+    """The tracked interfaces, and the commands of the tracked scripts."""
+    commands = {script.name: command(script.script) or "" for script in document.vrrp_scripts}
+    found = {
+        "track_ifp": [line.name for line in block.track_interface],
+        "track_script": [commands[line.name] for line in block.track_script if line.name in commands],
+    }
+    return {name: lines for name, lines in found.items() if lines}
+
+
+def _integral(number: float) -> Any:
+    """Convert a number without a fraction to an integer."""
+    return int(number) if number == int(number) else number

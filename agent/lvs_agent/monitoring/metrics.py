@@ -1,0 +1,418 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status as Prometheus metrics (text exposition format 0.0.4). Each family is declared once; names are stable.
+Pure. Long because all families are in this one list.
+
+Alert rules and the dashboard are generated from these declarations and tested against them (tools/write-monitoring).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
+
+from ..text import printable
+
+FINDINGS = (
+    "answers-for-vip",
+    "vip-as-sender",
+    "unknown-holder",
+    "no-holder",
+    "split-brain",
+    "adverts-lost",
+    "vrid-clash",
+)
+STATES = ("INIT", "BACKUP", "MASTER", "FAULT")
+Status = Mapping[str, Any]
+Sample = Tuple[Tuple[str, ...], float]
+"""The values of the labels, in the order of the declaration, and the sample's value."""
+
+
+@dataclass(frozen=True)
+class Family:
+    """One metric. name: without the prefix; counters end in _total and are reset only when their process restarts."""
+
+    name: str
+    kind: str
+    text: str
+    labels: Tuple[str, ...]
+    read: Callable[[Status], Iterator[Sample]]
+
+    @property
+    def full(self) -> str:
+        """The full metric name."""
+        return f"lvs_agent_{self.name}"
+
+
+def _instances(status: Status) -> Mapping[str, Any]:
+    found: Mapping[str, Any] = (status.get("vrrp") or {}).get("instances") or {}
+    return found
+
+
+def _services(status: Status) -> List[Any]:
+    found: List[Any] = (status.get("checker") or {}).get("services") or []
+    return found
+
+
+def _one(read: Callable[[Status], Optional[float]]) -> Callable[[Status], Iterator[Sample]]:
+    """A reader for a family with one sample; None gives no sample."""
+
+    def samples(status: Status) -> Iterator[Sample]:
+        value = read(status)
+        if value is not None:
+            yield (), value
+
+    return samples
+
+
+def _instance(key: str) -> Callable[[Status], Iterator[Sample]]:
+    return lambda status: (((name,), float(each[key])) for name, each in _instances(status).items())
+
+
+def _counted(key: str) -> Callable[[Status], Iterator[Sample]]:
+    return lambda status: (
+        ((name, what), float(count)) for name, each in _instances(status).items() for what, count in each[key].items()
+    )
+
+
+def _child(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]:
+    return lambda status: (((name,), read(each)) for name, each in status["processes"].items())
+
+
+def _servers(read: Callable[[Any], Optional[float]]) -> Callable[[Status], Iterator[Sample]]:
+    def samples(status: Status) -> Iterator[Sample]:
+        for service in _services(status):
+            for server in service["servers"]:
+                value = read(server)
+                if value is not None:
+                    yield (service["name"], server["name"]), value
+
+    return samples
+
+
+def _checks(read: Callable[[Any], Optional[float]]) -> Callable[[Status], Iterator[Sample]]:
+    def samples(status: Status) -> Iterator[Sample]:
+        for service in _services(status):
+            for server in service["servers"]:
+                for number, check in enumerate(server["checks"]):
+                    value = read(check)
+                    if value is not None:
+                        yield (service["name"], server["name"], check["check"], str(number)), value
+
+    return samples
+
+
+def _traffic(
+    of: Callable[[Status], Iterator[Tuple[Tuple[str, ...], Any]]], *keys: str
+) -> Callable[[Status], Iterator[Sample]]:
+    """A reader for IPVS counters. Of two keys the first is for direction `in`, the second for `out`."""
+    ways = (("in",), ("out",)) if len(keys) > 1 else ((),)
+
+    def samples(status: Status) -> Iterator[Sample]:
+        for names, each in of(status):
+            traffic = each.get("traffic")
+            if traffic is not None:
+                for key, way in zip(keys, ways):
+                    yield (*names, *way), traffic[key]
+
+    return samples
+
+
+def _of_services(status: Status) -> Iterator[Tuple[Tuple[str, ...], Any]]:
+    return (((each["name"],), each) for each in _services(status))
+
+
+def _of_servers(status: Status) -> Iterator[Tuple[Tuple[str, ...], Any]]:
+    return (((each["name"], server["name"]), server) for each in _services(status) for server in each["servers"])
+
+
+def _totals(what: str, whose: str, labels: Tuple[str, ...], of: Any) -> Iterator[Family]:
+    """Counters since the kernel's entry was created; use rate() for values per second."""
+    way = (*labels, "direction")
+    yield Family(f"{what}_connections_total", "counter", f"Connections to {whose}.", labels, _traffic(of, "conns"))
+    yield Family(f"{what}_packets_total", "counter", f"Packets of {whose}.", way, _traffic(of, "inpkts", "outpkts"))
+    yield Family(f"{what}_bytes_total", "counter", f"Bytes of {whose}.", way, _traffic(of, "inbytes", "outbytes"))
+
+
+def _rates(what: str, labels: Tuple[str, ...], of: Any) -> Iterator[Family]:
+    way, text = (*labels, "direction"), "a second, as the kernel estimates it"
+    yield Family(f"{what}_connections_per_second", "gauge", f"Connections {text}.", labels, _traffic(of, "cps"))
+    yield Family(f"{what}_packets_per_second", "gauge", f"Packets {text}.", way, _traffic(of, "inpps", "outpps"))
+    yield Family(f"{what}_bytes_per_second", "gauge", f"Bytes {text}.", way, _traffic(of, "inbps", "outbps"))
+
+
+def _checker(key: str) -> Callable[[Status], Optional[float]]:
+    return lambda status: (status.get("checker") or {}).get("counters", {}).get(key)
+
+
+def _states(status: Status) -> Iterator[Sample]:
+    for name, each in _instances(status).items():
+        for state in STATES:
+            yield (name, state), float(each["state"] == state)
+
+
+def _mastership_requests(status: Status) -> Iterator[Sample]:
+    for name, request in ((status.get("vrrp") or {}).get("mastership") or {}).items():
+        yield (name, request["asked"]), float(request["seconds_left"])
+
+
+def _drained(status: Status) -> Iterator[Sample]:
+    rows = (status.get("checker") or {}).get("drains") or []
+    for server, by in dict.fromkeys((row["server"], "file" if "maintenance" in row else "request") for row in rows):
+        yield (server, by), 1.0
+
+
+def _announced(status: Status) -> Iterator[Sample]:
+    addresses = ((status.get("checker") or {}).get("announced") or {}).get("addresses") or {}
+    for address, word in addresses.items():
+        yield (address,), {"announced": 1.0, "last resort": 0.5}.get(word, 0.0)
+
+
+def _found(status: Status) -> Iterator[Sample]:
+    """A sample for every possible finding, so that an alert sees it return to 0."""
+    segment = status.get("segment")
+    if segment:
+        codes = [row["code"] for row in segment["findings"]]
+        for code in FINDINGS:
+            yield (code,), float(codes.count(code))
+
+
+def _directors(status: Status) -> Iterator[Sample]:
+    for name, each in ((status.get("peers") or {}).get("directors") or {}).items():
+        yield (name,), float(each["answers"])
+
+
+def _shares(status: Status) -> Iterator[Sample]:
+    for address, each in ((status.get("peers") or {}).get("shares") or {}).items():
+        yield (address,), float(each["share"])
+
+
+def _kernel(status: Status) -> Optional[float]:
+    checker = status.get("checker")
+    return None if not checker else float(checker["kernel"] == "ok")
+
+
+_SERVER = ("virtual_server", "real_server")
+_CHECK = (*_SERVER, "check", "number")
+FAMILIES: Tuple[Family, ...] = (
+    Family("info", "gauge", "The version, always 1.", ("version",), lambda s: iter([((s["version"],), 1.0)])),
+    Family(
+        "config_loaded_timestamp_seconds",
+        "gauge",
+        "When the running configuration was read.",
+        (),
+        _one(lambda s: float(s["config"]["loaded_at"])),
+    ),
+    Family(
+        "config_refused",
+        "gauge",
+        "1 while the last reload was refused and an older configuration serves.",
+        (),
+        _one(lambda s: float(bool(s["config"]["last_refusal"]))),
+    ),
+    Family(
+        "config_reloads_total",
+        "counter",
+        "Reloads by their result.",
+        ("result",),
+        lambda s: (((result,), float(count)) for result, count in s["config"]["reloads"].items()),
+    ),
+    Family(
+        "child_up",
+        "gauge",
+        "1 while the child process serves.",
+        ("child",),
+        _child(lambda c: float(bool(c["pid"]) and not c.get("silent"))),
+    ),
+    Family(
+        "child_deaths_total",
+        "counter",
+        "Deaths of the child process.",
+        ("child",),
+        _child(lambda c: float(c["deaths"])),
+    ),
+    Family(
+        "vrrp_state", "gauge", "1 for the state that it is in, 0 for the others.", ("vrrp_instance", "state"), _states
+    ),
+    Family(
+        "vrrp_state_since_timestamp_seconds",
+        "gauge",
+        "Since when it is in that state.",
+        ("vrrp_instance",),
+        _instance("since"),
+    ),
+    Family("vrrp_priority", "gauge", "The configured priority.", ("vrrp_instance",), _instance("priority")),
+    Family(
+        "vrrp_effective_priority",
+        "gauge",
+        "The priority in force, with tracking and requests.",
+        ("vrrp_instance",),
+        _instance("effective_priority"),
+    ),
+    Family("vrrp_events_total", "counter", "What happened, by kind.", ("vrrp_instance", "event"), _counted("counters")),
+    Family(
+        "vrrp_discards_total",
+        "counter",
+        "Adverts that were not heard, by cause.",
+        ("vrrp_instance", "cause"),
+        _counted("discards"),
+    ),
+    Family(
+        "vrrp_request_seconds_left",
+        "gauge",
+        "How long a takeover or standby still holds.",
+        ("vrrp_instance", "asked"),
+        _mastership_requests,
+    ),
+    Family(
+        "vrrp_lateness_seconds",
+        "gauge",
+        "The longest that the VRRP process was late since its start.",
+        (),
+        _one(lambda s: (s.get("vrrp") or {}).get("lateness_seconds")),
+    ),
+    Family(
+        "vrrp_stalls_total",
+        "counter",
+        "How often the VRRP process was more than 0.5 s late.",
+        (),
+        _one(lambda s: (s.get("vrrp") or {}).get("stalls")),
+    ),
+    Family(
+        "quorum_up",
+        "gauge",
+        "1 while the virtual server has its quorum.",
+        ("virtual_server",),
+        lambda s: (((each["name"],), float(each["quorum_up"])) for each in _services(s)),
+    ),
+    Family(
+        "sorry_server_in",
+        "gauge",
+        "1 while the sorry server serves.",
+        ("virtual_server",),
+        lambda s: (
+            ((each["name"],), float(each["sorry_server"]["in"])) for each in _services(s) if each["sorry_server"]
+        ),
+    ),
+    Family("real_server_up", "gauge", "1 while no check is failed.", _SERVER, _servers(lambda r: float(r["alive"]))),
+    Family(
+        "real_server_weight",
+        "gauge",
+        "The weight that the checks give it; none while it is not in the table.",
+        _SERVER,
+        _servers(lambda r: r["weight"]),
+    ),
+    Family(
+        "real_server_configured_weight",
+        "gauge",
+        "The weight in the configuration.",
+        _SERVER,
+        _servers(lambda r: r["configured_weight"]),
+    ),
+    *_totals("virtual_server", "the virtual server", _SERVER[:1], _of_services),
+    *_rates("virtual_server", _SERVER[:1], _of_services),
+    *_totals("real_server", "the real server", _SERVER, _of_servers),
+    Family(
+        "real_server_active_connections",
+        "gauge",
+        "Connections that are open.",
+        _SERVER,
+        _traffic(_of_servers, "active"),
+    ),
+    Family(
+        "real_server_inactive_connections",
+        "gauge",
+        "Connections that are being closed, or have no state.",
+        _SERVER,
+        _traffic(_of_servers, "inactive"),
+    ),
+    Family(
+        "real_server_agent_share_ratio",
+        "gauge",
+        "The share of its weight that its agent leaves a server, 0 to 1.",
+        _SERVER,
+        _servers(lambda r: None if "load" not in r else 0.0 if r["load"]["drained"] else r["load"]["share"] / 100),
+    ),
+    Family("real_server_drained", "gauge", "1 for who is taken out.", ("real_server", "by"), _drained),
+    Family("check_up", "gauge", "1 while the check succeeds.", _CHECK, _checks(lambda c: float(c["up"]))),
+    Family("check_duration_seconds", "gauge", "How long its last run took.", _CHECK, _checks(lambda c: c.get("took"))),
+    Family("checks_total", "counter", "Runs of all checks.", (), _one(_checker("checks"))),
+    Family(
+        "announced",
+        "gauge",
+        "1 while the address is announced to the routers, 0.5 as a last resort, 0 while it is withdrawn.",
+        ("address",),
+        _announced,
+    ),
+    Family(
+        "router_session_up",
+        "gauge",
+        "1 while BIRD has a BGP session with the router.",
+        ("router",),
+        lambda s: (
+            ((router,), float(state == "Established"))
+            for router, state in ((s.get("checker") or {}).get("announced") or {}).get("routers", {}).items()
+        ),
+    ),
+    Family("segment_findings", "gauge", "What segment_watch finds wrong now, by kind.", ("code",), _found),
+    Family("director_answers", "gauge", "1 while it answers over the link between agents.", ("director",), _directors),
+    Family(
+        "connections_missing_share",
+        "gauge",
+        "The part of the serving director's connections that this one lacks, by a sample.",
+        (),
+        _one(lambda s: (s.get("peers") or {}).get("missing_share")),
+    ),
+    Family(
+        "client_share",
+        "gauge",
+        "The part of the clients of an address with active_active that this director accepts, from 0 to 1.",
+        ("address",),
+        _shares,
+    ),
+    Family("table_reachable", "gauge", "1 while the kernel's table is in reach.", (), _one(_kernel)),
+    Family("table_changes_total", "counter", "Changes made to the kernel's table.", (), _one(_checker("changes"))),
+    Family("table_refused_total", "counter", "Changes that the kernel refused.", (), _one(_checker("refused"))),
+    Family(
+        "table_repaired_total",
+        "counter",
+        "What somebody else changed and was set right.",
+        (),
+        _one(_checker("repaired")),
+    ),
+    Family(
+        "checker_lateness_seconds",
+        "gauge",
+        "The longest that the checker process was late since its start.",
+        (),
+        _one(_checker("lateness")),
+    ),
+)
+BY_NAME: Dict[str, Family] = {family.full: family for family in FAMILIES}
+
+
+def render(status: Status, cluster: str = "") -> str:
+    """All metrics as text. cluster: a label for every sample, if the file sets one."""
+    lines: List[str] = []
+    first = f'cluster="{escaped(cluster)}",' if cluster else ""
+    known: Dict[Tuple[str, ...], Dict[Tuple[str, ...], str]] = {}
+    """Formatted labels by their names and values, cached because 10,000 servers each have the same in 20 families."""
+    for family in FAMILIES:
+        samples = list(family.read(status))
+        if not samples:
+            continue
+        full, names = family.full, family.labels
+        lines += (f"# HELP {full} {family.text}", f"# TYPE {full} {family.kind}")
+        braces = known.setdefault(names, {})
+        for values, number in samples:
+            inside = braces.get(values)
+            if inside is None:
+                labels = first + ",".join(f'{name}="{escaped(value)}"' for name, value in zip(names, values))
+                inside = braces[values] = f"{{{labels}}} " if labels else " "
+            lines.append(f"{full}{inside}{number!r}")
+    return "\n".join(lines) + "\n"
+
+
+def escaped(value: str) -> str:
+    """Escape a label's value for the text format."""
+    return printable(value).replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")

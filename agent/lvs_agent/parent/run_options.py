@@ -1,0 +1,195 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command line of `lvs-agent run`: keepalived's options, parsed as by getopt_long(3), so that the arguments in a
+service file work unchanged: attached or separate values, combined short options, abbreviated long names.
+
+Options without a meaning for this agent (core patterns) are accepted and listed in one warning.
+"""
+
+from __future__ import annotations
+
+import sys
+from types import SimpleNamespace
+from typing import Iterator, List, NamedTuple, Optional, Sequence, Tuple
+
+from ..system.signal_numbers import SIGNALS
+
+DEFAULT_FILE = "/etc/keepalived/keepalived.conf"
+LOG_FILE = "/tmp/keepalived.log"  # noqa: S108 - keepalived's own default; never followed where it is a link
+GENHASH = ("-T", "--genhash")
+WRONG = 1
+"""The exit status of a wrong command line."""
+
+FACILITIES = {"daemon": 3, "user": 1, **{f"{word}{n}": 16 + n for word in ("", "local") for n in range(8)}}
+"""Syslog's facility numbers by the names that -S accepts."""
+
+
+class Option(NamedTuple):
+    """One option. value: its argument ('' for none, in brackets if optional). help: '' if the option is ignored."""
+
+    short: str
+    long: str
+    name: str
+    value: str = ""
+    help: str = ""
+
+
+OPTIONS = (
+    Option("f", "use-file", "file", "FILE", f"configuration file ({DEFAULT_FILE})"),
+    Option("P", "vrrp", "vrrp", "", "only VRRP"),
+    Option("C", "check", "check", "", "only health checks and IPVS"),
+    Option("", "all", "all", "", "VRRP and health checks, as without -P and -C"),
+    Option("l", "log-console", "log_console", "", "log to the console"),
+    Option("D", "log-detail", "log_detail", "", "log more"),
+    Option("S", "log-facility", "log_facility", "NAME", "syslog facility: daemon (default), user, local0-7 or 0-7"),
+    Option("g", "log-file", "log_file", "[FILE]", f"log to this file too ({LOG_FILE})"),
+    Option("G", "no-syslog", "no_syslog", "", "do not log to syslog or the journal"),
+    Option("V", "dont-release-vrrp", "dont_release_vrrp", "", "keep the addresses when stopping"),
+    Option("I", "dont-release-ipvs", "dont_release_ipvs", "", "keep the IPVS table when stopping"),
+    Option("R", "dont-respawn", "dont_respawn", "", "stop when a child dies instead of starting it again"),
+    Option("n", "dont-fork", "dont_fork", "", "stay in the foreground"),
+    Option("d", "dump-conf", "dump_conf", "", "log the configuration as it was understood"),
+    Option("p", "pid", "pid", "FILE", "pid file of the parent"),
+    Option("r", "vrrp_pid", "vrrp_pid", "FILE", "pid file of the VRRP child"),
+    Option("c", "checkers_pid", "checkers_pid", "FILE", "pid file of the checker child"),
+    Option("b", "bfd_pid", "bfd_pid", "FILE", "pid file of the BFD child, where it is one of its own"),
+    Option("u", "umask", "umask", "MASK", "umask of files it makes: 022, 18 or 0x12"),
+    Option("i", "config-id", "config_id", "ID", "the id of @ID lines (the short host name)"),
+    Option("s", "namespace", "namespace", "NAME", "run in this network namespace"),
+    Option("t", "config-test", "config_test", "[FILE]", "check the configuration and leave; findings go to FILE"),
+    Option("", "signum", "signum", "NAME", f"print the number of a signal and leave: {', '.join(SIGNALS)}"),
+    Option("x", "snmp", "snmp", "", "answer SNMP, all tables, whatever the file says"),
+    Option("A", "snmp-agent-socket", "snmp_agent_socket", "SOCKET", "where snmpd listens for subagents"),
+    Option("", "ignore-sigint", "ignore_sigint", "", "do not stop at SIGINT"),
+    Option("T", "genhash", "genhash", "", "the options behind it are those of lvs-agent genhash"),
+    Option("", "socket", "socket", "PATH", "control socket (/run/lvs-agent/control.sock)"),
+    Option("v", "version", "version", "", "print the version and leave"),
+    Option("h", "help", "help", "", "print this and leave"),
+    Option("", "flush-log-file", ""),  # every line is written at once
+    Option("a", "address-monitoring", ""),
+    Option("X", "release-vips", ""),
+    Option("m", "core-dump", ""),
+    Option("M", "core-dump-pattern", "", "[PATTERN]"),
+    Option("B", "no_bfd", ""),
+    Option("e", "all-config", ""),
+)
+_SHORT = {option.short: option for option in OPTIONS if option.short}
+
+
+class OptionError(ValueError):
+    """An error in an option."""
+
+
+def split(words: Sequence[str]) -> Iterator[Tuple[Optional[Option], str]]:
+    """The options of a command line with their values, in order; None with a word that belongs to no option.
+
+    Raises OptionError.
+    """
+    rest = list(words)
+    while rest:
+        word = rest.pop(0)
+        if word == "--":
+            yield from ((None, each) for each in rest)
+            return
+        if word.startswith("--"):
+            name, given, value = word[2:].partition("=")
+            option = _long(name)
+            if given and (not option.value or (not value and option.value[0] != "[")):
+                raise OptionError(f"--{option.long} takes {'a' if option.value else 'no'} value")
+            yield option, value if given else _next(option, f"--{option.long}", rest)
+        elif word.startswith("-") and word != "-":
+            yield from _cluster(word[1:], rest)
+        else:
+            yield None, word
+
+
+def _long(name: str) -> Option:
+    """Find a long option by its name or a unique abbreviation."""
+    found = [option for option in OPTIONS if option.long == name]
+    found = found or [option for option in OPTIONS if option.long.startswith(name)]
+    if len(found) != 1:
+        many = ", ".join(f"--{option.long}" for option in found)
+        raise OptionError(f"--{name} may be {many}" if found else f"unknown option --{name}")
+    return found[0]
+
+
+def _cluster(letters: str, rest: List[str]) -> Iterator[Tuple[Optional[Option], str]]:
+    """Parse combined short options: -nlD, -f/etc/x."""
+    while letters:
+        option = _SHORT.get(letters[0])
+        if option is None:
+            raise OptionError(f"unknown option -{letters[0]}")
+        letters = letters[1:]
+        if option.value and letters:
+            yield option, letters
+            return
+        yield option, _next(option, f"-{option.short}", rest)
+
+
+def _next(option: Option, shown: str, rest: List[str]) -> str:
+    """The value of an option without an attached one: the next word, if it needs a value."""
+    if not option.value or option.value[0] == "[":
+        return ""
+    if not rest:
+        raise OptionError(f"{shown} takes a value")
+    return rest.pop(0)
+
+
+def parse(arguments: Sequence[str]) -> SimpleNamespace:
+    """Parse a command line. For a wrong one print the error and exit with status 1; --signum exits with 0."""
+    chosen = SimpleNamespace(**{option.name: None if option.value else False for option in OPTIONS if option.name})
+    chosen.file, chosen.log_facility, chosen.ignored = DEFAULT_FILE, FACILITIES["daemon"], []
+    try:
+        for option, value in split(arguments):
+            if option is None:
+                print(f"unexpected argument {value}: ignored (-f names a file)", file=sys.stderr)
+            elif option.help:
+                _take(chosen, option, value)
+            elif option.long != "flush-log-file":
+                chosen.ignored.append(f"--{option.long}")
+    except OptionError as error:
+        print(f"lvs-agent run: {error}; --help lists them", file=sys.stderr)
+        sys.exit(WRONG)
+    return chosen
+
+
+def _take(chosen: SimpleNamespace, option: Option, value: str) -> None:
+    """Set one option. An invalid value is reported and otherwise ignored, as in keepalived."""
+    made: object = value if option.value else True
+    if option.name == "log_facility":
+        made = FACILITIES.get(value)
+    elif option.name == "umask":
+        made = _number(value)
+    elif option.name == "log_file":
+        made = value or LOG_FILE
+    elif option.name == "signum" and value not in SIGNALS:
+        raise OptionError(f"no signal {value}; there are {', '.join(SIGNALS)}")
+    elif option.name == "help":
+        print(usage())
+        sys.exit(0)
+    if made is None:
+        print(f"--{option.long} {value}: not understood, ignored", file=sys.stderr)
+    else:
+        setattr(chosen, option.name, made)
+
+
+def _number(text: str) -> Optional[int]:
+    """Parse permission bits in C's notation: 0x12, 022 or 18."""
+    base = 16 if text[:2].lower() == "0x" else 8 if text.startswith("0") else 10
+    try:
+        number = int(text, base)
+    except ValueError:
+        return None
+    return number if 0 <= number <= 0o777 else None
+
+
+def usage() -> str:
+    """The text for --help."""
+    lines = ["usage: lvs-agent run [OPTION...]", "", "Run the agent: VRRP and health checks of one file.", ""]
+    for option in OPTIONS:
+        if option.help:
+            short = f"-{option.short}, " if option.short else "    "
+            value = f"[={option.value[1:]}" if option.value[:1] == "[" else f"={option.value}" if option.value else ""
+            lines.append(f"  {short}--{option.long + value:<26} {option.help}")
+    ignored = " ".join(f"--{option.long}" for option in OPTIONS if not option.help)
+    return "\n".join([*lines, "", f"Taken and without a meaning here: {ignored}"])

@@ -1,0 +1,183 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Applies the file's settings for the parent process itself, which plan/parent.py plans."""
+
+from __future__ import annotations
+
+import contextlib
+import grp
+import logging
+import os
+import pwd
+import signal
+import subprocess
+import time
+from dataclasses import replace
+from typing import TYPE_CHECKING, Callable, Iterator, Optional, Sequence, Tuple
+
+from ..plan import parent
+from ..system import pid_files
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..loop import Loop
+    from .options import Options
+
+log = logging.getLogger("lvs-agent")
+
+LOOK = 1.0
+"""Seconds between two checks of reload_time_file."""
+USUAL_PID_FILE = "/run/keepalived.pid"
+_PID_FILES = {"vrrp": "vrrp", "checker": "checkers", "bfd": "bfd"}
+
+
+def run(what: str, script: Optional[model.Script], limit: float, umask: int = -1) -> None:
+    """Run a script and wait for it; after `limit` seconds its process group is ended. Errors are logged."""
+    if script is None or not script.argv:
+        return
+    owner = script.user or "root"
+    try:
+        entry = pwd.getpwuid(int(owner)) if owner.isdigit() else pwd.getpwnam(owner)
+        group = entry.pw_gid if not script.group else _group(script.group)
+        groups = os.getgrouplist(entry.pw_name, group)
+        with subprocess.Popen(
+            script.argv,
+            stdin=subprocess.DEVNULL,
+            start_new_session=True,
+            user=entry.pw_uid,
+            group=group,
+            extra_groups=groups,
+            umask=umask,
+        ) as process:
+            status = _wait(process, limit)
+    except (OSError, KeyError, ValueError, subprocess.SubprocessError) as error:
+        log.error("%s %s: %s", what, script.argv[0], error)
+        return
+    if status:
+        log.error("%s %s: %s", what, script.argv[0], f"exit status {status}" if status > 0 else "ended after its time")
+
+
+def _group(name: str) -> int:
+    name = name.lstrip(":")
+    return int(name) if name.isdigit() else grp.getgrnam(name).gr_gid
+
+
+def _wait(process: subprocess.Popen[bytes], limit: float) -> int:
+    for number, seconds in ((0, limit), (signal.SIGTERM, 2.0), (signal.SIGKILL, 5.0)):
+        if number:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, number)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            return process.wait(seconds)
+    return -signal.SIGKILL
+
+
+@contextlib.contextmanager
+def reading(planned: parent.Life) -> Iterator[None]:
+    """Create reload_file for the duration of the context."""
+    if planned.reload_file:
+        try:
+            os.close(os.open(planned.reload_file, os.O_WRONLY | os.O_CREAT | os.O_CLOEXEC, 0o644))
+        except OSError as error:
+            log.error("reload_file %s: %s", planned.reload_file, error.strerror)
+    try:
+        yield
+    finally:
+        pid_files.remove(planned.reload_file)
+
+
+def report(planned: parent.Life, lines: Sequence[str]) -> None:
+    """Write the findings about a file to the path in reload_check_config."""
+    if planned.report:
+        try:
+            with open(planned.report, "w", encoding="utf-8", errors="backslashreplace") as file:
+                file.writelines(f"{line}\n" for line in lines)
+        except OSError as error:
+            log.error("reload_check_config %s: %s", planned.report, error.strerror)
+
+
+def usual_pid_files(options: Options) -> Options:
+    """The options with keepalived's default pid files, which exporters and scripts read, unless others were given or
+    another running process uses them.
+    """
+    if options.pid_file or _in_use(USUAL_PID_FILE):
+        return options
+    usual = {name: f"/run/keepalived_{file}.pid" for name, file in _PID_FILES.items()}
+    given = {name: path for name, path in options.child_pid_files.items() if path}
+    return replace(options, pid_file=USUAL_PID_FILE, child_pid_files={**usual, **given})
+
+
+def _in_use(path: str) -> bool:
+    """Whether the pid file belongs to another running process."""
+    try:
+        with open(path, encoding="ascii") as file:
+            pid = int(file.read())
+    except (OSError, ValueError):
+        return False
+    return pid != os.getpid() and os.path.exists(f"/proc/{pid}")
+
+
+def with_pid_files(planned: parent.Life, options: Options) -> Options:
+    """The options with the pid files by use_pid_dir and instance, unless others were given."""
+    if planned.pid_name is None:
+        return options
+    with contextlib.suppress(OSError):  # logged when they are written
+        os.makedirs(parent.RUN, mode=0o755, exist_ok=True)
+    asked = {name: f"{parent.RUN}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
+    given = {name: path for name, path in options.child_pid_files.items() if path}
+    pid_file = options.pid_file or f"{parent.RUN}/{planned.pid_name}keepalived.pid"
+    return replace(options, pid_file=pid_file, child_pid_files={**asked, **given})
+
+
+class Timetable:
+    """Reloads at the time in reload_time_file."""
+
+    def __init__(self, loop: Loop, reload: Callable[[], object]) -> None:
+        self._loop, self._reload = loop, reload
+        self._plan = parent.Life()
+        self._seen: Optional[Tuple[int, int]] = None
+        self._due: Optional[parent.Due] = None
+
+    def configure(self, planned: parent.Life) -> None:
+        """Use this plan from now on."""
+        self._plan = planned
+        self._check_timetable(0.0)
+
+    def _check_timetable(self, _now: float) -> None:
+        if not self._plan.timetable:
+            self._loop.wake("timetable", None, self._check_timetable)
+            return
+        try:
+            found = os.stat(self._plan.timetable)
+            seen = (found.st_ino, found.st_mtime_ns)
+        except OSError:
+            seen = None
+        if seen != self._seen:
+            self._seen = seen
+            self._read()
+        if self._due is not None and time.time() >= self._due.at:
+            self._now(self._due)
+        self._loop.wake("timetable", self._loop.now() + LOOK, self._check_timetable)
+
+    def _read(self) -> None:
+        before, self._due = self._due, None
+        if self._seen is not None:
+            try:
+                with open(self._plan.timetable, encoding="ascii", errors="replace") as file:
+                    said = parent.due(file.readline(64), time.time())
+            except OSError as error:
+                said = error.strerror or str(error)
+            if isinstance(said, str):
+                log.error("reload_time_file %s: %s", self._plan.timetable, said)
+            else:
+                self._due = said
+                log.info("reload at %s", time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(said.at)))
+        if before is not None and self._due is None:
+            log.info("no reload at %s", time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(before.at)))
+
+    def _now(self, due: parent.Due) -> None:
+        if due.dated or not self._plan.repeat:
+            pid_files.remove(self._plan.timetable)
+        self._due = self._seen = None
+        self._reload()

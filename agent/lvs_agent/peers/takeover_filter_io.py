@@ -1,0 +1,82 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sets and removes the rules of quiet.py by nft, or by iptables if nft does not work."""
+
+from __future__ import annotations
+
+import logging
+import os
+import subprocess
+from typing import Optional, Set, Tuple
+
+from .takeover_filter import Quiet, iptables_removal, nft_removal
+
+log = logging.getLogger("peers")
+
+PATIENCE = 5.0
+_PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
+_RESTORE: Tuple[Tuple[str, str], ...] = (
+    ("iptables-restore", "ip6tables-restore"),
+    ("iptables-legacy-restore", "ip6tables-legacy-restore"),
+)
+
+
+class Rules:
+    """The rules on this host."""
+
+    def __init__(self) -> None:
+        self._by: Tuple[str, ...] = ()
+        """The programs that may have set rules."""
+        self._failing: Set[str] = set()
+        """The programs that refused the rules while another one worked."""
+
+    def set(self, wanted: Quiet) -> None:
+        """Set the rules. If no program works, log that connections a few seconds old may break at the switch."""
+        self.remove()
+        if not wanted.addresses:
+            return
+        if self._set(("nft", wanted.nft())):
+            return
+        for programs in _RESTORE:
+            texts = [wanted.iptables(wide=wide) for wide in (False, True)]
+            if all(not text or self._set((program, "--noflush"), text) for program, text in zip(programs, texts)):
+                return
+        self._failing.clear()
+        log.warning("neither nft nor iptables works here: connections that began in this moment may break")
+
+    def _set(self, words: Tuple[str, ...], text: str = "") -> bool:
+        worked = False if words[0] in self._failing else _run(words, text)
+        if worked is False:
+            self._failing.add(words[0])
+        else:
+            self._by += words[:1]
+        return bool(worked)
+
+    def remove(self) -> None:
+        """Remove the rules."""
+        by, self._by = self._by, ()
+        for program in by:
+            if program == "nft":
+                _run(("nft", nft_removal()))
+            else:
+                _run((program, "--noflush"), iptables_removal())
+
+
+def _run(words: Tuple[str, ...], text: str = "") -> Optional[bool]:
+    """Whether the program succeeded; None if it took too long, so that this is not known."""
+    try:
+        done = subprocess.run(
+            words,
+            input=text.encode(),
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            timeout=PATIENCE,
+            check=False,
+            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        log.debug("%s: %s", words[0], error)
+        return False if isinstance(error, OSError) else None
+    if done.returncode:
+        log.debug("%s: %s", words[0], done.stderr.decode(errors="replace").strip())
+    return done.returncode == 0

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of SNMP that the file and the command line enable, and the master agent's socket. Pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple, Optional
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+SOCKET = "/var/agentx/master"
+"""snmpd's default socket for subagents."""
+
+
+class Wanted(NamedTuple):
+    """KEEPALIVED-MIB for VRRP and for checkers, VRRP-MIB, VRRPv3-MIB; notifications; the master agent's socket."""
+
+    vrrp: bool = False
+    checker: bool = False
+    rfcv2: bool = False
+    rfcv3: bool = False
+    traps: bool = False
+    socket: str = SOCKET
+
+    @property
+    def anything(self) -> bool:
+        """Whether any MIB is enabled."""
+        return self.vrrp or self.checker or self.rfcv2 or self.rfcv3
+
+
+def wanted(document: model.Document, *, option: bool = False, socket: Optional[str] = None) -> Wanted:
+    """The enabled parts. option: -x, which enables everything but traps. socket: -A, which overrides the file."""
+    glob = effective.global_defs(document)
+    vrrp, checkers = bool(document.vrrp_instances), bool(document.virtual_servers)
+    return Wanted(
+        vrrp=vrrp and (option or bool(glob.enable_snmp_vrrp)),
+        checker=checkers and (option or bool(glob.enable_snmp_checker)),
+        rfcv2=vrrp and (option or bool(glob.enable_snmp_rfc or glob.enable_snmp_rfcv2)),
+        rfcv3=vrrp and (option or bool(glob.enable_snmp_rfc or glob.enable_snmp_rfcv3)),
+        traps=bool(glob.enable_traps),
+        socket=socket or glob.snmp_socket or SOCKET,
+    )

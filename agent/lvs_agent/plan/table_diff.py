@@ -1,0 +1,73 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Computes what loading a file would change in the kernel's IPVS table, with the checker's own plan and diff."""
+
+from __future__ import annotations
+
+from dataclasses import astuple, dataclass
+from typing import TYPE_CHECKING, Any, Dict, FrozenSet, List, Optional, Tuple
+
+from ..ipvs.diff import diff
+from ..ipvs.netlink_io import Ipvs
+from ..ipvs.table import ServiceKey
+from ..pool import state
+from . import checks as plan_checks
+
+if TYPE_CHECKING:
+    from ..ipvs.table import Table
+
+
+def kernel_table() -> Table:
+    """The table of this network namespace. Raises OSError (NoIpvsError when ip_vs is not in the kernel)."""
+    with Ipvs() as ipvs:
+        return ipvs.dump()
+
+
+def places(document: Any) -> List[List[Any]]:
+    """A document's services and servers, ready for JSON: [service key, None] and [service key, [address, port]]."""
+    found: List[List[Any]] = []
+    for service in plan_checks.plan(document).services.values():
+        for place in service.services:
+            key = list(astuple(place.key))
+            found.append([key, None])
+            found += ([key, list(destination.key)] for destination in service.destinations.values())
+    return found
+
+
+@dataclass(frozen=True)
+class Running:
+    """The services and servers of the running configuration."""
+
+    services: FrozenSet[ServiceKey] = frozenset()
+    servers: FrozenSet[Tuple[ServiceKey, Tuple[str, int]]] = frozenset()
+
+    @classmethod
+    def of(cls, found: List[List[Any]]) -> Running:
+        """From the result of `places`."""
+        services = frozenset(ServiceKey(*key) for key, _server in found)
+        return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in found if server))
+
+
+def changes(document: Any, have: Table, running: Running, planned: Optional[plan_checks.Plan] = None) -> List[str]:
+    """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
+    (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
+    plan of the document, if it is made already.
+    """
+    planned = planned or plan_checks.plan(document)
+    states: Dict[str, state.State] = {}
+    for name, service in planned.services.items():
+        known = plan_checks.known_up(service, have)
+        failed = state.alpha_failed(service.pool.servers)
+        if known is not None:
+            up = {server: alive or _is_new(service, server, running) for server, alive in known.items()}
+            failed = {**plan_checks.failed_checks(service, up)}
+        kept = known is not None and not plan_checks.sorry_stands(service, have)
+        states[name], _effects = state.begin(service.pool, failed, kept=kept)
+    want = plan_checks.desired(planned, states)
+    ours = {key: entry for key, entry in have.items() if key in want or key in running.services}
+    return [change.describe() for change in diff(ours, want)]
+
+
+def _is_new(service: plan_checks.Service, server: str, running: Running) -> bool:
+    place = service.destinations[server].key
+    return not any((one.key, tuple(place)) in running.servers for one in service.services)

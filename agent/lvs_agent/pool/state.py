@@ -1,0 +1,375 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of one pool: its servers, sorry server and quorum.
+
+A server is up while none of its checks fails. The quorum is gained when the weights of the servers that are up reach
+`quorum + hysteresis`, and lost when they fall below `quorum - hysteresis` or to 0. While it is lost, the table has only
+the sorry server or, without one, the servers that are up.
+
+Two options that keepalived does not have, both off by default. floor: the number of servers that stay in the table even
+if their checks fail; such a server is held: it counts as up until enough others are. slow_start: the seconds in which
+the weight of a server that recovers or is undrained grows from a small share to the full value.
+"""
+
+from __future__ import annotations
+
+from collections import OrderedDict
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import (
+    TYPE_CHECKING,
+    Dict,
+    FrozenSet,
+    Hashable,
+    Iterable,
+    List,
+    Mapping,
+    NamedTuple,
+    Optional,
+    Sequence,
+    Tuple,
+)
+
+from . import slow_start
+from .events import (
+    Effect,
+    QuorumDown,
+    QuorumUp,
+    ServerDown,
+    ServerFree,
+    ServerHeld,
+    ServerUp,
+    SorryIn,
+    SorryOut,
+    WeightChanged,
+)
+
+if TYPE_CHECKING:
+    from .weights import Applied, Following
+
+MOST_WEIGHT = 0x7FFFFFFF
+NONE: FrozenSet[Hashable] = frozenset()
+"""No checks. A shared object, because each empty set takes 200 bytes."""
+
+
+@dataclass(frozen=True)
+class Server:
+    """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
+    until they succeed.
+    """
+
+    key: Hashable
+    weight: int = 1
+    inhibit: bool = False
+    checks: FrozenSet[Hashable] = NONE
+    alpha_checks: FrozenSet[Hashable] = NONE
+
+
+@dataclass(frozen=True)
+class Pool:
+    """The configuration of one virtual server's pool. sorry: the key of the sorry server."""
+
+    servers: Tuple[Server, ...]
+    quorum: int = 1
+    hysteresis: int = 0
+    sorry: Optional[Hashable] = None
+    sorry_inhibit: bool = False
+    omega: bool = False
+    init_notifies: bool = False
+    floor: int = 0
+    slow_start: float = 0.0
+    following: Optional[Following] = None
+    """How weights follow the servers' load agents; None: there are no agents."""
+
+    @cached_property
+    def by_key(self) -> Mapping[Hashable, Server]:
+        """The servers by their keys."""
+        return {server.key: server for server in self.servers}
+
+
+class Standing(NamedTuple):
+    """The state of one server: its failed checks, and what dynamic checks add to its weight."""
+
+    failed: FrozenSet[Hashable] = NONE
+    deltas: Tuple[Tuple[Hashable, int], ...] = ()
+
+    @property
+    def up(self) -> bool:
+        """No check is failed."""
+        return not self.failed
+
+    def weight(self, server: Server) -> int:
+        """Its present weight while it is up."""
+        more = sum(delta for _check, delta in self.deltas) if self.deltas else 0
+        return max(0, min(MOST_WEIGHT, server.weight + more))
+
+
+@dataclass(frozen=True)
+class State:
+    """The state of a pool. standings: every server's state by key. sum: the weights of the servers that are up. held:
+    failed servers kept by the floor, the longest held first. rising: when a server's slow start began. loads: the
+    effect of the load agents on the weights.
+    """
+
+    standings: Mapping[Hashable, Standing] = field(default_factory=dict)
+    sum: int = 0
+    quorum_up: bool = False
+    sorry_in: bool = False
+    held: Tuple[Hashable, ...] = ()
+    rising: Mapping[Hashable, float] = field(default_factory=dict)
+    loads: Mapping[Hashable, Applied] = field(default_factory=dict)
+
+
+class Verdict(NamedTuple):
+    """A check's result. first: it is the check's first. weight: the one that a dynamic check sets (None: none, -1: the
+    configured one). delta: what a check adds to the configured weight.
+    """
+
+    server: Hashable
+    check: Hashable
+    up: bool
+    first: bool = False
+    weight: Optional[int] = None
+    delta: Optional[int] = None
+
+
+class PoolEntry(NamedTuple):
+    """One entry of the table: a server (or the sorry server), its weight, and the most connections its agent allows."""
+
+    server: Hashable
+    weight: int
+    sorry: bool = False
+    most: Optional[int] = None
+
+
+def begin(
+    pool: Pool, failed: Mapping[Hashable, FrozenSet[Hashable]], *, kept: bool = False
+) -> Tuple[State, Tuple[Effect, ...]]:
+    """The pool at start. failed: by server, the checks that count as failed before any ran (alpha, or from the adopted
+    table). kept: the adopted table shows that the quorum was not lost, so it need not be gained again.
+    """
+    book = _Update(pool, {server.key: Standing(failed.get(server.key, NONE)) for server in pool.servers})
+    if pool.init_notifies:
+        book.effects += [ServerUp(key) for key, standing in book.standings.items() if standing.up]
+    book.look_at_quorum(at_start=True, kept=kept)
+    return book.close()
+
+
+def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0) -> Tuple[State, Tuple[Effect, ...]]:
+    """The pool after these verdicts, applied in order. now: seconds of any monotonic clock."""
+    book = _Update(pool, state.standings, state, now)
+    for verdict in verdicts:
+        book.take(verdict)
+    return book.close()
+
+
+def with_load(state: State, server: Hashable, load: Applied) -> State:
+    """The pool after a load agent's answer changed its server's weight or limit."""
+    return replace(state, loads={**state.loads, server: load})
+
+
+def begin_slow_start(state: State, keys: Iterable[Hashable], now: float) -> State:
+    """The pool after these servers were undrained: their slow start begins."""
+    rising = {key: now for key in keys if state.standings[key].up or key in state.held}
+    return replace(state, rising={**state.rising, **rising}) if rising else state
+
+
+def finish_slow_start(pool: Pool, state: State, now: float) -> State:
+    """The pool without finished slow starts; with a longer slow_start after a reload they would resume."""
+    rising = {key: since for key, since in state.rising.items() if now < since + pool.slow_start}
+    return state if len(rising) == len(state.rising) else replace(state, rising=rising)
+
+
+def next_weight_change(pool: Pool, state: State, now: float) -> Optional[float]:
+    """When a slow start next changes a weight; None if there is none in progress."""
+    ends = [since + pool.slow_start for since in finish_slow_start(pool, state, now).rising.values()]
+    return min(now + slow_start.pause(pool.slow_start), max(ends)) if ends else None
+
+
+def reload(
+    old: State, pool: Pool, standings: Mapping[Hashable, FrozenSet[Hashable]], was: Optional[Pool] = None
+) -> Tuple[State, Tuple[Effect, ...]]:
+    """The pool under a new configuration. standings: by server, the checks of the new configuration that fail. was: the
+    old pool, whose sorry server may differ. The effects report changed and removed servers and the quorum.
+    """
+    fresh: Dict[Hashable, Standing] = {}
+    for server in pool.servers:
+        before = old.standings.get(server.key, Standing())
+        deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
+        fresh[server.key] = Standing(standings.get(server.key, NONE), deltas)
+    sorry_in = old.sorry_in and pool.sorry is not None and (was is None or was.sorry == pool.sorry)
+    held = tuple(key for key in old.held if pool.floor and key in fresh and not fresh[key].up)
+    rising = old.rising if pool.slow_start else {}
+    loads = old.loads if pool.following is not None else {}
+    book = _Update(pool, fresh, State({}, 0, old.quorum_up, sorry_in, held, rising, loads))
+    stood = {key: standing.up or key in old.held for key, standing in old.standings.items()}
+    book.effects += [ServerDown(key) for key, was_up in stood.items() if was_up and key not in fresh]
+    stood = {**{key: book.stands(key) and not pool.init_notifies for key in fresh}, **stood}
+    changed = {key: book.share(key) for key in fresh if stood[key] is not book.stands(key)}
+    book.sum -= sum(changed.values())
+    for key, share in changed.items():
+        book.effects.append(ServerUp(key) if book.stands(key) else ServerDown(key))
+        if share:  # the first servers that are up again may gain the quorum
+            book.sum += share
+            book.look_at_quorum()
+    book.let_go()
+    book.look_at_quorum(at_start=pool.sorry is not None)
+    return book.close()
+
+
+def stop(pool: Pool, state: State) -> Tuple[Effect, ...]:
+    """The changes to report when the daemon stops: none without omega; with omega always the loss of the quorum too."""
+    if not pool.omega:
+        return ()
+    return (*_server_downs(state), QuorumDown(0, pool.quorum - pool.hysteresis, at_stop=True))
+
+
+def leave(pool: Pool, state: State) -> Tuple[Effect, ...]:
+    """The changes to report when a reload removes the pool, with or without omega."""
+    return (*_server_downs(state), *([QuorumDown(0, pool.quorum - pool.hysteresis)] if state.quorum_up else ()))
+
+
+def _server_downs(state: State) -> Tuple[Effect, ...]:
+    return tuple(ServerDown(key) for key, standing in state.standings.items() if standing.up or key in state.held)
+
+
+def table_entries(pool: Pool, state: State, now: float = 0.0) -> Tuple[PoolEntry, ...]:
+    """The servers that belong in the table, with their present weights, in the order of the configuration."""
+    pool_entries: List[PoolEntry] = []
+    held = set(state.held)
+    for server in pool.servers:
+        standing = state.standings[server.key]
+        if server.key == pool.sorry and state.sorry_in:
+            continue
+        if (standing.up or server.key in held) and not state.sorry_in:
+            load = state.loads.get(server.key)
+            weight = standing.weight(server) if load is None else load.weight(standing.weight(server))
+            weight = slow_start.share(pool.slow_start, weight, state.rising.get(server.key), now)
+            pool_entries.append(PoolEntry(server.key, weight, most=None if load is None else load.most))
+        elif server.inhibit:
+            pool_entries.append(PoolEntry(server.key, 0))
+    taken = {entry.server for entry in pool_entries}
+    if pool.sorry is not None and pool.sorry not in taken:
+        if state.sorry_in:
+            pool_entries.append(PoolEntry(pool.sorry, 1, sorry=True))
+        elif pool.sorry_inhibit:
+            pool_entries.append(PoolEntry(pool.sorry, 0, sorry=True))
+    return tuple(pool_entries)
+
+
+def alpha_failed(servers: Sequence[Server], down: FrozenSet[Hashable] = NONE) -> Dict[Hashable, FrozenSet[Hashable]]:
+    """By server, the checks that count as failed at start: all alpha checks, and those in `down`."""
+    if not down:
+        return {server.key: server.alpha_checks for server in servers}
+    return {server.key: server.alpha_checks | (server.checks & down) for server in servers}
+
+
+class _Update:
+    """A pool while events are applied. It keeps the running sum and counts, so that the cost of a batch is one copy of
+    the pool plus its own size.
+    """
+
+    def __init__(
+        self, pool: Pool, standings: Mapping[Hashable, Standing], state: State = State(), now: float = 0.0
+    ) -> None:
+        self.pool = pool
+        self.servers = pool.by_key
+        self.standings = dict(standings)
+        self.quorum_up = state.quorum_up
+        self.sorry_in = state.sorry_in
+        self.now = now
+        self.held = OrderedDict.fromkeys(state.held)
+        self.ups = sum(1 for standing in self.standings.values() if standing.up) if pool.floor else 0
+        self.rising = dict(finish_slow_start(pool, state, now).rising)
+        self.loads = state.loads
+        self.effects: List[Effect] = []
+        self.sum = state.sum if standings is state.standings else sum(self.share(key) for key in self.standings)
+
+    def stands(self, key: Hashable) -> bool:
+        """Whether the server counts as up: it is up or held."""
+        return self.standings[key].up or key in self.held
+
+    def share(self, key: Hashable) -> int:
+        """Its contribution to the sum of weights."""
+        return self.standings[key].weight(self.servers[key]) if self.stands(key) else 0
+
+    def let_go(self) -> None:
+        """Release held servers that the floor no longer needs, the longest held first."""
+        while self.held and self.ups + len(self.held) > self.pool.floor:
+            key = next(iter(self.held))
+            self.sum -= self.share(key)
+            del self.held[key]
+            self.effects.append(ServerDown(key))
+
+    def _apply_floor(self, key: Hashable, before: Standing, after: Standing) -> bool:
+        """Apply the floor: hold a failing server, or free a held one that is up again. True if either was done."""
+        if key in self.held:
+            if after.up:
+                del self.held[key]
+                self.effects.append(ServerFree(key))
+            return True
+        if before.up and not after.up and self.ups + len(self.held) < self.pool.floor:
+            self.held[key] = None
+            self.effects.append(ServerHeld(key))
+            return True
+        return False
+
+    def take(self, verdict: Verdict) -> None:
+        """Apply one verdict."""
+        key, server = verdict.server, self.servers[verdict.server]
+        before = self.standings[key]
+        deltas = dict(before.deltas)
+        if verdict.weight is not None and verdict.up:
+            deltas[verdict.check] = 0 if verdict.weight < 0 else verdict.weight - server.weight
+        elif verdict.delta is not None and verdict.up:
+            deltas[verdict.check] = verdict.delta
+        elif not verdict.up:
+            deltas.pop(verdict.check, None)
+        failed = before.failed - {verdict.check} or NONE if verdict.up else before.failed | {verdict.check}
+        after = Standing(failed, tuple(item for item in deltas.items() if item[1]))
+        share = self.share(key)
+        self.standings[key] = after
+        self.ups += after.up - before.up
+        kept = bool(self.pool.floor) and self._apply_floor(key, before, after)
+        self.sum += self.share(key) - share
+        if kept:
+            pass
+        elif after.up is not before.up:
+            if self.pool.slow_start and after.up:
+                self.rising[key] = self.now
+            self.effects.append(ServerUp(key) if after.up else ServerDown(key))
+        elif not verdict.up and verdict.first and verdict.check in server.alpha_checks:
+            # keepalived notifies of a server that fails its first check, although its state did not change.
+            self.effects.append(ServerDown(key))
+        if after.up and before.weight(server) != after.weight(server):
+            self.effects.append(WeightChanged(key, after.weight(server)))
+        self.let_go()
+        self.look_at_quorum()
+
+    def look_at_quorum(self, *, at_start: bool = False, kept: bool = False) -> None:
+        """Gain or lose the quorum by the present sum."""
+        pool = self.pool
+        if not self.quorum_up:
+            threshold = pool.quorum - pool.hysteresis if kept else pool.quorum + pool.hysteresis
+            if self.sum >= max(1, threshold):
+                self.quorum_up = True
+                if self.sorry_in:
+                    self.sorry_in = False
+                    self.effects.append(SorryOut())
+                self.effects.append(QuorumUp(self.sum, threshold, at_start))
+                return
+        threshold = pool.quorum - pool.hysteresis
+        lost = self.quorum_up and (not self.sum or self.sum < threshold)
+        if lost or (at_start and not self.quorum_up and pool.sorry is not None and not self.sorry_in):
+            self.quorum_up = False
+            if pool.sorry is not None and not self.sorry_in:
+                self.sorry_in = True
+                self.effects.append(SorryIn())
+            self.effects.append(QuorumDown(self.sum, threshold, at_start))
+
+    def close(self) -> Tuple[State, Tuple[Effect, ...]]:
+        """The resulting state and the changes to report."""
+        rising = {key: since for key, since in self.rising.items() if key in self.standings and self.stands(key)}
+        loads = self.loads and {key: load for key, load in self.loads.items() if key in self.standings}
+        state = State(self.standings, self.sum, self.quorum_up, self.sorry_in, tuple(self.held), rising, loads)
+        return state, tuple(self.effects)

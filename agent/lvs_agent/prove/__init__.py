@@ -1,0 +1,3 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs checks once, or against faulty servers. Only commands use it."""

@@ -1,0 +1,246 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tests whether the checks of a configuration can fail: runs each against simulated faulty servers on loopback.
+
+A check used for many servers is tested once, and each url of an HTTP check separately. Addresses, ports, source
+addresses and firewall marks are replaced, time limits shortened, and wrong content is served without TLS. A script runs
+in a network namespace of its own, in which nothing answers. A check that still succeeds does not detect the fault.
+"""
+
+from __future__ import annotations
+
+import enum
+import os
+import shutil
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Tuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
+
+from ..checker_process.notices import default_user
+from ..checks.endpoint import Endpoint
+from ..checks.protocols.bfd import BfdCheck
+from ..checks.protocols.dns import DnsCheck
+from ..checks.protocols.http import HttpCheck
+from ..checks.protocols.misc import MiscCheck
+from ..checks.protocols.ping import PingCheck
+from ..checks.protocols.simpletcp import SimpletcpCheck
+from ..checks.protocols.tcp import TcpCheck
+from ..checks.protocols.track_file import FileCheck
+from ..checks.protocols.udp import UdpCheck
+from ..checks.runner_io import TASKS, Runner
+from ..checks.scheduler import Schedule
+from ..checks.stream_io import StreamTask
+from ..loop import Loop
+from ..plan import checks as plan_checks
+from .faulty_servers_io import HERE, Stubs
+
+if TYPE_CHECKING:
+    from ..checks.outcome import Outcome
+    from ..checks.runner_io import Check
+
+LIMIT = 0.4
+"""Time limit in seconds for a simulated server; a slowly dripping one is given up after 13 times that."""
+
+SCRIPT_LIMIT = 10.0
+"""The longest time limit for a script, in seconds."""
+
+_STREAM, _DATAGRAM = 1, 2
+_ONCE = Schedule(delay_loop=3600.0, warmup=0.0, retry=0)
+_JUNK = b"599 lvs-agent proves its checks: nothing of this is right\r\n"
+_PAGE = b"HTTP/1.0 200 OK\r\nContent-Length: 29\r\n\r\nlvs-agent proves its checks.\r\n"
+_REFUSED = 5
+
+
+class Fault(enum.Enum):
+    """The fault of a simulated server; the value is its name in the output."""
+
+    CLOSED = "closed port"
+    WRONG = "wrong answer"
+    PAGE = "wrong page"
+    SILENT = "no answer"
+    SLOW = "dripping answer"
+
+
+@dataclass
+class Proof:
+    """The result for one check. servers: the (server, service) pairs that use it; seen: by fault, whether it succeeded
+    and the text of its result; open: why it could not be tested, '' if it was.
+    """
+
+    check: Check
+    servers: List[Tuple[str, str]] = field(default_factory=list)
+    seen: Dict[Fault, Tuple[bool, str]] = field(default_factory=dict)
+    open: str = ""
+
+    @property
+    def green(self) -> List[Fault]:
+        """The faults that it does not detect."""
+        return [fault for fault, (ok, _text) in self.seen.items() if ok]
+
+
+def prove(document: model.Document) -> List[Proof]:
+    """Run every check of a document, in the file's order, against every fault that applies to it.
+
+    A script runs only if the daemon would run it as root, because a network namespace of its own needs root.
+    """
+    proofs = list(_distinct_checks(document))
+    secure = bool(effective.global_defs(document).enable_script_security)
+    loop = Loop()
+    stubs = Stubs(loop)
+    waiting = 0
+
+    def told(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
+        nonlocal waiting
+        proof, fault = key
+        if fault not in proofs[proof].seen:
+            proofs[proof].seen[fault] = (outcome.ok, outcome.text)
+            waiting -= 1
+            if not waiting:
+                loop.stop()
+
+    runner = Runner(loop, told, lambda: 0.0)
+    wanted = {}
+    for number, proof in enumerate(proofs):
+        proof.open = _untestable_reason(proof.check, secure)
+        for fault in () if proof.open else faults(proof.check):
+            wanted[number, fault] = (_ONCE, _directed_to(proof.check, fault, stubs))
+    waiting = len(wanted)
+    if wanted:
+        runner.load(wanted, lambda _key: None)
+        loop.run()
+    runner.stop()
+    stubs.close()
+    loop.close()
+    for proof in proofs:
+        proof.seen = {fault: proof.seen[fault] for fault in Fault if fault in proof.seen}
+    return proofs
+
+
+def faults(check: Check) -> Iterator[Fault]:
+    """The faults that apply to a check."""
+    yield Fault.CLOSED
+    if isinstance(check, MiscCheck):
+        return
+    yield Fault.WRONG
+    if isinstance(check, HttpCheck):
+        yield Fault.PAGE
+    yield Fault.SILENT
+    if _kind(check) == _STREAM:
+        yield Fault.SLOW
+
+
+def _kind(check: Check) -> int:
+    return _STREAM if issubclass(TASKS[type(check)], StreamTask) else _DATAGRAM
+
+
+def _distinct_checks(document: model.Document) -> Iterator[Proof]:
+    found: Dict[Check, Proof] = {}
+    for key in plan_checks.plan(document, default_user(document)).checks:
+        for check in _by_url(key.check):
+            proof = found.setdefault(_without_endpoint(check), Proof(check))
+            if (key.server, key.service) not in proof.servers:
+                proof.servers.append((key.server, key.service))
+    yield from found.values()
+
+
+def _by_url(check: Check) -> Iterator[Check]:
+    """An HTTP check as one check per url; any other check unchanged."""
+    if isinstance(check, HttpCheck):
+        for url in check.urls:
+            yield replace(check, urls=(url,))
+    else:
+        yield check
+
+
+def _without_endpoint(check: Check) -> Check:
+    """The check without its endpoint, to find equal ones."""
+    return check if isinstance(check, (MiscCheck, FileCheck, BfdCheck)) else _with_endpoint(check, Endpoint(HERE, 0))
+
+
+def _with_endpoint(check: Any, end: Endpoint) -> Check:
+    moved: Check = replace(check, endpoint=end)
+    return moved
+
+
+def _untestable_reason(check: Check, secure: bool) -> str:
+    if isinstance(check, PingCheck):
+        return "the kernel answers pings to loopback: stop a server's network instead"
+    if isinstance(check, FileCheck):
+        return "it follows the number in a file"
+    if isinstance(check, BfdCheck):
+        return "it follows a BFD session: end the one on the other side"
+    return _why_script_cannot_run(check, secure) if isinstance(check, MiscCheck) else ""
+
+
+def _why_script_cannot_run(check: MiscCheck, secure: bool) -> str:
+    if check.user not in (None, "root", "0"):
+        return f"the script runs as {check.user}, who cannot be given a network of its own"
+    if os.geteuid() != 0 or shutil.which("unshare") is None:
+        return "a script is proven in a network of its own, which takes root and unshare"
+    found = Machine().runs(model.Script(check.argv), model.UserGroup(check.user or "0"), secure=secure)
+    return f"the agent leaves the check out: {found.reason}" if isinstance(found, Refusal) else ""
+
+
+def _directed_to(check: Check, fault: Fault, stubs: Stubs) -> Check:
+    """The check, directed to a simulated server with this fault."""
+    if isinstance(check, MiscCheck):
+        return replace(check, argv=("unshare", "--net", "--", *check.argv), timeout=min(check.timeout, SCRIPT_LIMIT))
+    kind = _kind(check)
+    if fault is Fault.CLOSED:
+        port = stubs.closed(kind)
+    elif fault is Fault.SILENT:
+        port = stubs.silent(kind)
+    elif fault is Fault.SLOW:
+        port = stubs.dripping(LIMIT / 2)
+    elif fault is Fault.PAGE:
+        port = stubs.wrong(kind, lambda data: _PAGE if data else b"")
+    elif isinstance(check, DnsCheck):
+        port = stubs.wrong(kind, _refused)
+    else:
+        port = stubs.wrong(kind, lambda _data: _JUNK)
+    bent = _with_endpoint(check, Endpoint(HERE, port, LIMIT))
+    return replace(bent, tls=None) if fault is Fault.PAGE and isinstance(bent, HttpCheck) else bent
+
+
+def _refused(query: bytes) -> bytes:
+    """A DNS answer with the code REFUSED."""
+    return query[:2] + bytes([0x80 | query[2], 0x80 | _REFUSED]) + query[4:]
+
+
+def described(check: Check) -> str:
+    """A short description of a check, without its endpoint."""
+    if isinstance(check, HttpCheck):
+        url = check.urls[0]
+        looked = [name for name, at in (("digest", url.digest), ("regex", url.match)) if at is not None]
+        return f"{check.name} {url.path}" + (f" ({', '.join(looked)})" if looked else "")
+    if isinstance(check, SimpletcpCheck):
+        return f"{check.name} {check.receive.pattern!r}"
+    if isinstance(check, DnsCheck):
+        return f"{check.name} {check.type} {check.qname}"
+    if isinstance(check, MiscCheck):
+        return f"{check.name} {' '.join(check.argv)}"
+    if isinstance(check, FileCheck):
+        return f"{check.name} {check.path}"
+    if isinstance(check, BfdCheck):
+        return f"{check.name} {check.instance}"
+    login = getattr(check, "login", None) or getattr(check, "user", None)
+    return f"{check.name} as {login}" if login else check.name
+
+
+def mended(proof: Proof) -> str:
+    """A hint how a check could detect the faults that it misses."""
+    check = proof.check
+    if isinstance(check, TcpCheck):
+        return "it sees only that connections are taken: a check that talks sees more"
+    if isinstance(check, HttpCheck):
+        return "it looks at the status alone: digest or regex looks at the page"
+    if isinstance(check, UdpCheck):
+        return "silence is good for it: require_reply, with the bytes of a good answer, sees more"
+    if isinstance(check, SimpletcpCheck):
+        return "receive matches anything: make it the beginning of a good answer"
+    if isinstance(check, MiscCheck):
+        return "the script ends with 0 where no server can be reached: it asks none"
+    return "it takes anything for an answer"

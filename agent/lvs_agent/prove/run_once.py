@@ -1,0 +1,40 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs every check of a document once against its real servers."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Dict
+
+from ..checker_process.notices import default_user
+from ..checks.runner_io import Runner
+from ..checks.scheduler import Schedule
+from ..loop import Loop
+from ..plan import checks as plan_checks
+
+if TYPE_CHECKING:
+    from ..checks.outcome import Outcome
+    from ..plan.checkers import CheckKey
+
+_ONCE = Schedule(delay_loop=3600.0, warmup=0.0, retry=0)
+
+
+def once(document: Any) -> Dict[CheckKey, Outcome]:
+    """Run all checks and return their results, at the latest after the longest time limit among them."""
+    loop = Loop()
+    found: Dict[CheckKey, Outcome] = {}
+
+    def told(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
+        found.setdefault(key, outcome)
+        if len(found) == len(wanted):
+            loop.stop()
+
+    runner = Runner(loop, told, lambda: 0.0)
+    checks = plan_checks.plan(document, default_user(document)).checks
+    wanted = {key: (_ONCE, check) for key, (_schedule, check) in checks.items()}
+    if wanted:
+        runner.load(wanted, lambda _key: None)
+        loop.run()
+    runner.stop()
+    loop.close()
+    return found

@@ -1,0 +1,111 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The data for the tables: the file, the status, the host's interfaces, and the IPVS counters. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+
+from ..monitoring import keepalived_text
+from ..monitoring.traffic import Counted
+from ..plan import devices
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..plan.checks import Service
+    from ..plan.devices import Own
+
+KEEPALIVED = (1, 3, 6, 1, 4, 1, 9586, 100, 5)
+"""The root of KEEPALIVED-MIB."""
+
+
+class Link(NamedTuple):
+    """An interface: its index in the kernel and its hardware address."""
+
+    number: int
+    mac: bytes
+
+
+@dataclass(frozen=True)
+class World:
+    """The data at one time. status: as in `lvs-agent status --json`."""
+
+    document: model.Document
+    status: Mapping[str, Any]
+    links: Mapping[str, Link] = field(default_factory=dict)
+    services: Mapping[str, Service] = field(default_factory=dict)
+    version: str = ""
+    host: str = ""
+    counted: Counted = field(default_factory=lambda: Counted({}, {}))
+
+    @cached_property
+    def owns(self) -> Mapping[str, Own]:
+        """The interfaces of their own that virtual routers have, by the router's name."""
+        return devices.own(self.document)
+
+    @property
+    def glob(self) -> model.GlobalDefs:
+        """The document's global_defs."""
+        return effective.global_defs(self.document)
+
+    @property
+    def router_id(self) -> str:
+        """The router id as in keepalived's traps."""
+        return self.glob.router_id or self.host
+
+    def index(self, name: Optional[str]) -> Optional[int]:
+        """The index of an interface, None if it does not exist."""
+        return self.links[name].number if name is not None and name in self.links else None
+
+    @property
+    def instances(self) -> List[Router]:
+        """The running virtual routers, in the file's order."""
+        running = (self.status.get("vrrp") or {}).get("instances") or {}
+        return [
+            Router(self, block, running[block.name]) for block in self.document.vrrp_instances if block.name in running
+        ]
+
+    @property
+    def tracking(self) -> Mapping[str, Any]:
+        """The status of tracked objects, by kind and name."""
+        found: Mapping[str, Any] = (self.status.get("vrrp") or {}).get("tracking") or {}
+        return found
+
+
+class Router(NamedTuple):
+    """A virtual router: its block and its part of the status."""
+
+    world: World
+    block: model.VrrpInstance
+    now: Mapping[str, Any]
+
+    @property
+    def interface(self) -> str:
+        """Its interface, with use_vmac and use_ipvlan its own one."""
+        return keepalived_text.interface(self.world.owns[self.block.name], self.block)
+
+    @property
+    def six(self) -> bool:
+        """Whether it is for IPv6."""
+        return effective.family(self.block) == 6
+
+
+def state(word: str) -> int:
+    """The VrrpState for an agent's state."""
+    return {"INIT": 0, "BACKUP": 1, "MASTER": 2, "FAULT": 3}.get(word, 4)
+
+
+def packed(address: Optional[str]) -> Optional[bytes]:
+    """The InetAddress for an address."""
+    return ip_address(address.partition("%")[0]).packed if address else None
+
+
+def family(address: Optional[str]) -> Optional[int]:
+    """InetAddressType: 1 for IPv4, 2 for IPv6."""
+    return None if not address else 2 if ":" in address else 1

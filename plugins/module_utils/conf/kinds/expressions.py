@@ -1,0 +1,72 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+r"""Reads and writes regular expressions in the file, where keepalived removes one level of backslashes.
+
+In the file, \d means the letter d, and \\d means a digit. See lib/parser.c, alloc_strvec_quoted_escaped, in every
+release with `regex`.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from ...text import octets
+from ..findings import InvalidValue, SuspectValue
+from ..syntax.words import split_command
+from .scalars import Kind, one
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+_ESCAPED = re.compile(r"\\(?:([0-7]{3}|x[0-9A-Fa-f]|[\\\"'nrtfa])|.)")  # in the group what both understand alike
+_SAFE = re.compile(r"[A-Za-z0-9_./:,+=^*?-]+\Z")
+
+
+class ExpressionWord(Kind):
+    """A word or quoted string as bytes. Bytes that are not valid UTF-8 are kept."""
+
+    raw = True
+    shape = "WORD"
+
+    def read(self, words: Sequence[str]) -> Any:
+        """words: one string, the text after the keyword."""
+        text = words[0]
+        try:
+            cut = split_command(text)
+        except ValueError as wrong:
+            raise InvalidValue(f"{wrong}", code="open-quote") from None
+        if len(cut) > 1:
+            raise InvalidValue(
+                "keepalived takes no expression of several words", "put it in quotes", code="extra-words", word=2
+            )
+        value = one(cut, "a value")
+        if not value:
+            raise SuspectValue(None, "the value is empty", "take the line away", code="empty-value")
+        lost = [found.group() for found in _ESCAPED.finditer(text) if found.group(1) is None]
+        if lost:
+            raise SuspectValue(
+                value,
+                f"the expression is {value!a}: the file keeps '{lost[0]}' for itself",
+                f"write \\{lost[0]}",
+                code="lost-backslash",
+            )
+        return value
+
+    def write(self, value: Any) -> str:
+        if not value or "\0" in value:
+            raise ValueError(f"{value!a} is empty or has a NUL")
+        if _SAFE.match(value) and not value.startswith("include"):
+            return str(value)
+        return f'"{"".join(map(_written, value, value[1:] + " "))}"'
+
+
+def _written(char: str, following: str) -> str:
+    if char == "\\":
+        return "\\\\"
+    variable = char == "$" and (following.isalnum() or following in "_{")
+    if char != '"' and not variable and char.isprintable():
+        return char
+    return "".join(f"\\{byte:03o}" for byte in octets(char))

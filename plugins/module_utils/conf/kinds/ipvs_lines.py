@@ -1,0 +1,93 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The kinds of lines about IPVS as a whole: its timeouts, and the synchronisation of connections."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from ..findings import NOTE, InvalidValue, SuspectValue
+from ..syntax.words import quoted
+from .lines import INTERFACE, name, read_numbers, write_numbers
+from .scalars import Kind, address, integer, one
+from .values import LvsSyncDaemon, LvsTimeouts
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+_MAX_TIMEOUT = 2678400
+
+
+class LvsTimeoutsLine(Kind):
+    """[tcp N] [tcpfin N] [udp N]."""
+
+    shape = "[tcp N] [tcpfin N] [udp N]"
+    made = LvsTimeouts
+
+    def read(self, words: Sequence[str]) -> Any:
+        one(words, "at least one of tcp, tcpfin, udp")
+        names = {"tcp": (0, _MAX_TIMEOUT), "tcpfin": (0, _MAX_TIMEOUT), "udp": (0, _MAX_TIMEOUT)}
+        return LvsTimeouts(**read_numbers(words, 0, names))
+
+    def write(self, value: Any) -> str:
+        return " ".join(write_numbers(value, ("tcp", "tcpfin", "udp")))
+
+
+class SyncDaemonLine(Kind):
+    """INTERFACE [[inst] INSTANCE] [id N] [maxlen N] [port N] [ttl N] [group ADDRESS]."""
+
+    first = True
+    shape = "INTERFACE [inst INSTANCE] [id N] [maxlen N] [port N] [ttl N] [group ADDRESS]"
+    made = LvsSyncDaemon
+    _numbers = {"id": (0, 255), "maxlen": (1, 65507), "port": (1, 65535), "ttl": (1, 255)}  # noqa: RUF012
+
+    def read(self, words: Sequence[str]) -> Any:
+        interface = name(one(words, "an interface"), "an interface name", INTERFACE)
+        found: dict[str, Any] = {}
+        at, old = 1, None
+        while at < len(words):
+            word = words[at]
+            following = words[at + 1] if at + 1 < len(words) else None
+            if word in ("inst", "group") or word in self._numbers:
+                if following is None:
+                    raise InvalidValue(f"{word} needs a value", code="missing-value", word=at + 1)
+                found["instance" if word == "inst" else word] = self._value(word, following, at + 2)
+                at += 2
+            elif at == 1:
+                found["instance"] = word
+                at += 1
+            elif at == 2 and word.isdigit():
+                found["id"] = self._value("id", word, at + 1)
+                old = SuspectValue(
+                    None, "a sync id without 'id' before it", f"write id {word}", code="legacy-value", word=3
+                )
+                old.level = NOTE
+                at += 1
+            else:
+                known = "one of inst, id, maxlen, port, ttl, group"
+                raise InvalidValue(f"'{word}' is not known here", known, code="unknown-option", word=at + 1)
+        value = LvsSyncDaemon(interface, **found)
+        if old:
+            old.value = value
+            raise old
+        return value
+
+    def _value(self, word: str, text: str, position: int) -> Any:
+        try:
+            if word in self._numbers:
+                return integer(text, *self._numbers[word])
+            return address(text) if word == "group" else text
+        except InvalidValue as bad:
+            bad.word = position
+            raise
+
+    def write(self, value: Any) -> str:
+        parts = [quoted(value.interface)]
+        if value.instance is not None:
+            parts += ["inst", quoted(value.instance)]
+        parts += write_numbers(value, tuple(self._numbers))
+        if value.group is not None:
+            parts += ["group", value.group]
+        return " ".join(parts)

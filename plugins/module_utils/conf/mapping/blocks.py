@@ -1,0 +1,334 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Converts mappings from YAML or JSON to blocks of the model, and reports every mistake with its path."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cache
+from typing import Any, Optional
+
+from ...text import octets, printable, printable_lines
+from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
+from ..kinds.blocks import Block, Checks
+from ..kinds.fields import Keyword, head_names
+from ..kinds.items import MemberLines
+from ..model.spec import GONE, Entry, homes, spec
+from ..syntax.words import quoted
+from .values import InvalidPart, key_of, shape_of, text_of, unknown_key, value_of
+
+_MEMBERS = MemberLines()
+
+
+@dataclass(frozen=True)
+class PathFinding:
+    """One mistake in a mapping. Like findings.Finding, but with a path instead of a line."""
+
+    level: str
+    code: str
+    message: str
+    help: str
+    path: str
+
+    def render(self) -> str:
+        """`path: level[code]: message` and a line with help. No newline at the end."""
+        text = printable(f"{self.path or 'the whole'}: {self.level}[{self.code}]: {self.message}")
+        return f"{text}\n  help: {printable_lines(self.help)}" if self.help else text
+
+
+class _Keys:
+    """The possible keys of a block: the values of its first line, and its keywords, including names of health
+    checks."""
+
+    def __init__(self, block: type) -> None:
+        self.heads = {key_of(name): name for name in head_names(block)}
+        self.known: dict[str, tuple[Keyword, Optional[Entry], bool]] = {}
+        of = spec(block)
+        by_attribute = {keyword.attribute: keyword for keyword in of.keywords}
+        for word, entry in of.words.items():
+            keyword = by_attribute[entry.attribute]
+            found = (keyword, entry if isinstance(keyword.kind, Checks) else None, word in keyword.legacy)
+            self.known[word] = found
+            self.known[word.replace("-", "_")] = found
+        for keyword in of.keywords:
+            self.known[key_of(keyword.attribute)] = (keyword, None, False)
+        self.shown = (*self.heads, *(key_of(keyword.attribute) for keyword in of.keywords))
+
+
+@cache
+def _keys(block: type) -> _Keys:
+    return _Keys(block)
+
+
+class MappingReader:
+    """Reads one mapping. findings: in the order in which they are found. paths: the path of each block, by the id() of
+    its value. keys: for each block, by the id() of its value, the keys in the mapping by attribute.
+    """
+
+    def __init__(self, longest: int = 0, *, origins: bool = True) -> None:
+        """longest: the largest size of a value in the file, in bytes. 0: it is not checked. origins: fill paths and
+        keys. Without them, an object that is in the mapping many times is read once, and its value is shared.
+        """
+        self.longest, self.origins = longest, origins
+        self._known: dict[tuple[int, int], tuple[Any, Any]] = {}  # by the ids of keyword and item: item and value
+        self.findings: list[PathFinding] = []
+        self.paths: dict[int, str] = {}
+        self.keys: dict[int, dict[str, str]] = {}
+
+    def block(self, kind: Block, item: Any, path: str) -> Any:
+        """The dataclass of a block. None if the values of its first line are wrong."""
+        block = kind.block
+        if block is None or not isinstance(item, dict):
+            self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a mapping of keywords"), path)
+            return None
+        keys = _keys(block)
+        heads: dict[str, Any] = {}
+        values: dict[str, Any] = {}
+        said: dict[str, str] = {}
+        for key, part in item.items():
+            name = str(key)
+            if name in keys.heads:
+                heads[keys.heads[name]] = part
+            elif name in keys.known:
+                self._keyword(keys.known[name], name, part, join(path, name), values, said)
+            else:
+                self._unknown(name, keys, join(path, name))
+        head = self._head(kind, heads, path)
+        for keyword in spec(block).required:
+            if keyword.attribute not in said:
+                self._bad(
+                    InvalidValue("it is missing", keyword.help, code="missing-keyword"),
+                    join(path, key_of(keyword.attribute)),
+                )
+        if head is None:
+            return None
+        made = block(**{**head, **values})
+        if self.origins:
+            self.paths[id(made)], self.keys[id(made)] = path, said
+        return made
+
+    def _head(self, kind: Block, heads: dict[str, Any], path: str) -> Optional[dict[str, Any]]:
+        """The attributes of the first line of the block."""
+        if kind.head == ("address", "port") and isinstance(heads.get("port"), int):  # most blocks of a long file
+            with suppress(InvalidValue):
+                return dict(kind.read([text_of(heads.get("address")), text_of(heads["port"])]))
+        names = head_names(kind.block) if kind.block else ()
+        found: dict[str, Any] = {}
+        if "members" in names:
+            found["members"] = self._items(_MEMBERS, heads.pop("members", None) or (), join(path, "members"))
+        heads = {name: item for name, item in heads.items() if item is not None}
+        order: tuple[str, ...] = ("group", "fwmark", "name", "address")
+        first = next((name for name in order if name in heads), None)
+        if not names or names == ("members",):
+            return found
+        if first is None:
+            wanted = [name for name in names if name not in ("port", "members")]
+            self._bad(
+                InvalidValue("it is missing", f"one of {', '.join(wanted)}", code="missing-keyword"),
+                join(path, wanted[0]),
+            )
+            return None
+        for extra in set(heads) & {"group", "fwmark", "address"} - {first}:
+            bad = InvalidValue(f"there is {first} already", "one of address, fwmark, group", code="duplicate-keyword")
+            self._bad(bad, join(path, extra))
+        words: list[str] = [first] if first in ("group", "fwmark") else []
+        fault = first
+        try:
+            words.append(text_of(heads[first]))
+            if first == "address" and "port" in heads:
+                fault = "port"
+                words.append(text_of(heads["port"]))
+            if first in ("group", "name"):
+                self._fits(_writable(words[-1]))
+            return {**found, **kind.read(words)}
+        except InvalidValue as bad:
+            self._bad(bad, join(path, fault if bad.word == 2 or len(words) < 2 else first))
+            return None
+
+    def _keyword(
+        self,
+        known: tuple[Keyword, Optional[Entry], bool],
+        name: str,
+        item: Any,
+        path: str,
+        values: dict[str, Any],
+        said: dict[str, str],
+    ) -> None:
+        keyword, check, legacy = known
+        attribute = keyword.attribute
+        if check is not None:
+            made = self._check(check, item, path)
+            values[attribute] = (*values.get(attribute, ()), *made)
+            said[attribute] = name
+            return
+        if item is None:
+            return
+        if attribute in said and not isinstance(keyword.kind, Checks):
+            again = InvalidValue(f"there is {said[attribute]} already", "keep one of them", code="duplicate-keyword")
+            self._bad(again, path)
+            return
+        if legacy:
+            note = InvalidValue(
+                f"'{name}' is an old word for {keyword.word}", f"write {keyword.word}", code="legacy-keyword"
+            )
+            note.level = NOTE
+            self._bad(note, path)
+        said[attribute] = name
+        value = self._value_once(keyword, item, path)
+        if isinstance(keyword.kind, Checks):
+            values[attribute] = (*values.get(attribute, ()), *value)
+        elif value is not None:
+            values[attribute] = value
+
+    def _value_once(self, keyword: Keyword, item: Any, path: str) -> Any:
+        """Like `value`. An item with a finding is read each time, so that the finding names each path."""
+        key, before = (id(keyword), id(item)), len(self.findings)
+        if key in self._known:
+            return self._known[key][1]
+        value = self.value(keyword, item, path)
+        if keyword.secret:
+            self.findings[before:] = [_without(item, finding) for finding in self.findings[before:]]
+        if not self.origins and len(self.findings) == before:
+            self._known[key] = item, value
+        return value
+
+    def value(self, keyword: Keyword, item: Any, path: str) -> Any:
+        """The value of a keyword, which can be a single value, a block, or a tuple of them."""
+        kind = keyword.kind
+        if isinstance(kind, Checks):
+            found: list[Any] = []
+            for number, one in enumerate(self._list(item, path)):
+                found += self._named_check(one, f"{path}[{number}]")
+            return found
+        if isinstance(kind, Block):
+            if not keyword.many:
+                return self.block(kind, item, path)
+            blocks = [self.block(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
+            return tuple(one for one in blocks if one is not None)
+        if keyword.many or kind.listed:
+            return self._items(kind, item, path)
+        return self._one(kind, item, path)
+
+    def _items(self, kind: Any, item: Any, path: str) -> tuple[Any, ...]:
+        values = [self._one(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
+        return tuple(value for value in values if value is not None)
+
+    def _one(self, kind: Any, item: Any, path: str) -> Any:
+        try:
+            value = value_of(kind, item)
+            if self.longest and value is not None:
+                self._fits(kind.write(value))
+            return value
+        except SuspectValue as odd:
+            self._bad(odd, path)
+            return odd.value
+        except InvalidPart as bad:
+            self._bad(bad.bad, path + bad.part)
+            return getattr(bad.bad, "value", None)
+        except InvalidValue as bad:
+            self._bad(bad, path)
+            return None
+
+    def _fits(self, text: str) -> None:
+        """Raises InvalidValue if the value would make its line too long."""
+        size = max(len(octets(line)) for line in text.split("\n"))
+        if self.longest and size > self.longest:
+            raise InvalidValue(
+                f"the value has {size} bytes", f"keepalived takes {self.longest} in a line", code="too-long"
+            )
+
+    def _named_check(self, item: Any, path: str) -> list[Any]:
+        """A check in a list. It is a name, or a mapping with the name as its only key."""
+        if isinstance(item, str):
+            item = {item: None}
+        if not isinstance(item, dict) or len(item) != 1:
+            self._bad(
+                InvalidValue(f"{shape_of(item)} does not belong here", "a mapping with one key, as TCP_CHECK"), path
+            )
+            return []
+        ((name, inner),) = item.items()
+        words = _checks()
+        if str(name) not in words:
+            self._bad(unknown_key(str(name), words), join(path, str(name)))
+            return []
+        return self._check(words[str(name)], inner, join(path, str(name)))
+
+    def _check(self, entry: Entry, item: Any, path: str) -> list[Any]:
+        """The checks of one kind: a single one, one without options, or a list."""
+        if isinstance(item, list):
+            made = [self.block(entry.kind, one or {}, f"{path}[{number}]") for number, one in enumerate(item)]
+        else:
+            made = [self.block(entry.kind, {} if item is None else item, path)]
+        return [one for one in made if one is not None]
+
+    def _list(self, item: Any, path: str) -> list[Any]:
+        if isinstance(item, (list, tuple)):
+            return list(item)
+        self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a list"), path)
+        return []
+
+    def _unknown(self, name: str, keys: _Keys, path: str) -> None:
+        if name in GONE:
+            gone = InvalidValue(f"keepalived ignores '{name}'", GONE[name], code="gone-keyword")
+            gone.level = WARNING
+            self._bad(gone, path)
+            return
+        belongs = homes().get(name)
+        if belongs:
+            title = f"in {belongs[0]}" if belongs[0] else "at the top"
+            bad = InvalidValue(f"'{name}' does not belong here", f"it stands {title}", code="misplaced-keyword")
+            self._bad(bad, path)
+            return
+        bad = unknown_key(name, keys.shown)
+        help_text = bad.help if bad.help.startswith("did") else ""
+        self._bad(InvalidValue(bad.message, help_text, code="unknown-keyword"), path)
+
+    def _bad(self, bad: InvalidValue, path: str) -> None:
+        self.findings.append(PathFinding(bad.level, bad.code, bad.message, bad.help, path))
+
+    @property
+    def failed(self) -> bool:
+        """Whether there is an error."""
+        return any(finding.level == ERROR for finding in self.findings)
+
+
+def _writable(name: str) -> str:
+    """A name as text. Raises InvalidValue if it cannot be written in the file."""
+    try:
+        return quoted(name)
+    except ValueError as wrong:
+        raise InvalidValue(str(wrong), "keepalived.conf has no way to say this") from None
+
+
+def _without(secret: Any, finding: PathFinding) -> PathFinding:
+    """The finding with the secret masked. The description of the mistake stays."""
+    from ..masking import MASK, without  # noqa: PLC0415 - only a mistake needs it
+
+    message, known = finding.message, _texts(secret)
+    for text in known:
+        message = message.replace(repr(text), f"'{MASK}'").replace(f"'{text}'", f"'{MASK}'")
+    return replace(finding, message=without(message, known))
+
+
+def _texts(item: Any) -> list[str]:
+    """All texts in a value, the longest first."""
+    parts = item.values() if isinstance(item, dict) else item if isinstance(item, (list, tuple)) else None
+    if parts is not None:
+        return sorted({text for part in parts for text in _texts(part)}, key=len, reverse=True)
+    words = {str(item), *str(item).split()}
+    return sorted(filter(None, words), key=len, reverse=True)
+
+
+@cache
+def _checks() -> dict[str, Entry]:
+    from ..model import RealServer  # noqa: PLC0415 - asked for here only
+
+    return {word: entry for word, entry in spec(RealServer).words.items() if entry.attribute == "checks"}
+
+
+def join(path: str, key: str) -> str:
+    """The path of a key in a mapping."""
+    return f"{path}.{key}" if path else key

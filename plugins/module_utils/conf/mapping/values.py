@@ -1,0 +1,313 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Converts single values from YAML or JSON to values of the model.
+
+A value is converted to the words that the file would have, and these are parsed by the same code. So the ranges and
+findings are the same as for a file. A value with several parts can also be a mapping. A string that cannot be written
+in the file is an error.
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import MISSING
+from functools import cache
+from typing import Any, get_type_hints
+
+from .. import model
+from ..findings import InvalidValue, SuspectValue
+from ..kinds import scalars
+from ..kinds.expressions import ExpressionWord
+from ..kinds.fields import Declared
+from ..kinds.lines import AddressesLine, ScriptLine
+from ..suggest import nearest
+from ..syntax.words import split, split_command
+
+_NONE = type(None)
+_TRUE = ("true", "on", "yes")
+_FALSE = ("false", "off", "no")
+# kinds whose value is always a single word, whatever characters it contains
+_SINGLE = (
+    scalars.Address,
+    scalars.Choice,
+    scalars.Flag,
+    scalars.GranularityLine,
+    scalars.HexBytes,
+    scalars.Int,
+    scalars.OnOff,
+    scalars.Seconds,
+    scalars.Word,
+)
+_SEVERAL = (AddressesLine, scalars.InitFileLine, scalars.Numbers, scalars.StatusCodes, scalars.Words)
+
+
+class InvalidPart(Exception):  # noqa: N818 - it is raised for the finding it becomes
+    """One part of a value is wrong. part: the rest of its path, for example `.weight`. bad: the mistake."""
+
+    def __init__(self, part: str, bad: InvalidValue) -> None:
+        super().__init__(bad.message)
+        self.part, self.bad = part, bad
+
+
+def value_of(kind: scalars.Kind, item: Any) -> Any:
+    """The value of an item. None means that the keyword is not set. Raises InvalidValue, SuspectValue and
+    InvalidPart."""
+    made = getattr(kind, "made", None)
+    if isinstance(item, dict):
+        if made is None:
+            raise InvalidValue("a mapping does not belong here", _wanted(kind))
+        return _of_parts(kind, made, item)
+    if isinstance(item, made or ()):
+        return item
+    if isinstance(kind, ScriptLine):
+        return _writable(kind, _script(kind, item))
+    if isinstance(kind, ExpressionWord) and isinstance(item, str):  # the expression itself, not as a file has it
+        return _writable(kind, str(item))
+    if isinstance(kind, scalars.Flag) and (item is False or (isinstance(item, str) and item.lower() in _FALSE)):
+        return None
+    if isinstance(kind, (scalars.Choice, scalars.Int)) and item == kind.bare and not isinstance(item, bool):
+        return kind.bare
+    words = _words(kind, item)
+    try:
+        if kind.listed and not words:
+            raise InvalidValue("the line is empty", _wanted(kind), code="empty-value")
+        return _writable(kind, kind.read(words))
+    except SuspectValue as odd:
+        if odd.value is not None:
+            _writable(kind, odd.value)
+        raise
+
+
+def plain(value: Any, kind: scalars.Kind) -> Any:
+    """A value for YAML: a number, a truth value, a string, a list, or a mapping of its parts."""
+    if isinstance(value, Declared):
+        found = {}
+        for name, field in value.__dataclass_fields__.items():
+            item = getattr(value, name)
+            if item is not None and item != field.default:
+                found[key_of(name)] = plain(item, kind)
+        return found
+    if isinstance(kind, scalars.StatusCodes):
+        return [low if low == high else f"{low}-{high}" for low, high in value]
+    if isinstance(kind, scalars.Seconds):
+        value = round(value * kind.scale, 6)
+    if isinstance(value, float) and value.is_integer():
+        return int(value)
+    return [plain(item, kind) for item in value] if isinstance(value, tuple) else value
+
+
+def key_of(attribute: str) -> str:
+    """The key for an attribute. It is the name without the `_` that is added to Python's reserved words."""
+    return attribute.rstrip("_")
+
+
+def unknown_key(key: str, known: Any) -> InvalidValue:
+    """The error for an unknown key."""
+    meant = nearest(key, tuple(known))
+    help_text = f"did you mean '{meant}'?" if meant else f"one of {', '.join(known)}"
+    return InvalidValue(f"there is no '{key}' here", help_text, code="unknown-option")
+
+
+def _wanted(kind: scalars.Kind) -> str:
+    return f"write {kind.shape}" if kind.shape and not kind.shape.startswith("{") else ""
+
+
+def _words(kind: scalars.Kind, item: Any) -> list[str]:
+    """The words that the file would have after the keyword."""
+    if isinstance(item, bool):
+        bare = getattr(kind, "bare", None)
+        alone = isinstance(kind, (scalars.Flag, scalars.OnOff)) or (bare is not None and bare is not False)
+        alone = alone or (item and getattr(kind, "made", None) is not None and not kind.listed)
+        if not alone:
+            raise InvalidValue("a truth value does not belong here", "put the word in quotes, if a word is meant")
+        return [] if item else ["false"]
+    if isinstance(item, (list, tuple)):
+        if not (kind.names or isinstance(kind, _SEVERAL)):
+            raise InvalidValue("a list does not belong here", _wanted(kind))
+        return [_range(one) if isinstance(kind, scalars.StatusCodes) else text_of(one) for one in item]
+    text = text_of(item)
+    if isinstance(kind, (scalars.Flag, scalars.OnOff)):
+        text = text.lower()
+        if isinstance(kind, scalars.Flag) and text in _TRUE:
+            return []
+    if not isinstance(kind, scalars.Word):
+        text = text.strip()
+    if not text:
+        return []
+    return [text] if isinstance(kind, _SINGLE) else split(text)
+
+
+def text_of(item: Any) -> str:
+    """The text of a plain value. Raises InvalidValue for a list, a mapping and the like."""
+    if isinstance(item, str):
+        return str(item)
+    if isinstance(item, float):
+        shown = repr(item)
+        return scalars.plain_number(item) if "e" in shown and math.isfinite(item) else shown
+    if isinstance(item, int) and not isinstance(item, bool):
+        return str(item)
+    raise InvalidValue(f"{shape_of(item)} does not belong here", "a string or a number")
+
+
+def shape_of(item: Any) -> str:
+    """The type of a YAML value, in words."""
+    names = {bool: "a truth value", dict: "a mapping", list: "a list", type(None): "nothing", str: "a string"}
+    return names.get(type(item), "a number" if isinstance(item, (int, float)) else f"a {type(item).__name__}")
+
+
+def _range(item: Any) -> str:
+    if isinstance(item, (list, tuple)) and len(item) == 2:
+        return f"{text_of(item[0])}-{text_of(item[1])}"
+    return text_of(item)
+
+
+def _script(kind: ScriptLine, item: Any) -> Any:
+    """A script from a list of arguments, or from a string as in the file. Without an owner it needs no quotes."""
+    if isinstance(item, (list, tuple)):
+        return _checked_script(model.Script(tuple(text_of(one) for one in item)))
+    if item is True and kind.bare:
+        return model.Script(())
+    text = text_of(item).strip()
+    if kind.owner or text.startswith(('"', "'")):
+        return kind.read([text])
+    try:
+        return _checked_script(model.Script(tuple(split_command(text))))
+    except ValueError as wrong:
+        raise InvalidValue(f"{wrong}", code="open-quote") from None
+
+
+def _checked_script(script: model.Script) -> model.Script:
+    if not script.argv or not script.argv[0]:
+        raise InvalidValue("the command is empty", code="empty-value")
+    return script
+
+
+def _writable(kind: scalars.Kind, value: Any) -> Any:
+    try:
+        kind.write(value)
+    except InvalidValue:
+        raise
+    except (ValueError, TypeError, AttributeError) as wrong:
+        raise InvalidValue(str(wrong), "keepalived.conf has no way to say this") from None
+    return value
+
+
+def _of_parts(kind: scalars.Kind, made: type, item: dict[Any, Any]) -> Any:
+    """A value from a mapping of its parts. It is written as text and parsed again, so that it gets the same checks."""
+    if made is model.VirtualAddress and "prefixlen" not in item and "/" in str(item.get("address")):
+        # address and prefix length can be one word, as in the file
+        address, _slash, length = str(item["address"]).partition("/")
+        item = {**item, "address": address, "prefixlen": length}
+    value, sure = _made(made, item)
+    try:
+        again, odd = _again(kind, value)
+    except InvalidValue as bad:
+        raise InvalidPart(_culprit(kind, made, item), bad) from None
+    changed = next((name for name in sure if getattr(again, name) != getattr(value, name)), None)
+    if changed is not None:
+        shown = getattr(value, changed)
+        raise InvalidPart(f".{key_of(changed)}", InvalidValue(f"{shown!r} cannot stand here", _wanted(kind)))
+    if odd is not None:
+        raise InvalidPart(_culprit(kind, made, item, odd.code), odd)
+    return again
+
+
+def _again(kind: scalars.Kind, value: Any) -> tuple[Any, Any]:
+    """(the value after writing and parsing it, its SuspectValue or None). Raises InvalidValue."""
+    try:
+        text = kind.write(value)
+        words = [text] if kind.raw else split(text)
+        if kind.listed and not words:
+            raise InvalidValue("the line is empty", _wanted(kind), code="empty-value")
+        return kind.read(words), None
+    except SuspectValue as odd:
+        return odd.value, odd
+    except (ValueError, TypeError, AttributeError, KeyError) as wrong:
+        raise InvalidValue(str(wrong), _wanted(kind)) from None
+
+
+def _culprit(kind: scalars.Kind, made: type, item: dict[Any, Any], code: str = "") -> str:
+    """The part that causes the mistake, because the value is right without it. '' if there is no such part."""
+    for key in item:
+        rest = {other: part for other, part in item.items() if other != key}
+        try:
+            odd = _again(kind, _made(made, rest)[0])[1]
+        except (InvalidValue, InvalidPart):
+            continue
+        if odd is None or odd.code != code:
+            return f".{key}"
+    fields = made.__dataclass_fields__  # type: ignore[attr-defined]
+    needed = [key for key in item if key in fields and fields[key].default is MISSING]
+    return f".{needed[0]}" if len(needed) == 1 and not code else ""
+
+
+@cache
+def _hints(made: type) -> dict[str, Any]:
+    return get_type_hints(made)
+
+
+def _made(made: type, item: dict[Any, Any]) -> tuple[Any, list[str]]:
+    """The value from a mapping of its parts, and the names of the parts that have the declared type."""
+    fields: dict[str, Any] = {key_of(name): field for name, field in made.__dataclass_fields__.items()}  # type: ignore[attr-defined]
+    given: dict[str, Any] = {}
+    sure: list[str] = []
+    for key, part in item.items():
+        field = fields.get(str(key))
+        if field is None:
+            raise InvalidPart(f".{key}", unknown_key(str(key), fields))
+        if part is None:
+            continue
+        try:
+            given[field.name] = _part(_hints(made)[field.name], part)
+        except InvalidPart as bad:
+            raise InvalidPart(f".{key}{bad.part}", bad.bad) from None
+        except InvalidValue as bad:
+            raise InvalidPart(f".{key}", bad) from None
+        if not (isinstance(part, str) and "int" in str(field.type)):
+            sure.append(field.name)
+    for key, field in fields.items():
+        if field.name not in given and field.default is MISSING and field.default_factory is MISSING:
+            raise InvalidPart(f".{key}", InvalidValue("it is missing", code="missing-value"))
+    return made(**given), sure
+
+
+def _part(hint: Any, part: Any) -> Any:
+    """One part, converted to its declared type."""
+    wanted = [one for one in getattr(hint, "__args__", ()) if one is not _NONE] or [hint]
+    first = wanted[0]
+    if getattr(hint, "__origin__", None) is tuple:
+        items = part if isinstance(part, (list, tuple)) else [part]
+        return tuple(_part(first, one) for one in items)
+    if isinstance(first, type) and issubclass(first, Declared):
+        if isinstance(part, dict):
+            return _made(first, part)[0]
+        if first is model.Metric:
+            return model.Metric(text_of(part))
+        raise InvalidValue(f"{shape_of(part)} does not belong here", "a mapping")
+    if first is bool:
+        return _truth(part)
+    if first is str:
+        return text_of(part)
+    if isinstance(part, str):
+        return _number(part, first is float)
+    if isinstance(part, bool) or not isinstance(part, (int, float)):
+        raise InvalidValue(f"{shape_of(part)} does not belong here", "a number")
+    return part
+
+
+def _number(part: str, decimal: bool) -> Any:
+    if part == "forever":
+        return part
+    try:
+        return float(part) if decimal else int(part)
+    except ValueError:
+        raise InvalidValue(f"'{part}' is not a number", code="not-a-number") from None
+
+
+def _truth(part: Any) -> bool:
+    text = str(part).lower()
+    if text not in _TRUE + _FALSE:
+        raise InvalidValue(f"{part!r} is neither true nor false", "true or false", code="not-a-truth-value")
+    return text in _TRUE

@@ -1,0 +1,104 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Rules for a file on its own host: missing interfaces and source addresses, and scripts with symbolic links in their
+path."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Optional
+
+from ..model import effective
+from .global_defs import scripts
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .. import model
+    from .context import RuleContext
+
+
+def interfaces_are_here(context: RuleContext) -> None:
+    """Report each missing interface once."""
+    has: Any = getattr(context.exists, "has_interface", None)
+    if has is None or effective.global_defs(context.document).dynamic_interfaces:
+        return
+    told: set[str] = set()
+    for instance in context.document.vrrp_instances:
+        for name, attribute, position in _interfaces(instance):
+            if name not in told and has(name) is False:
+                told.add(name)
+                message = f"this host has no interface {name}: the instance waits for it in FAULT"
+                help_text = "`ip link` lists them; dynamic_interfaces says that it comes later"
+                context.warning("no-such-interface", message, instance, attribute, help_text=help_text, item=position)
+    for block, name, attribute, position in _settings(context.document):
+        if name not in told and has(name) is False:
+            told.add(name)
+            message = f"this host has no interface {name}: keepalived ignores what is said of it"
+            context.warning("no-such-interface", message, block, attribute, item=position)
+
+
+def _interfaces(instance: model.VrrpInstance) -> Iterator[tuple[str, str, Any]]:
+    if instance.interface:
+        yield instance.interface, "interface", None
+    if instance.vrf:
+        yield instance.vrf, "vrf", None
+    for position, track in enumerate(instance.track_interface):
+        yield track.name, "track_interface", position
+    for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
+        for position, item in enumerate(getattr(instance, attribute)):
+            if item.dev and not item.use_vmac:
+                yield item.dev, attribute, position
+
+
+def _settings(document: model.Document) -> Iterator[tuple[Any, str, str, Optional[int]]]:
+    """(block, interface, attribute, position) of the interfaces that have settings of their own."""
+    for attribute in ("interface_up_down_delays", "linkbeat_interfaces"):
+        for position, line in enumerate(getattr(document, attribute)):
+            yield document, line.interface, attribute, position
+    for group in document.garp_groups:
+        if group.interface:
+            yield group, group.interface, "interface", None
+        for position, name in enumerate(group.interfaces or ()):
+            yield group, name, "interfaces", position
+
+
+def sources_are_here(context: RuleContext) -> None:
+    """Report missing source addresses of adverts and checks."""
+    has: Any = getattr(context.exists, "has_address", None)
+    if has is None:
+        return
+    document = context.document
+    virtual = {
+        item.address
+        for instance in document.vrrp_instances
+        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+    }
+    checks = (check for server in document.virtual_servers for real in server.real_servers for check in real.checks)
+    words = [(instance, "unicast_src_ip") for instance in document.vrrp_instances]
+    words += [(instance, "mcast_src_ip") for instance in document.vrrp_instances]
+    told: set[str] = set()
+    for block, word in (*words, *((check, "bindto") for check in checks)):
+        where = getattr(block, word, None)
+        if where and where not in virtual and where not in told and has(where) is False:
+            told.add(where)
+            context.warning(
+                "no-such-address", f"this host has no address {where}: nothing can come from it", block, word
+            )
+
+
+def scripts_stand_at_their_real_path(context: RuleContext) -> None:
+    """From 2.3.0 on, keepalived does not run a script of root if its path contains a symbolic link."""
+    linked: Any = getattr(context.exists, "behind_link", None)
+    if linked is None or effective.global_defs(context.document).use_symlink_paths is not None:
+        return
+    for block, word, script in scripts(context.document):
+        real = linked(script.argv[0]) if script is not None and script.argv else None
+        if script is not None and real:
+            message = f"{script.argv[0]} is below a link: keepalived from 2.3.0 on does not run it"
+            context.warning("script-below-link", message, block, word, help_text=f"write {real}")
+            return
+
+
+RULES = (interfaces_are_here, sources_are_here, scripts_stand_at_their_real_path)

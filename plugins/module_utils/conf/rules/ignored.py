@@ -1,0 +1,65 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Finds keywords of keepalived that lvs-agent ignores. Their declarations contain the reasons."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import TYPE_CHECKING, Any
+
+from ..findings import WARNING, Finding
+from ..kinds.blocks import Block
+from ..kinds.fields import Keyword, head_names
+from ..model.spec import BLOCK, spec
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from ..model import Document
+
+
+def ignored(document: Document, path: str) -> list[Finding]:
+    """One warning for each ignored keyword and reason, even if several blocks have it."""
+    told: dict[str, Finding] = {}
+    for where, keyword in _said(document, ""):
+        text = f"{where}{keyword.word} is not done by lvs-agent: {keyword.ignored}"
+        help_text = "engine keepalived does it; or leave it out"
+        told.setdefault(
+            f"{keyword.word} {keyword.ignored}", Finding(WARNING, "unsupported", text, help_text, path, 1, 0, "")
+        )
+    return list(told.values())
+
+
+def _said(block: Any, where: str) -> Iterator[tuple[str, Keyword]]:
+    kind = block.__class__
+    own = vars(block)
+    for keyword in _marked(kind):
+        value = own.get(keyword.attribute)
+        if value not in (None, False, ()) or (value == () and not keyword.many and not keyword.kind.listed):
+            yield where, keyword
+    for attribute, word in _inside(kind):
+        value = own.get(attribute)
+        for one in value if isinstance(value, tuple) else () if value is None else (value,):
+            yield from _said(one, f"{' '.join([word, *_title(one)])}: ")
+
+
+def _title(block: Any) -> list[str]:
+    return [str(value) for name in head_names(block.__class__) if isinstance(value := getattr(block, name), (str, int))]
+
+
+@cache
+def _marked(kind: type) -> tuple[Keyword, ...]:
+    return tuple(keyword for keyword in spec(kind).keywords if keyword.ignored)
+
+
+@cache
+def _inside(kind: type) -> tuple[tuple[str, str], ...]:
+    """(attribute, word) of the inner blocks that can contain such keywords, directly or in their own blocks."""
+    found: dict[str, str] = {}
+    for word, entry in spec(kind).words.items():
+        inner = entry.kind.block if entry.mode == BLOCK and isinstance(entry.kind, Block) else None
+        if inner is not None and (_marked(inner) or _inside(inner)):
+            found.setdefault(entry.attribute, word)
+    return tuple(found.items())

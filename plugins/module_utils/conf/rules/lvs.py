@@ -1,0 +1,373 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Rules for virtual_server and real_server: protocol, forwarding, ports, quorum and schedulers.
+
+The rules for health checks are in rules_checks.py.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from .. import model
+from ..model import effective
+from .checks import REAL_RULES as CHECK_RULES
+from .context import first_of_name
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from .context import RuleContext
+
+_TCP_CHECKS = (
+    model.TcpCheck, model.HttpGet, model.SmtpCheck, model.SimpletcpCheck, model.FtpCheck, model.ImapCheck,
+    model.PopCheck, model.LdapCheck, model.NntpCheck, model.SqlCheck,
+)  # fmt: skip
+_FLAGS = (("sh", "sh_port"), ("sh", "sh_fallback"), ("mh", "mh_port"), ("mh", "mh_fallback"))
+
+
+def name(server: model.VirtualServer) -> str:
+    """The name of a virtual server in its file."""
+    if server.group is not None:
+        return f"group {server.group}"
+    if server.fwmark is not None:
+        return f"fwmark {server.fwmark}"
+    return f"{server.address} {server.port or 0}"
+
+
+def servers_say_what_they_are(context: RuleContext, server: model.VirtualServer) -> None:
+    """The protocol, scheduler and forwarding method should be set explicitly."""
+    if server.fwmark is None and server.protocol is None and context.lacks(server, "protocol"):
+        _protocol(context, server)
+    if server.protocol is not None and server.fwmark is not None:
+        context.warning("useless-option", "a firewall mark has no protocol: it is ignored", server, "protocol")
+    if server.lvs_sched is None and context.lacks(server, "lvs_sched"):
+        message = f"virtual_server {name(server)} names no scheduler: wlc is used"
+        context.warning("missing-scheduler", message, server, help_text="lvs_sched rr, wrr, lc, wlc, ...", word=0)
+    if server.lvs_method is None and _needs_method(server) and context.lacks(server, "lvs_method"):
+        message = f"virtual_server {name(server)} names no forwarding method: NAT is used"
+        context.warning("missing-method", message, server, help_text="lvs_method NAT, DR or TUN", word=0)
+
+
+def _needs_method(server: model.VirtualServer) -> bool:
+    return not server.real_servers or any(real.lvs_method is None for real in server.real_servers)
+
+
+def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
+    checks = [check for real in server.real_servers for check in real.checks]
+    for check in checks:
+        if isinstance(check, _TCP_CHECKS):
+            message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP, under {check.keyword}"
+            context.tolerated("missing-protocol", message, server, help_text="protocol TCP", word=0, kept=True)
+            return
+    message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP"
+    context.warning("missing-protocol", message, server, help_text="protocol TCP, UDP or SCTP", word=0)
+
+
+def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> None:
+    """keepalived removes a virtual server without real servers, and the second of two equal real servers."""
+    if not server.real_servers and _tried_servers(context, server):
+        context.leave_out(server)
+    elif not server.real_servers:
+        message = f"virtual_server {name(server)} has no real servers: keepalived removes it"
+        context.tolerated("no-real-servers", message, server)
+    seen: dict[Any, model.RealServer] = {}
+    if len({real.address for real in server.real_servers}) == len(server.real_servers):
+        return _weighed(context, server)
+    for real in server.real_servers:
+        identity = (real.address, effective.real_server_port(server, real))
+        if identity in seen:
+            message = f"real_server {real.address} {real.port or ''}".rstrip() + " is there already"
+            help_text = f"line {context.line(seen[identity])}; keepalived removes the second"
+            context.warning("duplicate-server", message, real, help_text=help_text)
+        seen.setdefault(identity, real)
+    return _weighed(context, server)
+
+
+def _weighed(context: RuleContext, server: model.VirtualServer) -> None:
+    if server.weight == 0:
+        context.warning("useless-option", "keepalived takes no weight 0 here: it is 1", server, "weight")
+    if server.real_servers and all(effective.weight(server, real) == 0 for real in server.real_servers):
+        context.warning("all-weights-zero", f"no real server of {name(server)} has a weight", server)
+
+
+def _tried_servers(context: RuleContext, server: model.VirtualServer) -> bool:
+    """Whether there is a real server with a mistake in its first line, which has its own finding."""
+    return not context.lacks(server, "real_servers", filled=False)
+
+
+def services_are_distinct(context: RuleContext) -> None:
+    """If a service is defined twice, keepalived joins their real servers without a message."""
+    seen: dict[Any, model.VirtualServer] = {}
+    for server in context.document.virtual_servers:
+        identity = (server.address, server.port or 0, server.fwmark, server.group, server.protocol, server.ip_family)
+        if identity in seen:
+            message = f"virtual_server {name(server)} is there already"
+            help_text = f"line {context.line(seen[identity])}"
+            context.warning("duplicate-service", message, server, help_text=help_text)
+        seen.setdefault(identity, server)
+    members: dict[Any, str] = {}
+    for group in context.document.virtual_server_groups:
+        if context.empty(group):
+            message = f"virtual_server_group {group.name} is empty: keepalived removes it"
+            context.tolerated("empty-group", message, group)
+        for member in group.members:
+            if member in members:
+                context.warning("duplicate-service", f"a member is in group {members[member]} too", group)
+                break
+            members[member] = group.name
+
+
+def ports_can_be_reached(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
+    """DR and TUN do not change the port, so it must be that of the virtual server."""
+    # a service without any port has a finding of its own
+    if not real.port or real.port == server.port or (server.fwmark is None and not server.port):
+        return
+    method = effective.forwarding(server, real).method
+    if method == "NAT":
+        return
+    if server.fwmark is not None:
+        message = f"{method} of a firewall mark changes no port: {real.port} is ignored"
+        context.warning("port-ignored", message, real, word=2)
+    else:
+        message = f"{method} cannot change the port: {server.port or 0} is used, not {real.port}"
+        help_text = "the real server must listen on the port of the virtual server; NAT can change it"
+        context.warning("port-mismatch", message, real, help_text=help_text, word=2)
+
+
+def ports_of_groups_can_be_reached(context: RuleContext) -> None:
+    """With DR and TUN, the port of a real or sorry server must be that of each member of the group."""
+    groups = first_of_name(context.document.virtual_server_groups)
+    ports = {group.name: {member.port or 0 for member in group.members} for group in groups}
+    marked = {group.name for group in groups if any(member.address is None for member in group.members)}
+    for server in context.document.virtual_servers:
+        if server.group not in ports:
+            continue
+        targets: list[tuple[Any, str, Any, str]] = [
+            (real.port, effective.forwarding(server, real).method, real, "") for real in server.real_servers
+        ]
+        if server.sorry_server is not None:
+            targets.append(
+                (server.sorry_server.port, effective.sorry_forwarding(server).method, server, "sorry_server")
+            )
+        for port, method, block, attribute in targets:
+            if port and method != "NAT" and not ports[server.group] <= {port}:
+                code = "port-ignored" if server.group in marked else "port-mismatch"
+                message = f"{method} cannot change the port: not every member of {server.group} has {port}"
+                context.warning(code, message, block, attribute, help_text="packets keep their port", word=2)
+                break
+
+
+def families_of_servers_match(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
+    """A real server must be of the same address family as the service, except with TUN."""
+    version6 = _is_ipv6(server)
+    if version6 is None or (":" in real.address) == version6:
+        return
+    if effective.forwarding(server, real).method != "TUN":
+        message = f"{real.address} is of another family than its virtual server: keepalived skips it"
+        context.tolerated("family-mismatch", message, real, help_text="only TUN may mix IPv4 and IPv6")
+
+
+def families_match(context: RuleContext, server: model.VirtualServer) -> None:
+    """The sorry server and the granularity must be of the same address family as the service, except with TUN."""
+    version6 = _is_ipv6(server)
+    if version6 is None:
+        return
+    sorry = server.sorry_server
+    if sorry and (":" in sorry.address) != version6 and effective.sorry_forwarding(server).method != "TUN":
+        message = f"{sorry.address} is of another family than its virtual server: keepalived skips it"
+        context.tolerated("family-mismatch", message, server, "sorry_server")
+    granularity = server.persistence_granularity
+    if granularity is not None and ("." in granularity) == version6:
+        wanted = "a prefix length" if version6 else "a netmask"
+        message = f"{granularity} is not {wanted}"
+        context.tolerated("family-mismatch", message, server, "persistence_granularity", help_text=f"write {wanted}")
+    if server.address is not None and server.ip_family == ("inet" if version6 else "inet6"):
+        message = f"ip_family {server.ip_family} contradicts the address"
+        context.tolerated("family-mismatch", message, server, "ip_family")
+
+
+def _is_ipv6(server: model.VirtualServer) -> Any:
+    if server.address is not None:
+        return ":" in server.address
+    return None if server.ip_family is None else server.ip_family == "inet6"
+
+
+def quorum_can_be_reached(context: RuleContext, server: model.VirtualServer) -> None:
+    """The quorum must not exceed the sum of the weights, and the hysteresis must be smaller than the quorum."""
+    quorum = server.quorum or 1
+    total = 0
+    if server.quorum is not None:
+        total = sum(effective.weight(server, real) for real in server.real_servers)
+    if server.quorum is not None and server.real_servers and quorum > total:
+        message = f"all weights together are {total}: a quorum of {quorum} is never reached"
+        context.warning("quorum-out-of-reach", message, server, "quorum", help_text=f"at most {total}")
+    elif server.hysteresis is not None and server.hysteresis >= quorum:
+        message = f"hysteresis {server.hysteresis} is not below the quorum of {quorum}"
+        context.warning("hysteresis-range", message, server, "hysteresis", help_text=f"at most {quorum - 1}")
+    _sorry(context, server)
+
+
+def _sorry(context: RuleContext, server: model.VirtualServer) -> None:
+    sorry = server.sorry_server
+    if sorry is None:
+        return
+    method = effective.sorry_forwarding(server).method
+    if method != "NAT" and sorry.port and server.address is not None and sorry.port != (server.port or 0):
+        message = f"{method} cannot change the port: {server.port or 0} is used, not {sorry.port}"
+        context.warning("port-mismatch", message, server, "sorry_server", word=2)
+    if method != "NAT" and sorry.port and server.fwmark is not None:
+        message = f"{method} of a firewall mark changes no port: {sorry.port} is ignored"
+        context.warning("port-ignored", message, server, "sorry_server", word=2)
+    same = next(
+        (real for real in server.real_servers if (real.address, real.port) == (sorry.address, sorry.port)), None
+    )
+    if same is not None and effective.inhibit_on_failure(server, same) != bool(server.sorry_server_inhibit):
+        message = f"{sorry.address} is a real server too: keepalived inhibits the sorry server only if it does that one"
+        help_text = "write both inhibit_on_failure and sorry_server_inhibit, or neither"
+        context.warning("contradiction", message, server, "sorry_server", help_text=help_text)
+
+
+def sorry_words_need_a_sorry_server(context: RuleContext, server: model.VirtualServer) -> None:
+    """sorry_server_inhibit and sorry_server_lvs_method must come after a sorry_server."""
+    for word in ("sorry_server_inhibit", "sorry_server_lvs_method"):
+        if getattr(server, word) is None:
+            continue
+        if server.sorry_server is None:
+            context.warning("no-sorry-server", f"{word} without sorry_server is ignored", server, word, word=0)
+        elif context.line(server, word) < context.line(server, "sorry_server"):
+            message = f"{word} stands before sorry_server: keepalived ignores it"
+            context.warning("wrong-order", message, server, word, help_text="move it behind sorry_server", word=0)
+
+
+def persistence_makes_sense(context: RuleContext, server: model.VirtualServer) -> None:
+    """A service without a port accepts all ports, and requires persistence."""
+    if server.address is not None and not server.port and server.persistence_timeout is None:
+        message = f"virtual_server {server.address} has no port: it takes all, with a persistence of 360 s"
+        context.warning("any-port", message, server, help_text="write a port, or persistence_timeout")
+    if server.group is not None and server.persistence_timeout is None:
+        members = next((one.members for one in context.document.virtual_server_groups if one.name == server.group), ())
+        if any(member.address is not None and not member.port for member in members):
+            message = f"a member of {server.group} has no port: the group takes all, with a persistence of 360 s"
+            context.warning("any-port", message, server, help_text="write a port for each, or persistence_timeout")
+    if server.persistence_engine is not None and server.protocol in ("TCP", "SCTP"):
+        message = f"the persistence engine {server.persistence_engine} is for UDP"
+        context.warning("useless-option", message, server, "persistence_engine")
+    granularity = server.persistence_granularity
+    if granularity and "." in granularity:
+        bits = "".join(f"{int(part):08b}" for part in granularity.split("."))
+        if "01" in bits:
+            message = f"{granularity} is no netmask: ones follow zeros"
+            context.warning("odd-netmask", message, server, "persistence_granularity")
+
+
+def scheduler_words_fit(context: RuleContext, server: model.VirtualServer) -> None:
+    """Report flags for another scheduler, and one-packet scheduling for protocols with connections."""
+    sched = server.lvs_sched or "wlc"
+    for owner, word in _FLAGS:
+        if not getattr(server, word):
+            continue
+        shown = word.replace("_", "-")
+        if sched != owner:
+            context.warning("useless-option", f"{shown} is for scheduler {owner}, not {sched}", server, word, word=0)
+        elif context.line(server, word) < context.line(server, "lvs_sched"):
+            message = f"{shown} stands before lvs_sched: keepalived ignores it"
+            context.warning("wrong-order", message, server, word, help_text="move it behind lvs_sched", word=0)
+    if server.ops and server.fwmark is None and server.protocol in ("TCP", "SCTP"):
+        context.warning("useless-option", "one packet scheduling is for UDP: it is ignored", server, "ops", word=0)
+    if server.hashed:
+        context.warning("useless-option", "hashed means nothing any more", server, "hashed", word=0)
+    if server.ha_suspend and server.fwmark is not None:
+        message = "ha_suspend needs an address: it is ignored for a firewall mark"
+        context.warning("useless-option", message, server, "ha_suspend", word=0)
+
+
+def thresholds_fit(context: RuleContext, _server: model.VirtualServer, real: model.RealServer) -> None:
+    """The kernel refuses a lower threshold that exceeds the upper one. The default of the upper one is 0."""
+    upper, lower = real.uthreshold or 0, real.lthreshold or 0
+    if lower and not upper:
+        message = f"lthreshold {lower} without uthreshold is ignored; under keepalived the kernel refuses the server"
+        context.warning("threshold-range", message, real, "lthreshold", help_text="write an uthreshold above it")
+    elif lower > upper:
+        message = f"lthreshold {lower} is above uthreshold {upper}: the kernel refuses it"
+        context.error("threshold-range", message, real, "lthreshold")
+
+
+def servers_are_not_the_service(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
+    """A real server must not have the address of the virtual server."""
+    if real.address == server.address:
+        message = f"{real.address} is the virtual server itself: packets would go round"
+        context.warning("server-is-service", message, real)
+
+
+REAL_RULES = (
+    ports_can_be_reached,
+    families_of_servers_match,
+    thresholds_fit,
+    *CHECK_RULES,
+)
+"""Whether these find something depends only on the virtual server and on `settings()` of the real server."""
+
+
+def real_servers_are_sound(
+    context: RuleContext, server: model.VirtualServer, reals: Iterable[model.RealServer]
+) -> None:
+    """Apply all rules for single real servers."""
+    sound = None
+    for real in reals:
+        servers_are_not_the_service(context, server, real)
+        settings = real.settings()
+        if settings != sound:
+            before = len(context.findings), len(context.left_out)
+            for rule in REAL_RULES:
+                rule(context, server, real)
+            if (len(context.findings), len(context.left_out)) == before:
+                sound = settings
+
+
+# rules for a single virtual server; their results depend only on that virtual server
+SERVER_RULES = (
+    servers_say_what_they_are,
+    servers_have_servers,
+    families_match,
+    quorum_can_be_reached,
+    sorry_words_need_a_sorry_server,
+    persistence_makes_sense,
+    scheduler_words_fit,
+)
+
+
+def servers_are_sound(context: RuleContext) -> None:
+    """Apply all rules for single virtual servers and for their real servers."""
+    for server in context.document.virtual_servers:
+        if context.is_seen(server):
+            continue
+        for rule in SERVER_RULES:
+            rule(context, server)
+        real_servers_are_sound(context, server, server.real_servers)
+
+
+def addresses_are_no_sources(context: RuleContext) -> None:
+    """The director may use an IPv6 virtual address as its source address if it is not deprecated (RFC 6724). Real
+    servers with the same address then cannot answer its checks."""
+    on_servers = {
+        server.address
+        for server in context.document.virtual_servers
+        if server.address is not None and ":" in server.address
+        for real in server.real_servers
+        if effective.forwarding(server, real).method != "NAT"
+    }
+    for instance in context.document.vrrp_instances if on_servers else ():
+        for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
+            for position, item in enumerate(getattr(instance, attribute)):
+                if item.address in on_servers and item.prefixlen not in (None, 128) and item.preferred_lft != 0:
+                    message = f"the director may be {item.address} to its real servers, which have that address too"
+                    help_text = "write it with /128, or preferred_lft 0: checks fail where it is the source"
+                    context.warning(
+                        "address-is-source", message, instance, attribute, help_text=help_text, item=position
+                    )
+
+
+RULES = (services_are_distinct, servers_are_sound, ports_of_groups_can_be_reached, addresses_are_no_sources)

@@ -1,0 +1,208 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Decides whether this host can run a script of the configuration, and as which user, in the same way as keepalived.
+
+A command without a slash is searched for in PATH. A script is not run if it does not exist, if its user may not run it,
+if it has no #! line, or if enable_script_security forbids it. The instance or server that uses it continues without it.
+This only reads files and users, and changes nothing.
+"""
+
+from __future__ import annotations
+
+import grp
+import os
+import pwd
+import stat
+from dataclasses import replace
+from typing import TYPE_CHECKING, NamedTuple, Optional, Union
+
+if TYPE_CHECKING:
+    from ..kinds.values import Script, UserGroup
+
+DEFAULT_USER = "keepalived_script"
+"""The user for scripts without a user if script_user is not set. If this user does not exist, they run as root."""
+_BEGINNING = 256  # the number of bytes of a script that are read
+
+
+class Refusal(NamedTuple):
+    """The reason why a script is not run. missing: the file does not exist."""
+
+    reason: str
+    missing: bool = False
+
+
+class _User(NamedTuple):
+    name: str
+    uid: int
+    gid: int
+
+
+class Machine:
+    """Answers questions about the host for which a file is intended. Called with a path, it returns whether that
+    exists."""
+
+    def __call__(self, path: str) -> bool:
+        """Whether the file exists."""
+        return os.path.exists(path)
+
+    def has(self, program: str) -> bool:
+        """Whether root can run this program."""
+        import shutil  # noqa: PLC0415 - it imports all compression modules, and most files need no program
+
+        return shutil.which(program) is not None or shutil.which(program, path="/usr/sbin:/sbin") is not None
+
+    def lacks(self, owner: Optional[UserGroup]) -> str:
+        """The user or group that does not exist on this host. '' if both exist."""
+        try:
+            if owner is not None:
+                _user(owner.user, owner.group)
+        except KeyError as error:
+            return str(error.args[0])
+        return ""
+
+    def runs(self, script: Script, owner: Optional[UserGroup], *, secure: bool) -> Union[Script, Refusal]:
+        """The script with the full path of its program, or the reason why it is not run.
+
+        owner: the user for scripts without one (None: the default user). secure: enable_script_security.
+        """
+        try:
+            user = _user(script.user, script.group) if script.user else _owner(owner, secure=secure)
+        except KeyError as error:
+            return Refusal(str(error.args[0]))
+        program = script.argv[0]
+        if program[:1] == "<" and program[1:].lstrip(" \t")[:1] == "/":  # keepalived: whether that file can be opened
+            return replace(script, argv=("/bin/sh", "-c", 'exec < "$0"', program[1:].lstrip(" \t"), *script.argv[1:]))
+        found = os.path.join("/", program) if "/" in program else _on_path(program, user)
+        if isinstance(found, Refusal):
+            return found
+        refusal = _refusal(found, user, secure=secure)
+        if refusal is not None:
+            return refusal
+        return script if found == program else replace(script, argv=(found, *script.argv[1:]))
+
+
+def insecure(path: str) -> Optional[str]:
+    """Why root must not run `path` with enable_script_security. None if only root can write to every part of the path.
+
+    Symbolic links are followed, and the directories that contain the links are checked too.
+    """
+    for whole in dict.fromkeys((os.path.abspath(path), os.path.realpath(path))):
+        parts = whole.split("/")
+        for end in range(1, len(parts) + 1):
+            element = "/".join(parts[:end]) or "/"
+            try:
+                found = os.lstat(element)
+            except OSError as error:
+                return f"{element}: {error.strerror}"
+            if stat.S_ISLNK(found.st_mode):
+                continue  # its directory was already checked, and its target is part of the real path
+            if found.st_uid != 0:
+                return f"{element} belongs to user {found.st_uid}"
+            sticky = stat.S_ISDIR(found.st_mode) and found.st_mode & stat.S_ISVTX
+            if found.st_mode & stat.S_IWOTH and not sticky:
+                return f"everybody may write {element}"
+            if found.st_mode & stat.S_IWGRP and found.st_gid != 0 and not sticky:
+                return f"group {found.st_gid} may write {element}"
+    return None
+
+
+def _owner(owner: Optional[UserGroup], *, secure: bool) -> _User:
+    """The user for a script without one. Raises KeyError with the reason if there is none."""
+    if owner is not None:
+        return _user(owner.user, owner.group)
+    try:
+        return _user(DEFAULT_USER, None)
+    except KeyError:
+        if secure:
+            message = f"enable_script_security forbids root, and there is neither script_user nor a user {DEFAULT_USER}"
+            raise KeyError(message) from None
+        return _User("root", 0, 0)
+
+
+def _user(name: str, group: Optional[str]) -> _User:
+    """The user with this name and group. Raises KeyError with the reason if one of them does not exist."""
+    try:
+        entry = pwd.getpwuid(int(name)) if name.isdigit() else pwd.getpwnam(name)
+    except (KeyError, OverflowError):
+        raise KeyError(f"there is no user {name}") from None
+    group = (group or "").lstrip(":")
+    try:
+        gid = int(group) if group.isdigit() else grp.getgrnam(group).gr_gid if group else entry.pw_gid
+    except KeyError:
+        raise KeyError(f"there is no group {group}") from None
+    return _User(name, entry.pw_uid, gid)
+
+
+def _on_path(program: str, user: _User) -> Union[str, Refusal]:
+    """The path of a command without a slash, for this user."""
+    there = ""
+    for folder in (os.environ.get("PATH") or os.confstr("CS_PATH") or "").split(":"):
+        path = os.path.join("/", folder, program)
+        if os.path.isfile(path):
+            if _may_run(path, user):
+                return path
+            there = there or path
+    if there:
+        return Refusal(f"user {user.name} may not run {there}")
+    return Refusal(f"{program} is not on PATH", missing=True)
+
+
+def _refusal(path: str, user: _User, *, secure: bool) -> Optional[Refusal]:
+    try:
+        found = os.stat(path)
+    except FileNotFoundError:
+        return Refusal(f"{path} does not exist", missing=True)
+    except OSError as error:
+        return Refusal(f"{path}: {error.strerror}")
+    if not stat.S_ISREG(found.st_mode):
+        return Refusal(f"{path} is no file")
+    if not _may_run(path, user):
+        return Refusal(f"user {user.name} may not run {path}")
+    as_root = not user.uid or not user.gid or (found.st_mode & stat.S_ISUID and not found.st_uid)
+    unsafe = insecure(path) if secure and as_root else None
+    return Refusal(f"enable_script_security: {unsafe}") if unsafe else _no_program(path)
+
+
+def _may_run(path: str, user: _User) -> bool:
+    """Whether this user may run the file, by the modes of the file and its directories, without supplementary
+    groups."""
+    real = os.path.realpath(path)
+    folders = [real[:end] or "/" for end, letter in enumerate(real) if letter == "/"]
+    return _may_use(real, user, everybody=True) and all(_may_use(folder, user) for folder in folders)
+
+
+def _may_use(path: str, user: _User, *, everybody: bool = False) -> bool:
+    """Whether the user has the x permission. everybody: root needs an x bit too."""
+    try:
+        found = os.stat(path)
+    except OSError:
+        return False
+    if user.uid == 0:
+        return not everybody or bool(found.st_mode & 0o111)
+    shift = 6 if found.st_uid == user.uid else 3 if found.st_gid == user.gid else 0
+    return bool(found.st_mode >> shift & 1) or _has_acl(path)
+
+
+def _has_acl(path: str) -> bool:
+    """Whether the file has an access control list. The decision is then left to the kernel."""
+    try:
+        return "system.posix_acl_access" in os.listxattr(path)
+    except OSError:
+        return False
+
+
+def _no_program(path: str) -> Optional[Refusal]:
+    """Why the kernel cannot start the file: it is a text without a #! line, or its #! line names a missing program."""
+    try:
+        with open(path, "rb") as file:
+            beginning = file.read(_BEGINNING)
+    except OSError:
+        return None
+    if beginning[:2] == b"#!":
+        words = beginning[2:].split(b"\n")[0].split()
+        if words and not os.path.exists(words[0]):
+            return Refusal(f"{path} asks for {os.fsdecode(words[0])}, which does not exist")
+        return None
+    return None if b"\0" in beginning else Refusal(f"{path} has no #! line")

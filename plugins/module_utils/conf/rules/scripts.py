@@ -1,0 +1,59 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Rules for scripts that the target host does not run, and for missing programs."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Optional
+
+from .. import model
+from ..model import effective
+from .global_defs import scripts
+from .machine import Machine, Refusal
+
+if TYPE_CHECKING:
+    from .context import RuleContext
+
+
+def scripts_run_here(context: RuleContext) -> None:
+    """Report scripts that are not run. Each reason is reported once, because a missing user can concern many
+    scripts."""
+    if not isinstance(context.exists, Machine):
+        return
+    glob = effective.global_defs(context.document)
+    told: set[Refusal] = set()
+    for block, word, script in scripts(context.document):
+        if script is None or not script.argv or (script.argv[0].startswith("/") and not context.exists(script.argv[0])):
+            continue  # scripts_are_there reports missing files
+        found = context.exists.runs(script, owner(glob, block), secure=bool(glob.enable_script_security))
+        if not isinstance(found, Refusal) or found in told:
+            continue
+        told.add(found)
+        code = "missing-script" if found.missing else "unusable-script"
+        context.warning(code, f"{script.argv[0]} is not run: {found.reason}", block, word)
+    lacks = context.exists.lacks(glob.script_user)
+    if lacks and lacks not in {one.reason for one in told}:
+        message = f"script_user: {lacks}: no script runs that names no other"
+        context.warning("unusable-script", message, glob, "script_user")
+
+
+def packets_can_be_dropped(context: RuleContext) -> None:
+    """Without nft, instances that must drop packets to their addresses stay in FAULT."""
+    dropping = [each for each in context.document.vrrp_instances if not effective.accept(context.document, each)]
+    if not dropping or not isinstance(context.exists, Machine) or context.exists.has("nft"):
+        return
+    for block in dropping:
+        message = f"{block.name} would stay in FAULT: packets to its addresses are dropped by nft, which is not here"
+        context.warning("no-packet-filter", message, block, help_text="install nftables, or write accept")
+
+
+def owner(glob: model.GlobalDefs, block: Any) -> Optional[model.UserGroup]:
+    """The user for a script of this block without a user of its own."""
+    if isinstance(block, (model.VrrpScript, model.MiscCheck)) and block.user is not None:
+        return block.user
+    return glob.script_user
+
+
+RULES = (scripts_run_here, packets_can_be_dropped)

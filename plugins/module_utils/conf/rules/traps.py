@@ -1,0 +1,173 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Rules for settings that users often misunderstand."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from .. import model
+from ..model import effective
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .context import RuleContext
+
+_HASHING = ("sh", "mh")
+_FINE_WEIGHT = 10
+"""From this weight on, a load agent can change it in steps of 10 percent or less."""
+
+
+def weighted(document: model.Document, instance: model.VrrpInstance) -> Iterator[tuple[str, int, str, int]]:
+    """(attribute, position, name, weight) of each tracked object whose failure changes the priority of the instance."""
+    own = {
+        "track_script": {one.name: one.weight.weight for one in document.vrrp_scripts if one.weight},
+        "track_process": {one.name: one.weight.weight for one in document.vrrp_track_processes if one.weight},
+        "track_bfd": {one.name: one.weight.weight for one in document.bfd_instances if one.weight},
+        "track_interface": {},
+    }
+    groups = [group for group in document.vrrp_sync_groups if instance.name in (group.group or ())]
+    if any(not group.sync_group_tracking_weight for group in groups):
+        return
+    for attribute, weights in own.items():
+        for position, track in enumerate(getattr(instance, attribute)):
+            weight = track.weight if track.weight is not None else weights.get(track.name, 0)
+            if weight:
+                yield attribute, position, track.name, weight
+
+
+def nopreempt_keeps_a_broken_master(context: RuleContext) -> None:
+    """A weight reduces the priority of a faulty master, but a backup with nopreempt does not take over from it."""
+    for instance in context.document.vrrp_instances:
+        if not effective.nopreempt(instance):
+            continue
+        for attribute, position, name, _weight in weighted(context.document, instance):
+            message = f"when {name} fails, this director keeps the addresses: with nopreempt nobody takes over from it"
+            help_text = "weight 0: then the instance goes to FAULT, and a backup takes over"
+            context.warning(
+                "nopreempt-weight", message, instance, attribute, help_text=help_text, item=position, word=0
+            )
+            break
+
+
+def own_interface_is_tracked_anyway(context: RuleContext) -> None:
+    """The instance's own interface in track_interface is ignored, with dont_track_primary too."""
+    for instance in context.document.vrrp_instances:
+        for position, track in enumerate(instance.track_interface):
+            if track.name == instance.interface:
+                why = (
+                    "with dont_track_primary it is not tracked"
+                    if instance.dont_track_primary
+                    else "it is tracked anyway"
+                )
+                message = f"{track.name} is the instance's own interface and is ignored here: {why}"
+                context.warning("duplicate-track", message, instance, "track_interface", item=position, word=0)
+
+
+def routes_can_be_watched(context: RuleContext) -> None:
+    """keepalived watches only routes with an interface of their own, not that of a nexthop, and with its protocol."""
+    blocks: list[tuple[Any, str]] = [(instance, "virtual_routes") for instance in context.document.vrrp_instances]
+    for block, attribute in (*blocks, (context.document, "static_routes")):
+        for position, route in enumerate(getattr(block, attribute)):
+            if route.no_track:
+                continue
+            if route.protocol not in (None, "18", "keepalived"):
+                message = f"keepalived gives the route to {route.to} its own protocol, not {route.protocol}"
+                help_text = "write no_track, or no protocol"
+                context.warning("useless-option", message, block, attribute, help_text=help_text, item=position)
+            if not route.dev and route.type not in ("blackhole", "unreachable", "prohibit", "throw"):
+                why = "has nexthops" if route.nexthops else "names no interface"
+                message = f"the route to {route.to} {why}: keepalived does not watch it"
+                help_text = f"write {'' if route.nexthops else 'dev INTERFACE, or '}no_track if that is meant"
+                context.warning("unwatched-route", message, block, attribute, help_text=help_text, item=position)
+
+
+def pace_of_an_interface_is_set_once(context: RuleContext) -> None:
+    """If an interface is in two garp_groups, the first one applies."""
+    seen: set[str] = set()
+    for group in context.document.garp_groups:
+        for attribute, names in (("interface", (group.interface,)), ("interfaces", group.interfaces or ())):
+            for position, name in enumerate(names):
+                if name in seen:
+                    message = f"{name} is in another garp_group already: it is ignored here"
+                    context.warning("two-garp-groups", message, group, attribute, item=position)
+                if name:
+                    seen.add(name)
+
+
+def addresses_of_mail_are_some(context: RuleContext) -> None:
+    """notification_email must not be empty."""
+    glob = context.document.global_defs
+    if glob is not None and glob.notification_email == ():
+        context.warning("empty-value", "notification_email names nobody", glob, "notification_email", word=0)
+
+
+def hashed_clients_find_a_server(context: RuleContext) -> None:
+    """sh and mh select a client's server even if that has the weight 0. Without the fallback flag, the client is
+    refused."""
+    for server in context.document.virtual_servers:
+        if server.lvs_sched not in _HASHING:
+            continue
+        if not (server.sh_fallback if server.lvs_sched == "sh" else server.mh_fallback):
+            _refused(context, server)
+        for real in server.real_servers:
+            for check in real.checks:
+                if isinstance(check, model.MiscCheck) and check.misc_dynamic:
+                    message = f"each change of a weight moves clients to other servers under {server.lvs_sched}"
+                    context.warning("hash-weight", message, check, "misc_dynamic", word=0)
+                    return
+
+
+def _refused(context: RuleContext, server: model.VirtualServer) -> None:
+    flag = f"{server.lvs_sched}-fallback"
+    for real in server.real_servers:
+        empty = effective.weight(server, real) == 0
+        if empty or (real.checks and effective.inhibit_on_failure(server, real)):
+            when = "has weight 0" if empty else "fails and stays with weight 0"
+            message = f"clients that {server.lvs_sched} gives to {real.address} are refused while it {when}"
+            context.warning("hash-without-fallback", message, real, help_text=f"write {flag} behind lvs_sched")
+            return
+
+
+def agents_move_weights_that_can_move(context: RuleContext) -> None:
+    """A load agent must not change the weights of a hash scheduler, and it cannot reduce a weight of 1."""
+    for server in context.document.virtual_servers:
+        asked = [real for real in server.real_servers if real.agent_check or server.agent_check]
+        block = server if server.agent_check or not asked else asked[0]
+        if not asked:
+            continue
+        if server.lvs_sched in (*_HASHING, "dh"):
+            message = f"under {server.lvs_sched} each change of a weight moves clients to other servers"
+            context.error("agent-hash", message, block, "agent_check", help_text="lvs_sched wlc, or no agent_check")
+        elif any(0 < effective.weight(server, real) < _FINE_WEIGHT for real in asked):
+            message = f"a weight below {_FINE_WEIGHT} moves by large steps or not at all"
+            help_text = "give all real servers of this virtual server weights of 100 or so"
+            context.warning("agent-weight", message, block, "agent_check", help_text=help_text)
+
+
+def clients_of_udp_can_leave(context: RuleContext) -> None:
+    """A UDP client that keeps its port continues to use a removed server, unless a sysctl prevents that."""
+    ask: Any = getattr(context.exists, "setting", None)
+    if ask is None or ask("net/ipv4/vs/expire_nodest_conn") != "0":
+        return
+    for server in context.document.virtual_servers:
+        if effective.protocol(server) == "UDP" and not server.ops and len(server.real_servers) > 1:
+            message = "clients that keep their port stay with a server that is gone, as long as they send"
+            help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops"
+            context.warning("udp-clients-stay", message, server, help_text=help_text)
+            return
+
+
+RULES = (
+    nopreempt_keeps_a_broken_master,
+    own_interface_is_tracked_anyway,
+    routes_can_be_watched,
+    pace_of_an_interface_is_set_once,
+    addresses_of_mail_are_some,
+    hashed_clients_find_a_server,
+    agents_move_weights_that_can_move,
+    clients_of_udp_can_leave,
+)

@@ -1,0 +1,75 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Rules for weights of tracked objects: whether they count, and whether they are large enough for a takeover."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from ..model import effective
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .. import model
+    from .context import RuleContext
+
+_DEFAULT_PRIORITY = 100
+_OWNER = 255
+_TRACKED = (
+    ("track_interface", "", 0),
+    ("track_script", "vrrp_scripts", 0),
+    ("track_file", "track_files", 1),
+    ("track_process", "vrrp_track_processes", 0),
+    ("track_bfd", "bfd_instances", 0),
+)
+"""Keyword, the blocks that it names, and their default weight."""
+
+
+def weights_count(context: RuleContext) -> None:
+    """Report weights that have no effect, or are too small for a takeover by a backup with the default priority."""
+    document = context.document
+    declared = {
+        blocks: {one.name: one.weight for one in getattr(document, blocks)}
+        for _word, blocks, _weight in _TRACKED
+        if blocks
+    }
+    grouped = {name: group for group in document.vrrp_sync_groups for name in group.group or () if not _weighted(group)}
+    for instance in document.vrrp_instances:
+        priority = effective.priority(instance)
+        for attribute, position, weight in _weights(instance, declared):
+            at: dict[str, Any] = {"item": position, "word": 0}
+            if instance.name in grouped:
+                message = f"the weight is ignored: {instance.name} is in sync group {grouped[instance.name].name}"
+                help_text = "sync_group_tracking_weight in the group makes it count"
+                context.warning("weight-in-group", message, instance, attribute, help_text=help_text, **at)
+            elif priority == _OWNER:
+                message = "the weight is ignored: with priority 255 the instance owns the addresses"
+                context.warning("weight-of-owner", message, instance, attribute, help_text="write a priority", **at)
+            elif (
+                attribute == "track_script"
+                and instance.state == "MASTER"
+                and priority - _DEFAULT_PRIORITY >= abs(weight)
+            ):
+                message = f"a weight of {weight} leaves a backup of priority {_DEFAULT_PRIORITY} below this one"
+                help_text = f"a weight above {priority - _DEFAULT_PRIORITY} in amount would let it take over"
+                context.warning("weight-too-small", message, instance, attribute, help_text=help_text, **at)
+
+
+def _weights(instance: model.VrrpInstance, declared: dict[str, dict[str, Any]]) -> Iterator[tuple[str, int, int]]:
+    """(keyword, position, weight) of what an instance tracks with a weight."""
+    for attribute, blocks, otherwise in _TRACKED:
+        for position, track in enumerate(getattr(instance, attribute)):
+            own = declared[blocks].get(track.name) if blocks else None
+            weight = track.weight if track.weight is not None else own.weight if own is not None else otherwise
+            if weight:
+                yield attribute, position, weight
+
+
+def _weighted(group: model.VrrpSyncGroup) -> bool:
+    return bool(group.sync_group_tracking_weight)
+
+
+RULES = (weights_count,)

@@ -1,0 +1,137 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Saves the state from before the first change by this collection, so that `state: absent` can restore it.
+
+That state consists of files, and of whether keepalived was enabled and running. It stays in FOLDER until it is
+restored.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import stat
+import urllib.parse
+from typing import TYPE_CHECKING, Any, Dict, NamedTuple, Optional
+
+from . import file_io
+
+if TYPE_CHECKING:
+    from ..engine.commands import Unit
+
+FOLDER = "/var/lib/lvs-cluster/before"
+KEEPALIVED = "keepalived.service"
+
+
+class File(NamedTuple):
+    """A saved file. content: its bytes as latin-1 text, or None if there was no file. folder: whether its directory
+    existed. link: the target, if it was a symbolic link."""
+
+    content: Optional[str]
+    folder: bool
+    mode: int = 0
+    uid: int = 0
+    gid: int = 0
+    link: Optional[str] = None
+
+    @property
+    def data(self) -> Optional[bytes]:
+        """The content as bytes."""
+        return None if self.content is None else self.content.encode("latin-1")
+
+
+def look(path: str) -> File:
+    """The current state of a file."""
+    data, folder = file_io.content(path), os.path.isdir(os.path.dirname(path))
+    content = None if data is None else data.decode("latin-1")
+    if not os.path.lexists(path):
+        return File(None, folder)
+    found, link = os.lstat(path), os.readlink(path) if os.path.islink(path) else None
+    return File(content, folder, stat.S_IMODE(found.st_mode), found.st_uid, found.st_gid, link)
+
+
+def file(path: str) -> Optional[File]:
+    """The saved state of a file. None if this collection never changed it."""
+    found = _read(path)
+    return None if found is None else File(**found)
+
+
+def remember(path: str, was: File) -> bool:
+    """Save the state of a file, unless an earlier one is already saved. Returns whether it was saved."""
+    return _save(path, was._asdict())
+
+
+def put_back(path: str) -> None:
+    """Restore the file with its exact content, mode and owner, and delete the saved state."""
+    was = file(path)
+    if was is None:
+        return
+    folder = os.path.dirname(path)
+    if was.link is not None:
+        os.makedirs(folder, exist_ok=True)
+        if os.path.lexists(path):
+            os.unlink(path)
+        os.symlink(was.link, path)
+    elif was.data is None:
+        if os.path.lexists(path):
+            os.unlink(path)
+        if not was.folder and os.path.isdir(folder) and not os.listdir(folder):
+            os.rmdir(folder)
+    else:
+        staged = file_io.stage(path, was.data)
+        os.chown(staged, was.uid, was.gid)
+        os.chmod(staged, was.mode)
+        os.replace(staged, path)
+    forget(path)
+
+
+class Service(NamedTuple):
+    """Whether keepalived was enabled, and whether it was running."""
+
+    enabled: bool
+    ran: bool
+
+    @classmethod
+    def of(cls, unit: Unit) -> Service:
+        """The state of keepalived's unit in systemd."""
+        return cls(unit.enabled == "enabled", unit.runs)
+
+
+def service() -> Optional[Service]:
+    """The saved state of keepalived. None if this collection has never changed a service."""
+    found = _read(KEEPALIVED)
+    return None if found is None else Service(**found)
+
+
+def remember_service(was: Service) -> bool:
+    """Save the state of keepalived, unless an earlier one is already saved. Returns whether it was saved."""
+    return _save(KEEPALIVED, was._asdict())
+
+
+def forget(name: str) -> None:
+    """Delete a saved state. name: the path of a file, or KEEPALIVED."""
+    os.unlink(_place(name))
+    for folder in (FOLDER, os.path.dirname(FOLDER)):
+        if not os.listdir(folder):
+            os.rmdir(folder)
+
+
+def _place(name: str) -> str:
+    return f"{FOLDER}/{urllib.parse.quote(name, safe='')}.json"
+
+
+def _read(name: str) -> Optional[Dict[str, Any]]:
+    data = file_io.content(_place(name))
+    return None if data is None else dict(json.loads(data))
+
+
+def _save(name: str, words: Dict[str, Any]) -> bool:
+    place = _place(name)
+    if os.path.exists(place):
+        return False
+    os.makedirs(FOLDER, mode=0o700, exist_ok=True)
+    staged = file_io.stage(place, json.dumps(words).encode())
+    os.chmod(staged, 0o600)
+    os.replace(staged, place)
+    return True

@@ -1,0 +1,68 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tests a new keepalived.conf on the director before it is used, with this collection's checks and with keepalived."""
+
+from __future__ import annotations
+
+from typing import Callable, List, Sequence, Tuple
+
+from ..text import from_octets
+from . import file_io, output
+
+RUNS_ANYHOW = 5  # keepalived's exit status for "errors, but it will run"
+Run = Callable[[List[str]], Tuple[int, str, str]]
+"""Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
+
+
+def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> Tuple[List[str], List[str]]:
+    """(errors, warnings) about the temporary file `staged`, which has the content `text` and will replace `path`.
+
+    Secrets are masked.
+    """
+    # This import takes time. Most runs change nothing and do not need it.
+    from ..conf.files_io import read_file  # noqa: PLC0415
+
+    # Unlike on the controller, it can be checked here whether the scripts exist.
+    findings = read_file(staged).findings
+    shown = [(finding.level, finding.code, finding.render().replace(staged, path)) for finding in findings]
+    errors = [line for level, _code, line in shown if level == "error"]
+    warnings = [
+        line for _level, code, line in shown if code in ("missing-script", "unusable-script", "no-packet-filter")
+    ]
+    if engine == "keepalived" and not errors:
+        refused, odd = _keepalived(run, staged, path)
+        errors += refused
+        warnings += odd
+    return [output.masked_as_in(line, text) for line in errors], [output.masked_as_in(line, text) for line in warnings]
+
+
+def scripts_refused(path: str, scripts: Sequence[str]) -> List[str]:
+    """The reasons why this host would not run some of these scripts for the file `path`, for example its
+    script_user."""
+    from ..conf.files_io import read_file  # noqa: PLC0415
+
+    found = (one for one in read_file(path).findings if one.code == "unusable-script")
+    return [one.message for one in found if one.message.split(" ", 1)[0] in scripts]
+
+
+def _keepalived(run: Run, staged: str, path: str) -> Tuple[List[str], List[str]]:
+    program = file_io.keepalived()
+    if program is None:
+        return ["keepalived is not installed on this host"], []
+    status, out, error = run(file_io.config_test(program, staged))
+    said = f"{out}{error}".replace(staged, path).strip()
+    if status == RUNS_ANYHOW:
+        return [], [f"{program} --config-test: {said}"]
+    if status < 0 and not said:
+        # keepalived 2.2.7 in Debian crashes here if a script runs as another user. 2.2.8 fixes that.
+        return [], [f"{program} --config-test ended by signal {-status} and said nothing; the file is taken untested"]
+    return ([f"{program} --config-test: exit {status}: {said}"], []) if status else ([], [])
+
+
+def without_secrets(message: str, path: str = file_io.PATH) -> str:
+    """The message with the secrets of the file masked, because it may quote the file."""
+    try:
+        return output.masked_as_in(message, from_octets(file_io.content(path) or b""))
+    except OSError:
+        return message

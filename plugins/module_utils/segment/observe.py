@@ -1,0 +1,184 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Observes the network segment from one host for some seconds.
+
+It records which hosts answer for the virtual addresses, which VRRP adverts this host sends and receives, and its own
+settings. watch.py compares the results of several hosts and finds the faults.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+from typing import Any, Callable, Dict, List, Sequence, Tuple
+
+from . import socket_io
+from .listener import SegmentListener
+from .loop import READ, Loop
+
+Runner = Callable[[List[str]], Tuple[int, str, str]]
+"""Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
+SYSCTLS = ("arp_ignore", "arp_announce", "rp_filter")
+PROTOCOL = 76
+"""The protocol number of the routes that the agent writes with announce_table."""
+
+
+class ObserveError(Exception):
+    """The host cannot observe the segment. The message says why."""
+
+
+def observe(
+    run: Runner, interface: str, addresses: Sequence[str], seconds: float, ask: float, route_to: str = ""
+) -> Dict[str, Any]:
+    """Listen on `interface` for `seconds`, and ask for each address every `ask` seconds (0: never). Raises
+    ObserveError.
+
+    Returns a document for JSON. `mac`: the interface's MAC address. `addresses`: the addresses that this host had
+    during the whole time, as [address, interface]. `sightings`: the frames in which other hosts used an address
+    (`span`: seconds from the first to the last). `adverts`: the VRRP adverts on the interface. `heard`: the adverts
+    that passed this host's firewall. `sysctl`: values by name. `route`: the route to `route_to`, or None if that is
+    empty. `routed` and `announced`: see `announcements`.
+    """
+    sightings: Dict[Tuple[str, str, str], List[float]] = {}  # when
+    adverts: Dict[Tuple[int, int, str, bool], Dict[str, Any]] = {}
+
+    def log(kind: str, t: float, **seen: Any) -> None:
+        if kind == "arp":
+            sightings.setdefault((seen["ip"], seen["mac"], seen["how"]), []).append(t)
+        elif kind == "adv":
+            row = adverts.setdefault((seen["vrid"], seen["v"], seen["src"], seen.get("out", False)), {"count": 0})
+            row.update(seen, count=row["count"] + 1)
+
+    loop = Loop(lambda _late: None)
+    try:
+        wire = SegmentListener(loop, interface, addresses, ask, log)
+        stack = socket_io.Stack(interface)
+    except OSError as error:
+        raise ObserveError(f"{interface}: {error.strerror}") from error
+    heard = _listen(loop, stack)
+    before = own_addresses(run)
+    loop.at(socket_io.now() + seconds, lambda _now: loop.stop("done"))
+    loop.run()
+    mac = wire.segment.mac
+    wire.close()
+    stack.close()
+    return {
+        "interface": interface,
+        "mac": mac,
+        "seconds": seconds,
+        "asked": wire.asked,
+        # An address that was added or removed meanwhile is moving between directors, which is no fault.
+        "addresses": [row for row in own_addresses(run) if row in before],
+        **announcements(run),
+        "sightings": [
+            {"address": ip, "mac": seen_mac, "how": how, "count": len(times), "span": round(times[-1] - times[0], 3)}
+            for (ip, seen_mac, how), times in sorted(sightings.items())
+        ],
+        "adverts": [_advert(row) for _key, row in sorted(adverts.items())],
+        "heard": [{"vrid": vrid, "source": source, "count": count} for (vrid, source), count in sorted(heard.items())],
+        "sysctl": sysctls(interface),
+        "route": route(run, route_to) if route_to else None,
+    }
+
+
+def _listen(loop: Loop, stack: socket_io.Stack) -> Dict[Tuple[int, str], int]:
+    """Count the received adverts by VRID and source."""
+    heard: Dict[Tuple[int, str], int] = {}
+
+    def ready(sock: Any) -> None:
+        for _turn in range(64):
+            try:
+                advert = stack.receive(sock)
+            except OSError:
+                return
+            if advert:
+                key = (advert.vrid, advert.source)
+                heard[key] = heard.get(key, 0) + 1
+
+    for sock in stack.sockets:
+        loop.watch(sock.fileno(), READ, lambda _events, sock=sock: ready(sock))  # type: ignore[misc]
+    return heard
+
+
+def _advert(row: Dict[str, Any]) -> Dict[str, Any]:
+    return {
+        "vrid": row["vrid"],
+        "version": row["v"],
+        "source": row["src"],
+        "mac": row["mac"],
+        "priority": row["prio"],
+        "interval": row["int"],
+        "addresses": row["ips"],
+        "sent": row.get("out", False),
+        "count": row["count"],
+    }
+
+
+def own_addresses(run: Runner) -> List[List[str]]:
+    """All addresses of this host as [address, interface]."""
+    rows = _ip(run, "address", "show")
+    return [[entry["local"], row["ifname"]] for row in rows for entry in row.get("addr_info", ()) if "local" in entry]
+
+
+def announcements(run: Runner) -> Dict[str, List[str]]:
+    """`routed`: the addresses that a director behind routers accepts, by a local route and on no interface.
+    `announced`: those that it offers to the routers now."""
+    rows = _ip(run, "route", "show", "table", "all", "protocol", str(PROTOCOL))
+    return {
+        name: sorted({row["dst"] for row in rows if row.get("type") == kind})
+        for name, kind in (("routed", "local"), ("announced", "blackhole"))
+    }
+
+
+def sysctls(interface: str) -> Dict[str, int]:
+    """The effective values for the interface. The kernel uses the larger value of `all` and of the interface."""
+    values = {}
+    for name in SYSCTLS:
+        found = []
+        for place in ("all", interface):
+            try:
+                with open(f"/proc/sys/net/ipv4/conf/{place}/{name}", encoding="ascii") as file:
+                    found.append(int(file.read()))
+            except (OSError, ValueError):
+                pass
+        if found:
+            values[name] = max(found)
+    return values
+
+
+def route(run: Runner, address: str) -> Dict[str, str]:
+    """The route to `address`: {"via": gateway or "", "dev": interface}. Empty if there is none."""
+    rows = _ip(run, "route", "get", address)
+    return {"via": rows[0].get("gateway", ""), "dev": rows[0].get("dev", "")} if rows else {}
+
+
+def interface_to(run: Runner, near: Sequence[str]) -> str:
+    """The interface on the same segment as one of these addresses. Raises ObserveError.
+
+    The host reaches the address there without a router, or the interface is in the network of the address. The latter
+    is needed for a real server, which has the virtual address itself.
+    """
+    networks = [
+        (ipaddress.ip_interface(f"{entry['local']}/{entry['prefixlen']}").network, str(row["ifname"]))
+        for row in _ip(run, "address", "show")
+        for entry in row.get("addr_info", ())
+        if "local" in entry and row["ifname"] != "lo"
+    ]
+    for address in near:
+        way = route(run, address)
+        if way and not way["via"] and way["dev"] != "lo":
+            return way["dev"]
+        for network, name in networks:
+            if network.num_addresses > 1 and ipaddress.ip_address(address) in network:
+                return name
+    raise ObserveError(f"this host is on no segment with {', '.join(near)}: name the interface")
+
+
+def _ip(run: Runner, *words: str) -> List[Dict[str, Any]]:
+    status, output, _error = run(["ip", "-json", *words])
+    try:
+        rows = json.loads(output or "[]") if status == 0 else []
+    except ValueError as error:
+        raise ObserveError(f"ip -json {' '.join(words)}: {error}") from error
+    return [row for row in rows if isinstance(row, dict) and row]

@@ -1,0 +1,266 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes an inventory and group_vars for an existing cluster, from the settings found on its hosts; pure.
+
+A director is a host that has an IPVS table or the files of a tool that creates one. A real server is a host whose
+address is in such a table, or that has a virtual address on lo or on a tunnel. If keepalived or lvs-agent runs on the
+directors, their keepalived.conf is used unchanged. Otherwise the files of ldirectord, heartbeat and piranha are
+converted, and without such files the kernel's table.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import typing as t
+
+import yaml
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
+from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+
+View = t.Mapping[str, t.Any]
+KEEPALIVED = "/etc/keepalived/keepalived.conf"
+CONNECTION = (
+    "ansible_host", "ansible_port", "ansible_user", "ansible_connection", "ansible_python_interpreter",
+    "ansible_become", "ansible_ssh_args", "ansible_ssh_common_args",
+)  # fmt: skip
+"""The connection variables that are copied to the new inventory. Passwords are not copied."""
+_LOCAL = ("127.0.0.1", "::1")
+_AUTH = re.compile(r"^\s*(?:@\S+\s+)?(?:auth_pass|password|passwd|secret|key)\s", re.MULTILINE)
+
+
+class Adopted(t.NamedTuple):
+    """files: texts by their paths below the folder. findings: what the operator has to know or to do. tables: by
+    director, what the new description would change in the kernel's current IPVS table; empty if it changes nothing.
+    """
+
+    files: dict[str, str]
+    findings: list[str]
+    tables: dict[str, list[str]]
+    directors: list[str]
+    real_servers: list[str]
+
+
+class _Cluster(t.NamedTuple):
+    """The cluster as the directors' files describe it. documents: the configuration of each director. shared and own:
+    the variables for all hosts and for single hosts. servers and services: the addresses of real servers and of
+    services.
+    """
+
+    documents: dict[str, t.Any]
+    shared: str
+    own: dict[str, str]
+    servers: set[str]
+    services: set[str]
+
+
+def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[str, t.Any]]) -> Adopted:
+    """The inventory for these hosts. views: the results of cluster_host_info, by host.
+
+    Raises ValueError if none of the hosts is a director, or if the directors' files cannot be converted.
+    """
+    findings: list[str] = []
+    directors = [host for host, view in views.items() if view["table"].strip() or _has_configuration(view)]
+    if not directors:
+        raise ValueError("no host has an IPVS table or files of ldirectord, heartbeat, piranha or keepalived")
+    # The director that holds the addresses now comes first, so that it stays master.
+    floating = {address for host in views for address in _virtual(views[host])}
+    cluster = _from_keepalived(views, directors, findings) or _from_other_tools(views, directors, findings)
+    floating |= cluster.services | {
+        one.address
+        for document in cluster.documents.values()
+        for router in document.vrrp_instances
+        for one in (*router.virtual_ipaddress, *router.virtual_ipaddress_excluded)
+    }
+    directors.sort(
+        key=lambda host: not floating & {address for _link, address, _length in _host_addresses(views[host])}
+    )
+    own = {
+        host: [one for _link, one, _length in _host_addresses(view) if one not in floating]
+        for host, view in views.items()
+    }
+    real_servers = [
+        host
+        for host, view in views.items()
+        if cluster.servers & set(own[host]) or (host not in directors and _virtual(view))
+    ]
+    for host in real_servers:
+        findings += _real_server_findings(host, views[host], cluster.services)
+    unknown = sorted(cluster.servers - {address for each in own.values() for address in each})
+    if unknown:
+        findings.append(
+            f"no host of the inventory has {', '.join(unknown)}: these real servers are served and not prepared"
+        )
+    groups = {
+        name: {"hosts": {host: _host(variables(host), own[host], cluster.servers) for host in hosts}}
+        for name, hosts in (("directors", directors), ("real_servers", real_servers))
+    }
+    files = {
+        "inventory.yml": yaml.safe_dump({"all": {"children": _untagged(groups)}}, sort_keys=False, width=120),
+        "group_vars/all.yml": cluster.shared,
+        **{f"host_vars/{host}.yml": text for host, text in cluster.own.items()},
+    }
+    tables = {
+        host: _changes(cluster.documents[host], views[host]["table"]) for host in directors if host in cluster.documents
+    }
+    return Adopted(
+        {path: f"---\n{text}" for path, text in files.items() if text}, findings, tables, directors, real_servers
+    )
+
+
+def _changes(document: t.Any, table: str) -> list[str]:
+    """What the agent would change in this IPVS table. Empty for a director without a table, such as ldirectord's
+    backup."""
+    if not table.strip():
+        return []
+    preview = bridge.agent("plan.table_diff")
+    have = bridge.agent("ipvs.restore").read(table)
+    return list(preview.changes(document, have, preview.Running()))
+
+
+def _has_configuration(view: View) -> bool:
+    """Whether the host has files that define services. A keepalived.conf that no running engine uses does not count."""
+    return any(path != KEEPALIVED or {"keepalived", "lvs-agent"} & set(view["running"]) for path in view["files"])
+
+
+def _virtual(view: View) -> list[str]:
+    """The virtual addresses of a real server: those on lo and on tunnels."""
+    return [address for link, address, _length in view["addresses"] if link in LINKS and address not in _LOCAL]
+
+
+def _host_addresses(view: View) -> list[tuple[str, str, int]]:
+    return [
+        (link, address, length)
+        for link, address, length in view["addresses"]
+        if link not in LINKS and not address.lower().startswith("fe80:")
+    ]
+
+
+def _host(known: t.Mapping[str, t.Any], own: list[str], servers: set[str]) -> dict[str, t.Any]:
+    """The inventory variables of one host: its connection variables, and lvs_address."""
+    found = {name: _plain(known[name]) for name in CONNECTION if known.get(name) not in (None, "")}
+    named = [address for address in own if address in servers] or own[:1]
+    return {**found, "lvs_address": named} if named else found
+
+
+def _plain(value: t.Any) -> t.Any:
+    return value if isinstance(value, (bool, int)) else str(value)
+
+
+def _from_keepalived(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster | None:
+    """The cluster of directors that run keepalived or lvs-agent. Each director keeps its own file, byte for byte."""
+    texts = {
+        host: views[host]["files"][KEEPALIVED]
+        for host in directors
+        if KEEPALIVED in views[host]["files"] and {"keepalived", "lvs-agent"} & set(views[host]["running"])
+    }
+    if not texts:
+        return None
+    servers: set[str] = set()
+    services: set[str] = set()
+    documents = {host: read(text, f"{host}:{KEEPALIVED}").served for host, text in texts.items()}
+    for host, text in texts.items():
+        for block in documents[host].virtual_servers:
+            servers |= {server.address for server in block.real_servers}
+            services |= {block.address} if block.address else set()
+        if _AUTH.search(text):
+            findings.append(f"host_vars/{host}.yml has passwords of its keepalived.conf: ansible-vault encrypt it")
+        if "ldirectord" in views[host]["running"]:
+            findings.append(
+                f"{host}: ldirectord runs beside keepalived: lvs-agent convert has its services for the file"
+            )
+    left = [host for host in directors if host not in texts]
+    if left:
+        findings.append(f"{', '.join(left)}: no keepalived runs there, while it does on others: say what it is to run")
+    engine = "agent" if all("lvs-agent" in views[host]["running"] for host in texts) else "keepalived"
+    own = {host: f"director_config: {_unsafe(text)}" for host, text in texts.items()}
+    return _Cluster(documents, f"director_engine: {engine}\n", own, servers, services)
+
+
+def _unsafe(text: str) -> str:
+    """The text as a YAML value that Ansible does not template."""
+    if re.search(r"[^\n\t\x20-\x7e\u00a0-\ud7ff]", text) or not text.endswith("\n") or text.endswith("\n\n"):
+        return f"!unsafe {json.dumps(text)}\n"
+    return "!unsafe |2\n" + "".join(line if line == "\n" else f"  {line}" for line in text.splitlines(keepends=True))
+
+
+def _from_other_tools(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster:
+    """The cluster of directors that have files of other tools, or only an IPVS table."""
+    conversion = bridge.agent("convert.conversion")
+    sources = {
+        host: {path: text for path, text in views[host]["files"].items() if path != KEEPALIVED} for host in directors
+    }
+    first = next((host for host in directors if sources[host]), directors[0])
+    for host in directors:
+        findings += [
+            f"{path} is not the same on {first} and {host}: that of {first} is taken"
+            for path in sorted({*sources[host], *sources[first]})
+            if sources[host] and sources[host].get(path) != sources[first].get(path)
+        ]
+    files = list(sources[first].items()) or [("ipvsadm -S -n", views[first]["table"])]
+    found = conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]["names"]))
+    if found.description is None:
+        raise ValueError("\n".join(finding.render() for finding in found.findings if finding.level == "error"))
+    findings += [
+        f"{one.file}:{one.line}: {one.message}" + (f" ({one.help})" if one.help else "")
+        for one in found.findings
+        if one.level == "warning"
+    ]
+    hosts = {}
+    for host in directors:
+        node = views[host]["node"].lower()
+        hosts.update(dict.fromkeys((node, node.partition(".")[0]), host))
+        hosts.update({address: host for _link, address, _length in _host_addresses(views[host])})
+    for router in found.description.get("vrrp_instances", ()):
+        strangers = [name for name in router.get("directors", ()) if name not in hosts]
+        if strangers:
+            findings.append(f"the inventory has no host {', '.join(strangers)}, which the old files name as director")
+        if "directors" in router:
+            router["directors"] = [hosts[name] for name in router["directors"] if name in hosts]
+    servers = found.description.get("virtual_servers", ())
+    services = {one["address"] for one in servers if "address" in one}
+    if services and not found.description.get("vrrp_instances"):
+        findings.append(f"nothing moves {', '.join(sorted(services))} to another director: vrrp_instances would")
+    text = found.yaml()
+    findings += [f"{name} has to be set, in a vault" for name in re.findall(r"\{\{ (lvs_check_secret_\d+) \}\}", text)]
+    documents = dict.fromkeys(directors, found.first.document)
+    return _Cluster(documents, text, {}, {each["address"] for one in servers for each in one["real_servers"]}, services)
+
+
+def _names(known: View) -> t.Any:
+    """The host and port names of the files, resolved as on the director."""
+    names = bridge.agent("convert.names")
+
+    def host(name: str, family: int) -> str | None:
+        return next((one for one in known["hosts"].get(name, ()) if (":" in one) is (family == 6)), None)
+
+    return names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol))
+
+
+def _real_server_findings(host: str, view: View, services: set[str]) -> t.Iterator[str]:
+    """What the operator has to do on a real server."""
+    held = _virtual(view)
+    for line in view["boot"]:
+        yield (
+            f"{host}: {line['path']}:{line['line']} has {line['address']}, which is on {_link(view, line['address'])}:"
+            " take it out after the first play, whose own unit sets the address at boot"
+        )
+    stale = [address for address in held if address not in services]
+    if stale:
+        yield f"{host}: {', '.join(stale)} on {_link(view, stale[0])} is of no service: it is left alone"
+    ignores = [
+        int(value) for name, value in view["sysctls"].items() if name.endswith(".arp_ignore") and value.isdigit()
+    ]
+    if any("." in address and _link(view, address) == "lo" for address in held) and not max(ignores, default=0):
+        yield f"{host}: arp_ignore is 0, so it answers for the virtual address: the first play mends that"
+
+
+def _link(view: View, address: str) -> str:
+    return next((link for link, held, _length in view["addresses"] if held == address), "")
+
+
+def _untagged(value: t.Any) -> t.Any:
+    """The value with Python's own types. Names and numbers from a YAML inventory are subclasses that PyYAML refuses."""
+    return json.loads(json.dumps(value))

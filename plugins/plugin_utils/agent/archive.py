@@ -1,0 +1,121 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds lvs-agent as one archive on the controller. The same sources always give the same bytes.
+
+The archive contains agent/lvs_agent of this collection, the configuration language that it shares with the modules
+(plugins/module_utils/conf), further shared files (SHARED), and the libraries from the wheels next to the agent
+(WHEELS), which are those of PyPI. File dates and modes are fixed and nothing is compressed, so every controller with
+the same release of this collection builds the same archive, whatever else is installed there. Python runs the archive
+as a file (`python3 FILE`) or unpacked (`python3 DIR`, or sooner `python3 DIR/start.py`).
+"""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import pathlib
+import typing as t
+import zipfile
+
+ROOT = pathlib.Path(__file__).absolute().parents[3]
+LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
+SHARED = ("text.py",) + tuple(
+    f"segment/{name}.py"
+    for name in ("findings", "frames", "listener", "local_findings", "loop", "observe", "socket_io")
+)
+"""Shared files besides the configuration language: the handling of text, and the observation of the network segment."""
+WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl")
+_UNUSED = ("fixtures/", "tests/", "io/")
+"""Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""
+_DATE = (1980, 1, 1, 0, 0, 0)
+_MAIN = b"""\
+import os
+import sys
+
+# `current` may point at another version later, and modules may be imported later.
+sys.path[0] = os.path.realpath(sys.path[0])
+from lvs_agent.__main__ import main
+
+sys.exit(main())
+"""
+_START = b"""\
+import os
+import sys
+
+# Python starts a file sooner than a folder, but with -I it does not search the file's folder.
+sys.path.insert(0, os.path.realpath(os.path.dirname(__file__)))
+from lvs_agent.__main__ import main
+
+sys.exit(main())
+"""
+
+
+class ArchiveError(Exception):
+    """The archive cannot be built on this controller. The message says what is missing and how to fix it."""
+
+
+class Archive(t.NamedTuple):
+    """The archive's bytes, and the digest (16 hexadecimal digits of their SHA-256) that names the version."""
+
+    data: bytes
+    digest: str
+
+
+def build(root: pathlib.Path = ROOT) -> Archive:
+    """The archive of the collection whose top is `root`; raises ArchiveError."""
+    files = {"__main__.py": _MAIN, "start.py": _START}
+    files.update(_tree(root / "agent" / "lvs_agent", "lvs_agent"))
+    files.update(_tree(root / "plugins" / "module_utils" / "conf", f"{LANGUAGE}/conf"))
+    for shared in SHARED:
+        files[f"{LANGUAGE}/{shared}"] = (root / "plugins" / "module_utils" / shared).read_bytes()
+    for folder in {folder for name in ("conf/parse.py", *SHARED) for folder in _parents(f"{LANGUAGE}/{name}")}:
+        files.setdefault(f"{folder}/__init__.py", b"")
+    for wheel in WHEELS:
+        files.update(_library(root / "agent" / wheel))
+    data = _zip(files)
+    return Archive(data, hashlib.sha256(data).hexdigest()[:16])
+
+
+def _tree(folder: pathlib.Path, name: str) -> dict[str, bytes]:
+    if not folder.is_dir():
+        raise ArchiveError(f"{folder} is missing: this installation of the collection lvs.cluster is not whole")
+    return {
+        f"{name}/{path.relative_to(folder).as_posix()}": path.read_bytes()
+        for path in folder.rglob("*")
+        if path.is_file() and path.suffix != ".pyc"
+    }
+
+
+def _library(wheel: pathlib.Path) -> dict[str, bytes]:
+    """The files of one library with its licences, without the parts that the agent does not use."""
+    if not wheel.is_file():
+        raise ArchiveError(f"{wheel} is missing: this installation of the collection lvs.cluster is not whole")
+    files: dict[str, bytes] = {}
+    package = wheel.name.partition("-")[0]
+    with zipfile.ZipFile(wheel) as opened:
+        for name in opened.namelist():
+            folder, _slash, rest = name.partition("/")
+            if folder == package and name.endswith(".py") and not rest.startswith(_UNUSED):
+                files[name] = opened.read(name)
+            elif rest.rpartition("/")[2].startswith("LICENSE"):
+                files[f"{package}/{rest.rpartition('/')[2]}"] = opened.read(name)
+    return files
+
+
+def _parents(name: str) -> list[str]:
+    parts = name.split("/")
+    return ["/".join(parts[:length]) for length in range(1, len(parts))]
+
+
+def _zip(files: t.Mapping[str, bytes]) -> bytes:
+    # Directories need entries of their own: without them Python cannot import a namespace package from the archive.
+    folders = {f"{folder}/" for name in files for folder in _parents(name)}
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w", zipfile.ZIP_STORED) as archive:
+        for name in sorted(folders | set(files)):
+            info = zipfile.ZipInfo(name, _DATE)
+            info.create_system = 3  # Unix, whatever the controller is
+            info.external_attr = (0o40755 << 16 | 0x10) if name.endswith("/") else 0o100644 << 16
+            archive.writestr(info, files.get(name, b""))
+    return out.getvalue()

@@ -1,0 +1,115 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes the bird.conf of a director (BIRD 2); pure.
+
+BIRD reads the virtual addresses from a routing table, into which the agent writes those that it can serve, and
+announces them to the routers. It learns nothing from the routers and changes no route of the host.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import ipaddress
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.bird_io import MARK
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce as settings
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.announce import Announce, Router
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+PROTOCOL, PREFERRED = 76, 100
+"""The agent's routes have this protocol number, and this metric unless the address is announced as a last resort."""
+
+
+def of_host(document: model.Document, host: str, known: Inventory) -> str | None:
+    """The file of a director with this configuration. None if its description has no `announce`."""
+    return of_description(known.description(host), document, known.addresses(host))
+
+
+def of_description(said: t.Any, document: model.Document, addresses: t.Sequence[str]) -> str | None:
+    """The file for a valid description and the configuration that follows from it. None without `announce`."""
+    table = effective.global_defs(document).announce_table
+    if not isinstance(said, dict) or "announce" not in said or table is None:
+        return None
+    found, _findings = settings.read(said["announce"], "announce")
+    return None if found is None else render(found, table, addresses)
+
+
+def render(announce: Announce, table: int, addresses: t.Sequence[str]) -> str:
+    """The whole file. addresses: those of the director, from which its router ID follows."""
+    families = sorted({ipaddress.ip_address(one.address).version for one in announce.routers})
+    parts = [
+        f"{MARK}\n",
+        f"log syslog all;\nrouter id {router_id(addresses)};\n",
+        "protocol device {\n}\n",
+        *(["protocol bfd {\n}\n"] if any(one.bfd for one in announce.routers) else []),
+        *(_table(family, table) for family in families),
+        _filter(announce.as_number),
+        *(_session(number, one, announce.as_number) for number, one in enumerate(announce.routers, 1)),
+    ]
+    return "\n".join(parts)
+
+
+def router_id(addresses: t.Sequence[str]) -> str:
+    """The director's first IPv4 address; without one, a number from its IPv6 address."""
+    known = [ipaddress.ip_address(one) for one in addresses]
+    four = next((str(one) for one in known if one.version == 4), None)
+    digest = hashlib.sha256(" ".join(map(str, known)).encode()).digest()
+    return four or str(ipaddress.IPv4Address(b"\x0a" + digest[:3]))
+
+
+def _table(family: int, table: int) -> str:
+    return f"""\
+# The addresses that this director can serve: lvs-agent writes them into this table of the kernel.
+ipv{family} table virtual{family};
+protocol kernel served{family} {{
+  kernel table {table};
+  learn;
+  ipv{family} {{
+    table virtual{family};
+    import where krt_source = {PROTOCOL};
+    export none;
+  }};
+}}
+"""
+
+
+def _filter(as_number: int) -> str:
+    longer = f"    bgp_path.prepend({as_number});\n" * 3
+    return f"""\
+# A longer path: routers use this director only if no other can serve the address better.
+filter announced {{
+  if krt_metric > {PREFERRED} then {{
+{longer}  }}
+  accept;
+}}
+"""
+
+
+def _session(number: int, router: Router, as_number: int) -> str:
+    family = ipaddress.ip_address(router.address).version
+    more = "  bfd on;\n" if router.bfd else ""
+    if router.password is not None:
+        more += f'  password "{router.password}";\n'
+    return f"""\
+protocol bgp router{number} {{
+  local as {as_number};
+  neighbor {router.address} as {router.as_number};
+  hold time {router.hold_time};
+  keepalive time {max(1, router.hold_time // 3)};
+  connect delay time 1;
+  connect retry time 5;
+  error wait time 1, 5;
+{more}  ipv{family} {{
+    table virtual{family};
+    import none;
+    export filter announced;
+    next hop self;
+  }};
+}}
+"""

@@ -1,0 +1,233 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks the descriptions of all clusters in an inventory, and derives the settings of each real server; pure."""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    director_needs,
+    inventory_findings,
+    real_server_plan,
+    render,
+)
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+Membership = t.Dict[str, t.Any]
+
+
+class Outcome(t.NamedTuple):
+    """The result of a check, with all findings as text.
+
+    errors and odd: errors and warnings that concern the whole cluster. warnings: the warnings about each director's
+    file, by host. documents and texts: the files of the directors without errors, by host.
+    """
+
+    errors: list[str]
+    odd: list[str]
+    warnings: dict[str, list[str]]
+    documents: dict[str, model.Document]
+    texts: dict[str, str]
+
+
+def check(made: t.Mapping[str, render.Described], engines: t.Mapping[str, str]) -> Outcome:
+    """Check the files of the directors of one cluster, and compare them with each other."""
+    out = Outcome([], [], {}, {}, {})
+    common = _common(list(made.values()))
+    out.errors.extend(common)
+    for host, described in made.items():
+        out.errors.extend(f"{host}: {error}" for error in described.errors if error not in common)
+        if described.text is None:
+            continue
+        checked = director_needs.check(
+            described.text,
+            f"{host}:keepalived.conf",
+            host.split(".", 1)[0],
+            engines.get(host, "agent"),
+            functools.partial(described.shown, host=host),
+        )
+        out.errors.extend(checked.errors)
+        out.warnings[host] = [*described.notes, *checked.warnings]
+        if checked.document is not None:
+            out.documents[host], out.texts[host] = checked.document, described.text
+            if engines.get(host) == "keepalived" and effective.global_defs(checked.document).announce_table is not None:
+                out.errors.append(
+                    f"{host}: error[announced-engine]: keepalived does not say which addresses are to be announced to"
+                    " routers\n  help: director_engine: agent"
+                )
+    if out.documents and not out.errors:
+        wrong, odd = render.between(made, out.documents)
+        out.errors.extend(wrong)
+        out.odd.extend(odd)
+    return out
+
+
+def _common(made: t.Sequence[render.Described]) -> list[str]:
+    """The errors that all directors have. They come from the shared description and are reported only once."""
+    first, *others = made or [render.Described(None, [], [])]
+    return [error for error in first.errors if all(error in other.errors for other in others)]
+
+
+def check_all(inventory: Inventory) -> Outcome:
+    """Check all clusters of an inventory, and compare their descriptions with the inventory."""
+    whole = Outcome([], [], {}, {}, {})
+    try:
+        inventory.all_directors()
+    except ValueError as error:
+        whole.errors.append(str(error))
+    for directors in inventory.clusters().values():
+        made, engines = {}, {}
+        for host in directors:
+            said = inventory.description(host)
+            if said is None:
+                whole.errors.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
+                continue
+            name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
+            made[host] = render.of_host(said, host, inventory, name)
+            engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
+        out = check(made, engines)
+        whole.errors.extend(out.errors)
+        whole.odd.extend(out.odd)
+        whole.warnings.update(out.warnings)
+        whole.documents.update(out.documents)
+        whole.texts.update(out.texts)
+        whole.errors.extend(_local_nodes(directors, out.documents, inventory))
+        for served in list(out.documents.values())[:1]:
+            whole.errors.extend(inventory_findings.errors(directors, served, inventory))
+            whole.odd.extend(inventory_findings.warnings(served, inventory))
+    if not whole.errors and whole.documents:
+        whole.odd.extend(_unused(whole.documents, inventory))
+    return whole
+
+
+def memberships(host: str, inventory: Inventory) -> list[Membership]:
+    """The real server settings of a host for each cluster, in the format of the module real_server.
+
+    Raises ValueError if a description has errors, or if information is missing, such as the host's address.
+    """
+    inventory.all_directors()
+    return _memberships(
+        host, [(name, each, document(each, inventory)) for name, each in inventory.clusters().items()], inventory
+    )
+
+
+def all_memberships(
+    documents: t.Mapping[str, model.Document], inventory: Inventory
+) -> tuple[dict[str, list[Membership]], list[str]]:
+    """The real server settings of all real servers and directors, and errors about missing information.
+
+    Hosts that set real_server_virtual_ipaddress themselves are left out.
+    """
+    clusters = [
+        (name, hosts, next(documents[host] for host in hosts if host in documents))
+        for name, hosts in inventory.clusters().items()
+    ]
+    servers = inventory.groups.get(inventory.real_servers_group, ())
+    found: dict[str, list[Membership]] = {}
+    unknown: list[str] = []
+    for host in dict.fromkeys([*servers, *inventory.every_director()]):
+        variables = inventory.variables(host)
+        if variables.get("real_server_state") == "absent":
+            found[host] = []
+        elif not variables.get("real_server_virtual_ipaddress"):
+            try:
+                found[host] = _memberships(host, clusters, inventory)
+            except ValueError as error:  # a director without a known address is rarely also a real server
+                unknown += [str(error)] if host in servers else []
+    return found, unknown
+
+
+def _memberships(
+    host: str, clusters: t.Iterable[tuple[str, list[str], model.Document]], inventory: Inventory
+) -> list[Membership]:
+    addresses = inventory.addresses(host)
+    if not addresses:
+        raise ValueError(f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory")
+    found: list[Membership] = []
+    for name, directors, served in clusters:
+        services = real_server_plan.services(served, addresses)
+        director = host in directors
+        if director:  # its answers need no route through a director
+            services = [one for one in services if one["lvs_method"] != "NAT"]
+        if services:
+            found.append({"name": name, "services": services, **({"director": True} if director else {})})
+    return found
+
+
+def document(directors: t.Sequence[str], inventory: Inventory) -> model.Document:
+    """The document of the first director that has a description. The check makes sure that the others serve the same.
+
+    Raises ValueError if the description has errors, or if no director has one.
+    """
+    for host in directors:
+        said = inventory.description(host)
+        if said is None:
+            continue
+        described = render.of_host(said, host, inventory, "lvs_cluster")
+        if described.text is None:
+            raise ValueError("\n".join(described.errors))
+        file, config_id = f"{host}:keepalived.conf", host.split(".", 1)[0]
+        show = functools.partial(described.shown, host=host)
+        checked = director_needs.check(described.text, file, config_id, "keepalived", show)
+        if checked.document is None:
+            raise ValueError("\n".join(checked.errors))
+        return checked.document
+    raise ValueError(
+        f"neither lvs_cluster nor director_config is set for {', '.join(directors)}: nothing was changed, as nothing"
+        " tells what this cluster serves. Set it for the directors (group_vars beside the inventory or the playbook"
+        " are read, others are not)"
+    )
+
+
+def local_nodes(documents: t.Mapping[str, model.Document], inventory: Inventory) -> list[str]:
+    """The directors that are real servers of their own cluster."""
+    return [
+        host
+        for host, document in documents.items()
+        if set(inventory.addresses(host)) & real_server_plan.addresses_of(document)
+    ]
+
+
+def _local_nodes(
+    directors: t.Sequence[str], documents: t.Mapping[str, model.Document], inventory: Inventory
+) -> t.Iterator[str]:
+    """Errors about directors that are also real servers. As a backup, such a director must not forward again what the
+    master has sent to it."""
+    for host in local_nodes(documents, inventory) if len(directors) > 1 else ():
+        methods = {one["lvs_method"] for one in real_server_plan.services(documents[host], inventory.addresses(host))}
+        daemon = effective.global_defs(documents[host]).lvs_sync_daemon
+        if "NAT" in methods:
+            yield (
+                f"{host}: error[local-node-nat]: a director cannot be a real server by NAT: as a backup it would answer"
+                " past the master\n  help: use DR or TUN, or other real servers"
+            )
+        elif daemon is None:
+            yield (
+                f"{host}: error[local-node-loop]: a director that is a real server needs lvs_sync_daemon: only then"
+                " does the kernel keep a backup from sending on what the master has sent it (net.ipv4.vs.backup_only)\n"
+                "  help: global_defs: {lvs_sync_daemon: INTERFACE INSTANCE}"
+            )
+        elif daemon.instance is None or any(one.active_active for one in documents[host].vrrp_instances):
+            yield (
+                f"{host}: error[local-node-both-daemons]: a director that is a real server forwards nothing while its"
+                " backup sync daemon runs (net.ipv4.vs.backup_only), and here it would always run\n"
+                "  help: name an instance in lvs_sync_daemon, and do without active_active"
+            )
+
+
+def _unused(documents: t.Mapping[str, model.Document], inventory: Inventory) -> t.Iterator[str]:
+    """Warnings about hosts in the real servers' group that no service uses."""
+    used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
+    for host in inventory.groups.get(inventory.real_servers_group, ()):
+        variables = inventory.variables(host)
+        if variables.get("real_server_virtual_ipaddress") or variables.get("real_server_state") == "absent":
+            continue
+        if not set(inventory.addresses(host)) & used:
+            yield f"{host}: warning[unused-real-server]: no service has this host's address as a real server"

@@ -1,0 +1,262 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Derives the keepalived.conf of each director from the one description of the cluster; pure.
+
+A description is a mapping of the keywords of keepalived.conf. These values can be left out, as they follow from the
+inventory:
+
+  global_defs.router_id        the host's name
+  global_defs.peer             with a peer_key: the addresses of the other directors
+  vrrp_instances[].priority    200 for the first director, 10 less for each further one
+  vrrp_instances[].state       MASTER for the first director, BACKUP for the others (for all, with nopreempt)
+  vrrp_instances[].unicast_src_ip, where there are unicast peers: the host's address
+  virtual_servers[].real_servers[].port, for hosts: that of the virtual server, or the one port of its group
+
+The description can also have these entries, for which keepalived has no keywords:
+
+  vrrp_instances[].directors       the directors that run the instance, in order of preference
+  vrrp_instances[].unicast_peer    `directors` stands for the addresses of the other directors
+  virtual_servers[].real_servers   the name of a group or host, or a list that contains such names. A list item can have
+                                   `group` or `host` instead of `address`. The host variable lvs_real_server sets
+                                   further keywords for that host.
+  virtual_servers[].TCP_CHECK, ... (or checks) the checks of each of its real servers that has none of its own
+  announce                         the routers to which all directors announce the virtual addresses (announce.py)
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, mapping, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+HIGHEST, STEP = 200, 10
+OWN = "lvs_real_server"
+CHECKS = ("checks", *(check.keyword for check in model.CHECKS))
+Block = t.Dict[str, t.Any]
+ALIKE: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True, "inhibit_on_failure": True}
+"""With these, every director chooses the same real server for a connection, whatever failed before: a server that is
+down keeps its place in the list of mh, and only its own clients go elsewhere."""
+
+
+class Derived(t.NamedTuple):
+    """config: a mapping with keywords of keepalived only. findings: errors in the description.
+    places: for values that moved, their path in config and their path in the description.
+    """
+
+    config: t.Any
+    findings: list[mapping.PathFinding]
+    places: dict[str, str]
+
+
+def derive(description: t.Any, host: str, inventory: Inventory, path: str) -> Derived:
+    """The configuration of the director `host`. path: the name of the description in findings."""
+    if not isinstance(description, dict):
+        return Derived(description, [], {})
+    deriving = _Deriving(host, inventory)
+    return Derived(deriving.whole(description, path), deriving.findings, deriving.places)
+
+
+def placed(finding: mapping.PathFinding, places: t.Mapping[str, str]) -> mapping.PathFinding:
+    """A finding about the derived mapping, moved to the place in the description where the value comes from."""
+    where = place(finding.path, places)
+    return mapping.PathFinding(finding.level, finding.code, finding.message, finding.help, where)
+
+
+def place(path: str, places: t.Mapping[str, str]) -> str:
+    """The path in the description for a path in the derived mapping."""
+    for length in range(len(path), 0, -1):
+        if path[length : length + 1] in ("", ".", "[") and path[:length] in places:
+            return places[path[:length]] + path[length:]
+    return path
+
+
+class _Deriving:
+    def __init__(self, host: str, inventory: Inventory) -> None:
+        self.host = host
+        self.inventory = inventory
+        self.order = inventory.directors(host)
+        self.findings: list[mapping.PathFinding] = []
+        self.places: dict[str, str] = {}
+        self.groups: dict[str, Block] = {}
+
+    def whole(self, description: Block, path: str) -> Block:
+        config = dict(description)
+        self.groups = _groups(description)
+        if isinstance(config.setdefault("global_defs", {}), dict):
+            config["global_defs"] = {"router_id": self.host, **self._with_peers(config["global_defs"], path)}
+        if "announce" in config:
+            self._announce(config, path)
+        for key, change in (("vrrp_instance", self._router), ("virtual_server", self._service)):
+            for word in (key, f"{key}s"):
+                if isinstance(config.get(word), (list, tuple)):
+                    config[word] = self._each(config[word], f"{path}.{word}", change)
+        return config
+
+    def _announce(self, config: Block, path: str) -> None:
+        """Let the agent write the announcements, and give virtual servers the scheduler with which every director
+        chooses the same real server for a connection."""
+        _read, findings = announce.read(config.pop("announce"), f"{path}.announce")
+        self.findings.extend(findings)
+        if isinstance(config["global_defs"], dict):
+            config["global_defs"].setdefault("announce_table", announce.TABLE)
+        for word in ("virtual_server", "virtual_servers"):
+            if isinstance(config.get(word), (list, tuple)):
+                config[word] = [self._hashed(one) for one in config[word]]
+
+    @staticmethod
+    def _hashed(service: t.Any) -> t.Any:
+        if not isinstance(service, dict) or {"lvs_sched", "lb_algo"} & set(service):
+            return service
+        return {**ALIKE, **service}
+
+    def _with_peers(self, said: Block, path: str) -> Block:
+        """global_defs with the addresses of the other agents as `peer`, if the description has a peer_key."""
+        if "peer_key" not in said or {"peer", "peers"} & set(said):
+            return said
+        others = [one for one in self.order if one != self.host]
+        found = [self.inventory.address(one, 4) or self._address(one, 6, f"{path}.global_defs") for one in others]
+        return {**said, "peer": [one for one in found if one]} if any(found) else said
+
+    def _each(
+        self, blocks: t.Iterable[t.Any], path: str, change: t.Callable[[Block, str], Block | None]
+    ) -> list[t.Any]:
+        """The blocks of a list, each passed through `change`, without those that are not for this director."""
+        made: list[t.Any] = []
+        for number, block in enumerate(blocks):
+            where = f"{path}[{number}]"
+            changed = change(dict(block), where) if isinstance(block, dict) else block
+            if changed is not None:
+                if len(made) != number:
+                    self.places[f"{path}[{len(made)}]"] = where
+                made.append(changed)
+        return made
+
+    def _router(self, router: Block, path: str) -> Block | None:
+        order = self._order(router.pop("directors", None), f"{path}.directors")
+        if self.host not in order:
+            return None
+        if not self.inventory.is_director(self.host) and not {"state", "priority"} <= set(router):
+            group = self.inventory.directors_group
+            message = f"{self.host} is not in the group {group}: its state and priority follow from the order there"
+            self._wrong("unknown-director", message, f"name the directors' group in {DIRECTORS_GROUP}", path)
+        at = order.index(self.host)
+        waits = at or router.get("nopreempt")
+        router.setdefault("state", "BACKUP" if waits else "MASTER")
+        router.setdefault("priority", max(1, HIGHEST - STEP * at))
+        if router.get("unicast_peer") == "directors":
+            family = 6 if any(":" in str(one) for one in _as_list(router.get("virtual_ipaddress"))) else 4
+            others = [self._address(one, family, f"{path}.unicast_peer") for one in order if one != self.host]
+            router["unicast_peer"] = [one for one in others if one]
+            mine = self._address(self.host, family, f"{path}.unicast_peer")
+            if mine:
+                router.setdefault("unicast_src_ip", mine)
+        return router
+
+    def _order(self, said: t.Any, path: str) -> list[str]:
+        if said is None:
+            return self.order
+        names = [str(one) for one in _as_list(said)]
+        for name in names:
+            if name not in self.order:
+                known = ", ".join(self.order)
+                self._wrong("unknown-director", f"{name} is no director of this cluster", f"one of {known}", path)
+        return [name for name in names if name in self.order]
+
+    def _service(self, service: Block, path: str) -> Block:
+        checks = {word: service.pop(word) for word in CHECKS if word in service}
+        for word in ("real_server", "real_servers"):
+            if word in service:
+                service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
+        return service
+
+    def _real_servers(self, service: Block, said: t.Any, path: str, checks: Block) -> t.Any:
+        alone = isinstance(said, (str, dict))
+        if not alone and not isinstance(said, (list, tuple)):
+            return said
+        found: list[t.Any] = []
+        for number, item in enumerate([said] if alone else said):
+            where = path if alone else f"{path}[{number}]"
+            for server, places in self._servers_of_item(service, item, where):
+                at = f"{path}[{len(found)}]"
+                self.places[at] = where
+                self.places.update({f"{at}.{word}": place for word, place in places.items()})
+                own = not isinstance(server, dict) or any(word in server for word in CHECKS)
+                found.append(server if own else {**server, **checks})
+        return found
+
+    def _servers_of_item(self, service: Block, item: t.Any, path: str) -> list[tuple[t.Any, dict[str, str]]]:
+        """The real servers of one list item: the item itself, or one real server for each host that it names.
+
+        Each comes with the places of the values that are set in the host's own variables.
+        """
+        if isinstance(item, str):
+            item = {"group": item}
+        if not isinstance(item, dict) or not ("group" in item or "host" in item):
+            return [(item, {})]
+        rest = {word: value for word, value in item.items() if word not in ("group", "host")}
+        word = "host" if "host" in item else "group"
+        hosts = self.inventory.hosts(str(item[word]))
+        if hosts is None:
+            help_text = "the name of a group or host of the inventory, or a real server with its address"
+            self._wrong("unknown-host", f"the inventory has no {item[word]!r}", help_text, path)
+            return []
+        made = []
+        service = {**self.groups.get(str(service.get("group")), {}), **service}
+        for host in hosts:
+            address = self._address(host, _family(service), path)
+            own = self._host_keywords(host)
+            ports = {"port": service["port"]} if service.get("port") else {}
+            more = {**own, **rest} if word == "host" else {**rest, **own}
+            if address:
+                places = {key: f"{host}: {OWN}.{key}" for key in own if word == "group" or key not in rest}
+                if "address" not in rest:  # ansible_host counts only if it is an address, not a name
+                    places.setdefault("address", f"{host}: lvs_address")
+                made.append(({"address": address, **ports, **more}, places))
+        return made
+
+    def _host_keywords(self, host: str) -> Block:
+        """The keywords that a host sets for itself in its variable lvs_real_server."""
+        own = plain(self.inventory.variables(host).get(OWN)) or {}
+        if isinstance(own, dict):
+            return own
+        message, help_text = f"{shape_of(own)} does not belong here", "a mapping of keywords, as weight: 2"
+        self.findings.append(mapping.PathFinding(ERROR, "bad-value", message, help_text, f"{host}: {OWN}"))
+        return {}
+
+    def _address(self, host: str, family: int, path: str) -> str | None:
+        address = self.inventory.address(host, family)
+        if address is None:
+            help_text = f"set lvs_address (or ansible_host) of {host} in the inventory"
+            self._wrong("no-address", f"the address of {host} is not known", help_text, path)
+        return address
+
+    def _wrong(self, code: str, message: str, help_text: str, path: str) -> None:
+        self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
+
+
+def _groups(description: Block) -> dict[str, Block]:
+    """By the name of each virtual_server_group, the port and the address family that all its members have."""
+    words = ("virtual_server_group", "virtual_server_groups")
+    document, _findings = mapping.from_mapping({word: description[word] for word in words if word in description})
+    found = {}
+    for group in document.virtual_server_groups if document else ():
+        ports = {member.port for member in group.members}
+        six = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
+        found[group.name] = {"port": ports.pop() if len(ports) == 1 else None, "ip_family": "inet6" if six else "inet"}
+    return found
+
+
+def _family(service: Block) -> int:
+    """The address family of a service, from its own keywords. It is 4 if they do not say."""
+    return 6 if ":" in str(service.get("address") or "") or service.get("ip_family") == "inet6" else 4
+
+
+def _as_list(item: t.Any) -> list[t.Any]:
+    return list(item) if isinstance(item, (list, tuple)) else [] if item is None else [item]

@@ -1,0 +1,187 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks a director's keepalived.conf on the controller, and finds out what it needs of the host; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+SYNC_PORT, LINK_PORT = 8848, 9651
+# The value for net.ipv4.vs.conn_reuse_mode. With DR and TUN, the last packet of a connection that the director sees is
+# the client's FIN. With the kernel's default of 1, a client that reuses the port within two minutes gets the same real
+# server, even if that server is drained (kernel documentation: networking/ipvs-sysctl.rst).
+REUSE = "3"
+# Behind routers, a connection may come to a director that did not see its beginning. It is accepted there
+# (sloppy_tcp), and connections of a server that left the table go on as on the other directors.
+ANNOUNCED = {
+    "net.ipv4.vs.sloppy_tcp": "1",
+    "net.ipv4.vs.expire_nodest_conn": "0",
+    "net.ipv4.vs.expire_quiescent_template": "0",
+}
+
+
+class Checked(t.NamedTuple):
+    """The findings about a text, with secrets masked, and its document, which is None if there are errors."""
+
+    errors: list[str]
+    warnings: list[str]
+    document: model.Document | None
+
+
+class Link(t.TypedDict, total=False):
+    """The link between agents, if the file has one: its port, and the addresses of the other agents."""
+
+    link: dict[str, t.Any]
+
+
+class Firewall(Link):
+    """The hosts that send VRRP and connection synchronisation to a director, and on which interfaces.
+
+    This is the format of the option `needs` of the module director_firewall.
+    """
+
+    peers: list[str]
+    routers: list[dict[str, t.Any]]
+    sync: dict[str, t.Any] | None
+
+
+class Needs(t.NamedTuple):
+    """The kernel modules and sysctls that a director needs."""
+
+    modules: list[str]
+    sysctls: dict[str, str]
+
+
+def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[Finding], str] | None = None) -> Checked:
+    """Check `text` as the file `file` of the host whose short name is `config_id`, for use with `engine`.
+
+    show: renders a finding, by default with its line in the text. Mistakes that are tolerated in an existing file are
+    errors here, because this text is going to be written as a new file.
+    """
+    reading = conf.read(text, file, config_id=config_id)
+    found = list(conf.strictly(reading.findings))
+    if engine == "agent" and not any(finding.level == conf.ERROR for finding in found):
+        found += bridge.unsupported(reading.served, file)
+    shown: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
+    for finding in found:
+        told = show(finding) if show else finding.render()
+        shown[finding.level].append(output.masked_as_in(told, text))
+    return Checked(shown["error"], shown["warning"], None if shown["error"] else reading.document)
+
+
+def wanted(document: model.Document, host: str, known: Inventory) -> dict[str, t.Any]:
+    """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
+    kernel = needs(document)
+    peers = {address for one in known.directors(host) if one != host for address in known.addresses(one)}
+    bird = bird_config.of_host(document, host, known)
+    return {
+        "modules": kernel.modules,
+        "sysctls": kernel.sysctls,
+        "firewall": firewall(document, peers),
+        "addresses": virtual_addresses(document),
+        "announce": None if bird is None else digest(bird.encode()),
+    }
+
+
+def needs(document: model.Document) -> Needs:
+    """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT, and
+    conn_reuse_mode for DR and TUN."""
+    if not document.virtual_servers:
+        return Needs([], {})
+    modules = {"ip_vs"}
+    sysctls: dict[str, str] = {}
+    for virtual_server in document.virtual_servers:
+        modules.add(f"ip_vs_{virtual_server.lvs_sched or 'wlc'}")
+        if virtual_server.persistence_engine:
+            modules.add(f"ip_vs_pe_{virtual_server.persistence_engine}")
+        used = methods(virtual_server)
+        if "TUN" in used:
+            modules.add("ipip")
+        if "NAT" in used:
+            sysctls.update(_forwarding(document, virtual_server))
+        if used - {"NAT"}:
+            sysctls["net.ipv4.vs.conn_reuse_mode"] = REUSE
+    if effective.global_defs(document).announce_table is not None:
+        sysctls.update(ANNOUNCED)
+    return Needs(sorted(modules), sysctls)
+
+
+def firewall(document: model.Document, peers: t.Collection[str]) -> Firewall:
+    """The traffic that the firewall must accept from other directors. peers: the addresses of the other directors."""
+    routers = []
+    for instance in document.vrrp_instances:
+        router = {
+            "interface": instance.interface or "",
+            "family": effective.family(instance),
+            "peers": [peer.address for peer in instance.unicast_peer],
+            "ah": bool(instance.authentication and instance.authentication.auth_type == "AH"),
+        }
+        if instance.interface and router not in routers:
+            routers.append(router)
+    daemon = effective.global_defs(document).lvs_sync_daemon
+    sync = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT} if daemon else None
+    found: Firewall = {"peers": sorted(peers), "routers": routers, "sync": sync}
+    linked = effective.global_defs(document).peers
+    if linked:
+        found["link"] = {"port": linked[0].port or LINK_PORT, "peers": sorted(one.address for one in linked)}
+    return found
+
+
+def virtual_addresses(document: model.Document) -> list[str]:
+    """The addresses of all virtual routers."""
+    each = ((*one.virtual_ipaddress, *one.virtual_ipaddress_excluded) for one in document.vrrp_instances)
+    return list(dict.fromkeys(item.address for items in each for item in items))
+
+
+def masters(documents: t.Mapping[str, model.Document]) -> list[str]:
+    """The directors that are master of at least one virtual router when all of them run, sorted.
+
+    A virtual router is identified by its interface and ID. The highest priority wins (keepalived's default is 100);
+    with equal priorities, the director with the state MASTER wins.
+    """
+    best: dict[tuple[str | None, int | None], tuple[tuple[int, bool], str]] = {}
+    for host, document in sorted(documents.items()):
+        for instance in document.vrrp_instances:
+            key = (instance.interface, instance.virtual_router_id)
+            rank = (100 if instance.priority is None else instance.priority, instance.state == "MASTER")
+            if key not in best or rank > best[key][0]:
+                best[key] = (rank, host)
+    return sorted({host for _rank, host in best.values()})
+
+
+def methods(virtual_server: model.VirtualServer) -> set[str]:
+    """The forwarding methods of the real servers and the sorry server of this virtual server."""
+    default = virtual_server.lvs_method
+    each = [server.lvs_method or default for server in virtual_server.real_servers]
+    if virtual_server.sorry_server:
+        each.append(virtual_server.sorry_server_lvs_method or default)
+    return {forwarding.method if forwarding else "NAT" for forwarding in each}
+
+
+def _forwarding(document: model.Document, virtual_server: model.VirtualServer) -> dict[str, str]:
+    """The sysctls that enable IP forwarding for the address families of this service."""
+    addresses = [virtual_server.address] if virtual_server.address else []
+    for group in document.virtual_server_groups:
+        if group.name == virtual_server.group:
+            addresses += [member.address or member.family or "" for member in group.members]
+    families = {"inet6" if ":" in address or address == "inet6" else "inet" for address in addresses}
+    if virtual_server.fwmark is not None:
+        families = {virtual_server.ip_family or "inet"}
+    return {
+        key: "1"
+        for family, key in (("inet", "net.ipv4.ip_forward"), ("inet6", "net.ipv6.conf.all.forwarding"))
+        if family in families
+    }

@@ -1,0 +1,106 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds differences between a cluster's file and the inventory; pure.
+
+These are real servers that no play prepares, addresses of another network, and services whose address no virtual router
+has.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import real_server_plan
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+def errors(directors: t.Sequence[str], document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+    """Mistakes that make a service fail although every task succeeds."""
+    yield from _loopback(directors, document, inventory)
+    left_out = [host for host in _servers(document, inventory) if _needs(host, document, inventory)]
+    group = inventory.real_servers_group
+    prepared = {*inventory.groups.get(group, ()), *directors}
+    missing = [host for host in left_out if host not in prepared]
+    if missing:
+        yield (
+            f"{', '.join(missing)}: error[unprepared-real-server]: a service sends to these hosts, and they are not"
+            f" in the group {group}: nobody prepares them for it\n"
+            f"  help: make their group a child of {group}, or name it in lvs_real_servers_group"
+        )
+
+
+def warnings(document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+    """Settings that are valid but rarely intended."""
+    held = {
+        item.address
+        for instance in document.vrrp_instances
+        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+    }
+    served = dict.fromkeys(server.address for server in document.virtual_servers if server.address)
+    for address in served if held else ():
+        if address not in held:
+            yield (
+                f"{address}: warning[no-holder]: a virtual_server has this address, and no vrrp_instance: nobody"
+                f" answers there, unless it is set up elsewhere\n  help: the instances have {', '.join(sorted(held))}"
+            )
+    yield from _outside(document, inventory)
+
+
+def _servers(document: model.Document, inventory: Inventory) -> list[str]:
+    """The hosts of the inventory that the file uses as real servers."""
+    used = real_server_plan.addresses_of(document)
+    return [host for host in inventory.groups.get("all", ()) if set(inventory.addresses(host)) & used]
+
+
+def _needs(host: str, document: model.Document, inventory: Inventory) -> bool:
+    """Whether the host needs settings to receive packets of a service. With NAT it does not."""
+    services = real_server_plan.services(document, inventory.addresses(host))
+    return any(one["lvs_method"] != "NAT" for one in services)
+
+
+def _loopback(directors: t.Sequence[str], document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+    """Errors about hosts whose address is a loopback address.
+
+    With Vagrant, ansible_host is 127.0.0.1 with a forwarded port. That is not the host's address in the cluster.
+    """
+    spoken = {peer.address for instance in document.vrrp_instances for peer in instance.unicast_peer}
+    spoken |= {instance.unicast_src_ip or "" for instance in document.vrrp_instances}
+    talking = [host for host in directors if spoken & set(inventory.addresses(host))]
+    for host in dict.fromkeys([*talking, *_servers(document, inventory)]):
+        for address in inventory.addresses(host):
+            if ipaddress.ip_address(address).is_loopback:
+                yield (
+                    f"{host}: error[loopback-address]: its address in the cluster would be {address}\n"
+                    f"  help: set lvs_address of {host} to the address that the other hosts reach"
+                )
+
+
+def _outside(document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+    """Warnings about real servers for DR that are outside the networks of the virtual addresses.
+
+    DR needs real servers on the segment of the virtual address, but ansible_host is often a management address.
+    """
+    networks = [
+        ipaddress.ip_network(f"{item.address}/{item.prefixlen}", strict=False)
+        for instance in document.vrrp_instances
+        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+        if item.prefixlen is not None and item.prefixlen < (128 if ":" in item.address else 32)
+    ]
+    for host in _servers(document, inventory):
+        if inventory.variables(host).get("lvs_address") is not None:
+            continue
+        methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
+        for text in inventory.addresses(host) if "DR" in methods else ():
+            address = ipaddress.ip_address(text)
+            near = [network for network in networks if network.version == address.version]
+            if near and not address.is_loopback and not any(address in network for network in near):
+                yield (
+                    f"{host}: warning[other-network]: its address {text} (ansible_host) is in no network of the virtual"
+                    f" addresses ({', '.join(map(str, near))}): DR does not reach it there\n"
+                    f"  help: where that is its management address, set lvs_address of {host}"
+                )

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes the text of a director's keepalived.conf from its YAML description, or reports the errors in it; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+class Described(t.NamedTuple):
+    """text: the file, or None if there are errors. errors and notes: findings as text, each with its path in the YAML.
+    origins: the place in the YAML that each line comes from. None if the description was already a text.
+    """
+
+    text: str | None
+    errors: list[str]
+    notes: list[str]
+    origins: mapping.Origins | None = None
+
+    def shown(self, finding: Finding, host: str = "") -> str:
+        """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
+        director."""
+        if self.origins is None or not finding.column:
+            return finding.render()
+        return f"{host}: {self.origins.moved(finding).render()}" if host else self.origins.moved(finding).render()
+
+
+def described(config: t.Any, path: str) -> Described:
+    """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
+    return _written(derive.Derived(config, [], {}), path)
+
+
+def of_host(said: t.Any, host: str, inventory: Inventory, path: str) -> Described:
+    """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
+    return _written(derive.derive(said, host, inventory, path), path)
+
+
+def _written(derived: derive.Derived, path: str) -> Described:
+    if isinstance(derived.config, str):
+        return Described(derived.config, [], [])
+    made = mapping.described(derived.config, path)
+    findings = [*derived.findings, *(derive.placed(finding, derived.places) for finding in made.findings)]
+    # An error in a host's own variables is reported once, even if the host is in several services.
+    errors = list(dict.fromkeys(finding.render() for finding in findings if finding.level == conf.ERROR))
+    notes = list(dict.fromkeys(finding.render() for finding in findings if finding.level != conf.ERROR))
+    origins = made.origins.translated(lambda path: derive.place(path, derived.places))
+    return Described(None if errors else made.text, errors, notes, origins)
+
+
+def between(made: t.Mapping[str, Described], documents: t.Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
+    """(errors, warnings) from comparing the files of the directors of one cluster. Secrets are masked."""
+    files = {f"{host}:keepalived.conf": host for host in documents}
+    directors = [
+        cluster.Director(host, documents[host], file, made[host].text, None, host.split(".", 1)[0])
+        for file, host in files.items()
+    ]
+    errors: list[str] = []
+    warnings: list[str] = []
+    every = "\n".join(one.text or "" for one in made.values())
+    for finding in cluster.check(directors):
+        host = files[finding.file]
+        shown = output.masked_as_in(made[host].shown(finding, host), every)
+        (errors if finding.level == conf.ERROR else warnings).append(shown)
+    return errors, warnings

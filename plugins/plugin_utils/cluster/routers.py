@@ -1,0 +1,35 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What drills need to know of the routers in `announce` of a description; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, check
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+def routers(directors: t.Iterable[str], inventory: Inventory) -> list[announce.Router]:
+    """The routers to which these directors announce their addresses."""
+    found: list[announce.Router] = []
+    for said in map(inventory.description, directors):
+        read = announce.read(said.get("announce"), "announce")[0] if isinstance(said, dict) else None
+        found += read.routers if read else ()
+    return found
+
+
+def near(host: str, addresses: t.Collection[str], inventory: Inventory) -> list[str]:
+    """Addresses on the segment that `host` has to observe: the routers of a director, the directors of another host.
+
+    Empty if no cluster announces all of `addresses`. Raises ValueError if a description has errors.
+    """
+    for directors in inventory.clusters().values():
+        own = [host] if host in directors else directors
+        found = [router.address for router in routers(own, inventory)]
+        if found and set(addresses) <= {each.address for each in check.document(own, inventory).virtual_servers}:
+            return found if host in directors else [*(a for one in directors for a in inventory.addresses(one)), *found]
+    return []

@@ -1,0 +1,60 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds a host's interface on the network segment of the virtual addresses, from the inventory; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, routers
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+class Place(t.NamedTuple):
+    """interface: for a director, the interface in its file; otherwise ''.
+
+    near: for other hosts, the known addresses of the directors and the virtual addresses. The host's interface in the
+    network of these addresses is the right one.
+    """
+
+    interface: str
+    near: list[str]
+
+
+def place(host: str, addresses: t.Collection[str], inventory: Inventory) -> Place:
+    """Where `host` finds these addresses. Raises ValueError if no description has them on one interface, or has
+    errors."""
+    for directors in inventory.clusters().values():
+        document = check.document([host] if host in directors else directors, inventory)
+        found = _interfaces(document, addresses) if document else set()
+        if len(found) == 1 and host in directors:
+            return Place(found.pop(), [])
+        if len(found) == 1:
+            return Place("", [*(address for one in directors for address in inventory.addresses(one)), *addresses])
+    near = routers.near(host, list(addresses), inventory)  # an announced address is on no interface
+    if near:
+        return Place("", near)
+    raise ValueError(
+        f"interface is not set, and no description of a cluster has {' and '.join(addresses)} on one interface: nothing"
+        " was asked"
+    )
+
+
+def completed(args: t.Mapping[str, t.Any], host: str, inventory: Inventory) -> dict[str, t.Any]:
+    """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
+    said = args.get("address") or []
+    found = place(host, [str(one) for one in (said if isinstance(said, (list, tuple)) else [said])], inventory)
+    return {**args, "interface": found.interface, "near": found.near}
+
+
+def _interfaces(document: model.Document, addresses: t.Collection[str]) -> set[str]:
+    """The interfaces of the virtual routers that have these addresses. Empty if no router has one of the addresses."""
+    found: dict[str, str] = {}
+    for instance in document.vrrp_instances:
+        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+            found[item.address] = getattr(item, "dev", None) or instance.interface or ""
+    return {found[one] for one in addresses} if all(one in found for one in addresses) else set()

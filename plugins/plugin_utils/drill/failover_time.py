@@ -1,0 +1,100 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Computes from the directors' files how long a failover can take; pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.render import of_host
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+class Theory(t.NamedTuple):
+    """vrrp: the VRRP settings of the director that takes over. check: the time in seconds until a failed real server is
+    removed. None if unknown."""
+
+    vrrp: bounds.Vrrp | None
+    check: float | None
+
+
+def texts(hosts: t.Iterable[str], inventory: Inventory) -> dict[str, str]:
+    """The files of the directors whose descriptions have no errors, by host."""
+    made = ((host, inventory.description(host)) for host in hosts)
+    found = {host: of_host(said, host, inventory, "lvs_cluster").text for host, said in made if said is not None}
+    return {host: text for host, text in found.items() if text is not None}
+
+
+def theory(directors: t.Mapping[str, t.Any], target: str, address: str) -> Theory:
+    """directors: the text of each director's file. target: the hosts with the fault. address: the virtual address."""
+    hurt = target.replace(",", " ").split()
+    routers: list[bounds.Vrrp] = []
+    checks: list[float] = []
+    for host, text in directors.items():
+        document = conf.read(str(text), f"{host}:keepalived.conf").document
+        routers += [
+            _vrrp_settings(document, instance)
+            for instance in document.vrrp_instances
+            if host not in hurt and any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
+        ]
+        checks += list(_check_times(document, address))
+    return Theory(max(routers, key=lambda vrrp: vrrp.priority, default=None), max(checks, default=None))
+
+
+def bound(
+    kind: str, directors: t.Mapping[str, t.Any], target: str, address: str, hold_time: float | None
+) -> bounds.Bound:
+    """The longest interruption, by the way in which the files serve the address. hold_time: that of the routers."""
+    found = theory(directors, target, address)
+    documents = [conf.read(str(text), f"{host}:keepalived.conf").document for host, text in directors.items()]
+    instances = [
+        instance
+        for document in documents
+        for instance in document.vrrp_instances
+        if any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
+    ]
+    if any(instance.active_active for instance in instances):
+        return bounds.shared_bound(kind, found.check)
+    if not instances and any(effective.global_defs(document).announce_table for document in documents):
+        return bounds.announced_bound(kind, hold_time, found.check)
+    return bounds.bound(kind, found.vrrp, found.check)
+
+
+def _vrrp_settings(document: model.Document, instance: model.VrrpInstance) -> bounds.Vrrp:
+    return bounds.Vrrp(
+        effective.version(document, instance), effective.advert_int(document, instance), effective.priority(instance)
+    )
+
+
+def _check_times(document: model.Document, address: str) -> t.Iterator[float]:
+    for service in document.virtual_servers:
+        if not service.address or not _same_address(service.address, address):
+            continue
+        for server in service.real_servers:
+            # A real server is removed as soon as one of its checks fails, so the fastest check counts.
+            times = [
+                _longest_time(effective.timing(service, server, check))
+                for check in server.checks
+                if isinstance(check, model.Check)
+            ]
+            if times:
+                yield min(times)
+
+
+def _longest_time(timing: effective.Timing) -> float:
+    return bounds.check_time(timing.delay_loop, timing.connect_timeout, timing.retry, timing.delay_before_retry)
+
+
+def _same_address(text: t.Any, address: str) -> bool:
+    try:
+        return ipaddress.ip_interface(str(text)).ip == ipaddress.ip_address(address)
+    except ValueError:
+        return False

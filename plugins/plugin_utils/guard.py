@@ -1,0 +1,190 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a new configuration of a director should achieve, how long to watch it, and what it changes; pure."""
+
+from __future__ import annotations
+
+import re
+import socket
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.bridge import agent
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+MOST_SERVED = 50
+"""The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the
+segment."""
+SHORTEST = 4.0
+"""The shortest time in seconds to watch a change."""
+
+
+def document(text: str, file: str, config_id: str) -> model.Document | None:
+    """The document of the file that the director has now. None if there is no file, or if it has errors."""
+    reading = conf.read(text, file, config_id=config_id)
+    return None if reading.errors or not text else reading.document
+
+
+def expected(wanted: model.Document, engine: str) -> Expected:
+    """The addresses, virtual routers and services that the director should have when `engine` runs `wanted`."""
+    addresses: dict[str, None] = {}
+    routers: dict[str, None] = {}
+    interfaces: dict[str, None] = {}
+    slowest = 0.0
+    for instance in wanted.vrrp_instances:
+        own = [*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded]
+        addresses.update(dict.fromkeys(item.address for item in own))
+        slowest = max(slowest, effective.advert_int(wanted, instance))
+        if instance.interface:
+            interfaces[instance.interface] = None
+            family = 6 if effective.family(instance) == socket.AF_INET6 else 4
+            routers[f"{instance.interface}/{family}/{instance.virtual_router_id}"] = None
+    # Addresses of services that no instance has. They are set up by other means, or were removed by mistake.
+    served = (server.address for server in wanted.virtual_servers if server.address and server.address not in addresses)
+    # Behind routers every director has all addresses, and cannot connect to real servers that have them too.
+    announced = effective.global_defs(wanted).announce_table is not None
+    if not announced:
+        addresses.update(dict.fromkeys(list(dict.fromkeys(served))[:MOST_SERVED]))
+    servers = {
+        place_name(place.key): frozenset(
+            _endpoint(*destination.key)
+            for name, destination in service.destinations.items()
+            if destination.weight and not name.startswith("sorry ")
+        )
+        for service in agent("plan.checks").plan(wanted).services.values()
+        for place in service.services
+    }
+    probes = {
+        f"{key.address} {key.port}": any(one.forward for one in service.destinations.values())  # 0 is NAT
+        for service in agent("plan.checks").plan(wanted).services.values()
+        for key in (place.key for place in service.services)
+        if key.protocol == socket.IPPROTO_TCP and key.port
+    }
+    return Expected(
+        engine,
+        tuple(addresses),
+        tuple(routers),
+        tuple(interfaces),
+        servers,
+        tuple(name for name, direct in probes.items() if not (announced and direct))[:20],
+        slowest or 1.0,
+        tuple(name for name, direct in probes.items() if direct),
+    )
+
+
+def place_name(key: t.Any) -> str:
+    """The name of a virtual service, like in /proc/net/ip_vs but in decimal: `TCP 192.0.2.1:80`, `FWM 5`."""
+    if key.fwmark:
+        return f"FWM {key.fwmark}"
+    names = {socket.IPPROTO_TCP: "TCP", socket.IPPROTO_UDP: "UDP", socket.IPPROTO_SCTP: "SCTP"}
+    return f"{names[key.protocol]} {_endpoint(key.address, key.port)}"
+
+
+def _endpoint(address: str, port: int) -> str:
+    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
+
+def watch_time(old: model.Document | None, wanted: model.Document, *, anew: bool, limit: float) -> tuple[float, str]:
+    """The time in seconds to watch the change, and a warning or ''.
+
+    The time is long enough for every new check to run once, but at most `limit`. anew: the engine is restarted, so
+    every check is new. Checks of a new service do not count, because no client uses that service yet.
+    """
+    before = None if old is None else agent("plan.checks").plan(old)
+    known = {} if before is None or anew else before.checks
+    needs = [3 * expected(wanted, "").advert_int + 2 if wanted.vrrp_instances else 0.0, SHORTEST]
+    longest = 0.0
+    for key, (schedule, check) in agent("plan.checks").plan(wanted).checks.items():
+        if before is not None and key.service in before.services and known.get(key, (None,))[0] != schedule:
+            longest = max(longest, schedule.warmup + _attempt_time(check) + 1.0)
+    needed = max(*needs, longest)
+    if needed <= limit:
+        return needed, ""
+    return limit, f"a new check may take {needed:.0f} s to fail; the change is watched for {limit:.0f} s only"
+
+
+def _attempt_time(check: t.Any) -> float:
+    """The longest time in seconds that one attempt of a check can take."""
+    endpoint = getattr(check, "endpoint", None)
+    return float(endpoint.timeout if endpoint is not None else getattr(check, "timeout", 0.0))
+
+
+def model_diff(old: model.Document | None, wanted: model.Document) -> dict[str, str]:
+    """The difference between two documents for --diff, with one line for each value and its path. Secrets are
+    masked."""
+    before, after = ([] if one is None else lines(mapping.to_mapping(one, mask=True)) for one in (old, wanted))
+    return {
+        "before_header": "what the file means",
+        "after_header": "what the file means",
+        "before": "".join(f"{line}\n" for line in before),
+        "after": "".join(f"{line}\n" for line in after),
+    }
+
+
+NAMES = ("name", "address", "group", "fwmark", "port")
+
+
+def lines(value: t.Any, path: str = "") -> list[str]:
+    """One line for each value, such as `virtual_servers[192.0.2.1 80].lvs_sched = wrr`.
+
+    Blocks in a list are shown by their name or address, not by their position.
+    """
+    if isinstance(value, dict):
+        found = [lines(part, f"{path}.{key}" if path else key) for key, part in value.items()]
+        return [line for each in found for line in each] or [f"{path} = {{}}"]
+    if isinstance(value, list):
+        found = [lines(part, f"{path}[{_block_name(part, number)}]") for number, part in enumerate(value)]
+        return [line for each in found for line in each]
+    return [f"{path} = {value}"]
+
+
+def _block_name(part: t.Any, number: int) -> str:
+    if not isinstance(part, dict):
+        return str(number)
+    words = [str(part[name]) for name in NAMES if name in part]
+    return " ".join(words) or (next(iter(part)) if len(part) == 1 else str(number))
+
+
+def kernel_diff(
+    old: model.Document | None, wanted: model.Document, saved: str, counts: t.Mapping[str, t.Sequence[int]]
+) -> list[str]:
+    """One line for each change in the director's IPVS table, with the number of connections that it affects.
+
+    saved: the table as `ipvsadm -Sn` prints it. counts: active and inactive connections by `service -> destination`.
+    """
+    preview, restore = agent("plan.table_diff"), agent("ipvs.restore")
+    running = preview.Running() if old is None else preview.Running.of(preview.places(old))
+    return [_with_connections(line, counts) for line in preview.changes(wanted, restore.read(saved), running)]
+
+
+GONE = re.compile(r"- -a -[tu] (\S+) -r (\S+) .*# ([1-9]\d*) active")
+
+
+def cut(lines: t.Iterable[str]) -> list[str]:
+    """Warnings about removed real servers that still have connections, from the lines of `kernel_diff`."""
+    found = filter(None, map(GONE.match, lines))
+    return [
+        f"{server} leaves {service} with {count} active connections, which are cut: drain it before it leaves the"
+        f" description (lvs.cluster.drain -e drain_server={server.rsplit(':', 1)[0].strip('[]')})"
+        for service, server, count in (match.groups() for match in found)
+    ]
+
+
+def _with_connections(line: str, counts: t.Mapping[str, t.Sequence[int]]) -> str:
+    """A line of `kernel_diff` with its connections. Those of a service are the sum over its real servers."""
+    words = line.split(" (was ", maxsplit=1)[0].split()
+    names = {"-t": "TCP", "-u": "UDP", "--sctp-service": "SCTP", "-f": "FWM"}
+    given = dict(zip(words, words[1:]))
+    service = next((f"{kind} {given[option]}" for option, kind in names.items() if option in given), "")
+    place = f"{service} -> {given['-r']}" if "-r" in given else f"{service} ->"
+    touched = [
+        count for name, count in counts.items() if name == place or ("-r" not in given and name.startswith(place))
+    ]
+    active, inactive = (sum(count[i] for count in touched) for i in (0, 1))
+    return f"{line}  # {active} active, {inactive} inactive connections" if active or inactive else line

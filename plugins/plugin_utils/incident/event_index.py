@@ -1,0 +1,125 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Indexes the events of all hosts by time and subject, so that causes are found quickly; pure."""
+
+from __future__ import annotations
+
+import bisect
+import typing as t
+
+from . import holders
+
+if t.TYPE_CHECKING:
+    from .capture_events import Capture
+    from .clocks import Clock
+    from .events import Happening, Log
+
+_SUBJECTS: t.Mapping[str, tuple[str, ...]] = {
+    "check": ("virtual_server", "real_server"),
+    "advert-refused": ("vrrp_instance",),
+    "timer-late": ("vrrp_instance",),
+    "mastership-request": ("vrrp_instance",),
+    "script": ("name",),
+    "start": (),
+    "kernel": (),
+    "drain": (),
+    "reloaded": (),
+    "reload-refused": (),
+    "child-died": (),
+    "vrrp-state": (),
+    "line": (),
+}
+"""The kinds of events that can be a cause, each with the fields that identify its subject."""
+
+
+class Past:
+    """The events of all hosts. missing: the hosts whose logs could not be read. captures: what was captured."""
+
+    def __init__(
+        self,
+        logs: t.Mapping[str, Log],
+        clocks: t.Mapping[str, Clock],
+        routers: holders.Routers,
+        missing: t.Collection[str],
+        captures: t.Sequence[Capture] = (),
+    ) -> None:
+        self.routers, self.missing = routers, tuple(missing)
+        self.clocks, self.captures = clocks, captures
+        sources = [*(log.happened for log in logs.values()), *(one.happened for one in captures)]
+        self.happened = sorted((one for source in sources for one in source), key=lambda one: one.at)
+        self.crashed: dict[holders.Span, Happening] = {}
+        """The spans that ended as their host went down, each with the host's next start."""
+        self.spans = self._spans([span for log in logs.values() for span in holders.spans(log, routers)])
+        self.known: dict[str, float] = {}
+        """The time since which the states of each router are known on all its hosts. Empty if a host's log is
+        missing."""
+        for host, log in ({} if missing else logs).items():
+            for router, at in holders.known(host, log, routers).items():
+                self.known[router] = max(at, self.known.get(router, at))
+        self._by: dict[tuple[str, ...], tuple[list[float], list[Happening]]] = {}
+        for one in self.happened:
+            subject = _SUBJECTS.get(one.kind)
+            if subject is not None:
+                key = (one.host, one.kind, *(str(one.fields.get(name, "")) for name in subject))
+                times, found = self._by.setdefault(key, ([], []))
+                times.append(one.at)
+                found.append(one)
+        self._masters: dict[str, list[holders.Span]] = {}
+        for span in self.spans:
+            self._masters.setdefault(span.router, []).append(span)
+        self._ended: dict[str, tuple[list[float], list[holders.Span]]] = {}
+        for end, span in sorted(
+            ((one.end, one) for one in self.spans if one.end is not None), key=lambda each: each[0]
+        ):
+            ends, ended = self._ended.setdefault(span.router, ([], []))
+            ends.append(end)
+            ended.append(span)
+
+    def _spans(self, found: list[holders.Span]) -> list[holders.Span]:
+        """The spans, those that a host's end cut short as long as the others prove."""
+        starts = {(one.host, one.fields["last"]): one for one in self.happened if one.kind == "start"}
+        moves = [holders.move(one, self.routers) for one in self.happened if one.kind == "vrrp-state"] if starts else []
+        spans = []
+        for span in found:
+            start = starts.get((span.host, span.end)) if span.end is not None else None
+            proved = span
+            if start is not None:
+                mine = [one for one in found if one.router == span.router]
+                if not start.fields["stopped"]:
+                    proved = holders.lived(span, start.at, moves, mine, self.routers)
+                self.crashed[proved] = start
+            spans.append(proved)
+        return spans
+
+    def last(self, host: str, kind: str, *subject: str, at: float, within: float) -> Happening | None:
+        """The last event of this kind and subject, at most `within` seconds before `at`."""
+        times, found = self._by.get((host, kind, *subject), ([], []))
+        place = bisect.bisect_right(times, at) - 1
+        return found[place] if place >= 0 and at - times[place] <= within else None
+
+    def between(self, host: str, kind: str, begin: float, end: float) -> list[Happening]:
+        """All events of a kind without a subject on a host, between two times."""
+        times, found = self._by.get((host, kind), ([], []))
+        return found[bisect.bisect_left(times, begin) : bisect.bisect_right(times, end)]
+
+    def masters(self, router: str, at: float, but: str = "", around: float = 0.0) -> list[str]:
+        """The hosts that were master of a router at that time, or at most `around` seconds from it, except `but`."""
+        spans = [span for span in self._masters.get(router, ()) if span.host != but]
+        return [one.host for one in spans if one.covers(at) or (around and one.within(at - around, at + around))]
+
+    def ended(self, router: str, begin: float, end: float, but: str) -> list[holders.Span]:
+        """The spans of other masters that ended between these times, the latest first."""
+        ends, found = self._ended.get(router, ([], []))
+        inside = found[bisect.bisect_left(ends, begin) : bisect.bisect_right(ends, end)]
+        return [span for span in reversed(inside) if span.host != but]
+
+    def captured(self, host: str, sender: str, router: str, begin: float, end: float) -> bool | None:
+        """Whether a host's capture has adverts of a sender between two times. None if nothing was captured then."""
+        found = [one for one in self.captures if one.host == host and one.begin <= begin and end <= one.end]
+        spells = [spell for one in found for spell in one.spells if (spell.sender, spell.router) == (sender, router)]
+        return any(spell.begin <= end and begin <= spell.end for spell in spells) if found else None
+
+    def doubt(self, *hosts: str) -> float:
+        """The possible error in seconds when comparing times of these hosts."""
+        return 0.05 + sum(self.clocks[host].uncertainty for host in hosts if host in self.clocks)

@@ -1,0 +1,23 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A drill's report made of a written log, for tests of its page."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).parents[2] / "unit"))
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import timeline
+from drill.logs import NEW, OLD, log
+
+NAMES = {OLD: "dir1", NEW: "dir2", "192.0.2.1": "dir1", "192.0.2.2": "dir2"}
+
+
+def drawn(limits=None, scenario="SIGKILL", **how):
+    seen = timeline(log(**how))
+    kind = report.Scenario("kill", scenario, "silent", "dir1", "agent")
+    limit = bounds.bound("silent", bounds.Vrrp(2, 1, 100))
+    return seen, report.report(seen, kind, limit, limits or report.Limits(), NAMES)

@@ -1,0 +1,268 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two directors with a real ip_vs that fail and return in turn, slow downloads through them, and new requests."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import statistics
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from agent_cluster import LOAD, Load
+from netns import Host, bridge, plug, wait
+from speaker import ENVIRONMENT
+
+from lvs_agent.control import unix
+
+VIP, GATE = "10.0.0.100", "10.1.0.100"
+FLUSH = 2.5
+"""Seconds after which the kernel's master daemon has told the others of a connection."""
+HELD_PROGRAM = str(Path(__file__).parent / "held_connections.py")
+LINK = """    @lvs_agent peer 10.0.0.{peer}
+    @lvs_agent peer_key 0123456789abcdef0123456789abcdef
+    @lvs_agent peer_wait 600
+"""
+CONF = """global_defs {{
+    lvs_sync_daemon eth0 VI_1 id 7
+{link}}}
+track_file bonus {{
+    file {folder}/bonus
+    init_file 0
+}}
+vrrp_instance VI_1 {{
+    interface eth0
+    virtual_router_id 51
+    priority {priority}
+    version 3
+    advert_int 0.3
+    track_file {{
+        bonus
+    }}
+    virtual_ipaddress {{
+        10.0.0.100/24
+        10.1.0.100/24 dev eth1
+    }}
+}}
+"""
+SERVICE = """virtual_server 10.0.0.100 {port} {{
+    lvs_sched rr
+    lvs_method {method}
+    protocol TCP
+    delay_loop 1
+    warmup 0
+    real_server {subnet}.11 {port} {{
+        TCP_CHECK {{
+            connect_timeout 2
+        }}
+    }}
+    real_server {subnet}.12 {port} {{
+        TCP_CHECK {{
+            connect_timeout 2
+        }}
+    }}
+}}
+"""
+
+
+class Director(Host):
+    """A host that has just booted: its kernel knows no connection."""
+
+    def __init__(self, name: str, last: int, priority: int) -> None:
+        super().__init__(name)
+        self.priority, self.last = priority, last
+        plug(self, "eth0", "br0", f"10.0.0.{last}/24")
+        plug(self, "eth1", "br1", f"10.1.0.{last}/24")
+        self.sysctl(**{"net/ipv4/ip_forward": 1})
+        self.folder, self.file = Path("/run") / name, f"/run/{name}.log"
+        shutil.rmtree(self.folder, ignore_errors=True)
+        self.folder.mkdir()
+        Path(self.file).unlink(missing_ok=True)
+
+    def up(self, method: str, engine: str) -> None:
+        subnet = "10.1.0" if method == "NAT" else "10.0.0"
+        link = LINK.format(peer=3 - self.last) if engine == "agent" else ""
+        services = "".join(SERVICE.format(port=port, method=method, subnet=subnet) for port in (80, 8080))
+        head = CONF.format(link=link, priority=self.priority, folder=self.folder)
+        (self.folder / "conf").write_text(head + services)
+        words = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-D")
+        words += ("--socket", f"{self.folder}/control.sock")
+        if engine == "keepalived":
+            pids = [f"{self.folder}/{name}.pid" for name in ("pid", "vrrp", "checkers")]
+            words = ("keepalived", "-n", "-l", "-D", "-p", pids[0], "-r", pids[1], "-c", pids[2])
+        self.start(*words, "-f", f"{self.folder}/conf", log=self.file)
+
+    def cut(self) -> None:
+        """The power: nobody says farewell."""
+        self.batch("link set eth0 down", "link set eth1 down")
+        for entry in Path("/proc").glob("[0-9]*"):  # some have a session of their own
+            try:
+                if (entry / "ns/net").stat().st_ino == os.fstat(self.fd).st_ino:
+                    os.kill(int(entry.name), signal.SIGKILL)
+            except OSError:
+                continue
+        self.close()
+
+    def status(self) -> dict:
+        return unix.ask({"command": "status"}, f"{self.folder}/control.sock", 30)["status"]
+
+    def log(self) -> str:
+        path = Path(self.file)
+        return path.read_text(errors="replace") if path.exists() else ""
+
+
+class Lab:
+    def __init__(self) -> None:
+        # both directors share one hash table of connections, and each packet searches it
+        subprocess.run(["modprobe", "ip_vs", "conn_tab_bits=15"], check=True)
+        subprocess.run(["modprobe", "-a", "ip_vs_rr", "ipip"], check=True)
+        for name in ("br0", "br1"):
+            bridge(name)
+        self.client = Host("client")
+        plug(self.client, "eth0", "br0", "10.0.0.9/24")
+        self.servers = [Host("r1"), Host("r2")]
+        for last, server in enumerate(self.servers, 11):
+            plug(server, "eth0", "br0", f"10.0.0.{last}/24")
+            plug(server, "eth1", "br1", f"10.1.0.{last}/24")
+            server.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
+            server.sysctl(**{f"net/ipv4/conf/{name}/rp_filter": 0 for name in ("all", "eth0", "eth1")})
+            server.start(str(LOAD), "serve", server.name, "0.0.0.0", "8080", log=f"/run/{server.name}.log")
+            server.start(sys.executable, HELD_PROGRAM, "serve", "0.0.0.0", "80", log=f"/run/{server.name}.log")
+        self.directors: dict = {}
+        self.method, self.engine = "DR", "agent"
+
+    def boot(self, name: str) -> Director:
+        last, priority = {"d1": (1, 150), "d2": (2, 100)}[name]
+        self.directors[name] = made = Director(name, last, priority)
+        made.up(self.method, self.engine)
+        return made
+
+    def cut(self, name: str) -> None:
+        self.directors.pop(name).cut()
+
+    @contextlib.contextmanager
+    def pair(self, method: str, engine: str):
+        """Boot both directors; d1 is the master. Afterwards their logs are printed and their power is cut."""
+        self.prepare(method, engine)
+        try:
+            d1 = self.boot("d1")
+            assert wait(lambda: d1.has(VIP) and len(d1.real_servers()) == 4, 60) is not None
+            d2 = self.boot("d2")
+            assert wait(
+                lambda: len(d2.real_servers()) == 4 and "backup" in d2.run("ipvsadm", "-l", "--daemon"), 60, 0.2
+            )
+            yield d1, d2
+        finally:
+            self.client.kill()
+            for name in list(self.directors):
+                print(f"--- {name}\n{self.directors[name].log()[-9000:]}")
+                self.cut(name)
+
+    def prepare(self, method: str, engine: str) -> None:
+        self.method, self.engine = method, engine
+        for server in self.servers:
+            server.run("ip", "addr", "del", f"{VIP}/32", "dev", "lo", check=False)
+            server.run("ip", "addr", "del", f"{VIP}/32", "dev", "tunl0", check=False)
+            server.run("ip", "route", "del", "10.0.0.9", check=False)
+            if method == "NAT":
+                server.batch(f"route add 10.0.0.9/32 via {GATE}")
+            elif method == "TUN":
+                server.batch("link set tunl0 up", f"addr add {VIP}/32 dev tunl0")
+                server.sysctl(**{"net/ipv4/conf/tunl0/rp_filter": 0})
+            else:
+                server.batch(f"addr add {VIP}/32 dev lo")
+
+    def close(self) -> None:
+        for host in (self.client, *self.servers, *self.directors.values()):
+            host.close()
+
+
+def established(director) -> int:
+    """The connections to the port of the downloads, as the schedulers count them."""
+    rows = director.run("ipvsadm", "-Ln", "-t", f"{VIP}:80").splitlines()[3:]
+    return sum(int(row.split()[4]) for row in rows)
+
+
+class Steps:
+    """What happens to the downloads and to new requests, step by step."""
+
+    def __init__(self, lab: Lab, held: int, rate: int) -> None:
+        self.lab, self.rate, self.file = lab, rate, Path("/run/held.json")
+        self.file.unlink(missing_ok=True)
+        self.program = lab.client.start(
+            sys.executable, HELD_PROGRAM, str(held), VIP, "80", str(self.file), log="/run/held.log"
+        )
+        assert wait(self.file.exists, 30) is not None, Path("/run/held.log").read_text()
+        self.rows: list = []
+
+    def held(self) -> dict:
+        return json.loads(self.file.read_text())
+
+    def begin(self) -> None:
+        self.before, self.load = self.held()["open"], Load(self.lab.client, VIP, self.rate, 8080)
+
+    def end(self, name: str) -> dict:
+        time.sleep(1)
+        found, held = self.load.stop(), self.held()
+        row = {
+            "step": name,
+            "kept": f"{held['open']}/{self.before}",
+            "asked": found["asked"],
+            "failed": found["failed"],
+        }
+        row.update(longest=round(found["longest"], 3), pause=round(found["pause"], 3))
+        self.rows.append(row)
+        print(json.dumps(row))
+        return {**row, "lost": self.before - held["open"]}
+
+
+@contextlib.contextmanager
+def switch_measured(lab: Lab):
+    """Print for how long the address did not answer. Kernels answer pings, so busy programs do not count."""
+    log = Path("/run/ping.log")
+    log.write_text("")
+    ping = lab.client.start("chrt", "20", "ping", "-n", "-D", "-i", "0.01", VIP, log=str(log))
+    yield
+    lab.client.stop(ping, signal.SIGINT)
+    answers = [(float(at), int(number)) for at, number in re.findall(r"\[([\d.]+)\] 64 .*seq=(\d+)", log.read_text())]
+    steps = [(later[0] - one[0], later[1] - one[1] - 1) for one, later in zip(answers, answers[1:])]
+    usual, lost = statistics.median(gap for gap, _lost in steps), sum(lost for _gap, lost in steps)
+    print(f"switch: {len(answers)} pings answered, one every {usual * 1000:.0f} ms; {lost} lost")
+
+
+def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int, *, pings: bool = False) -> list:
+    """The master is killed, returns and takes over, the other one is killed and returns, and so on: what it cost."""
+    with lab.pair(method, engine) as booted:
+        d1, d2 = booted
+        steps, found = Steps(lab, held, rate), []
+        assert wait(lambda: established(d2) >= held, 30, 0.5) is not None  # the sync daemon has told of all
+        steps.begin()
+        lab.cut("d1")
+        assert wait(lambda: d2.has(VIP), 20) is not None
+        found.append(steps.end("the master is killed"))
+        steps.begin()
+        d1 = lab.boot("d1")
+        with switch_measured(lab) if pings else contextlib.nullcontext():
+            assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 60) is not None
+        found.append(steps.end("it returns and takes over"))
+        print(*(line for each in (d1, d2) for line in each.log().splitlines() if " -> " in line), sep="\n")
+        time.sleep(FLUSH)
+        steps.begin()
+        lab.cut("d2")
+        d2 = lab.boot("d2")
+        assert wait(lambda: len(d2.real_servers()) == 4, 60) is not None
+        assert engine != "agent" or wait(lambda: "are here" in d2.log(), 60, 0.2) is not None
+        time.sleep(FLUSH)
+        found.append(steps.end("the other one is killed and returns"))
+        steps.begin()
+        lab.cut("d1")
+        assert wait(lambda: d2.has(VIP), 20) is not None
+        found.append(steps.end("the master is killed again"))
+        return found

@@ -1,0 +1,153 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Servers whose answers to a check are as long as the limits of docs/limits.md allow, or many times longer."""
+
+from __future__ import annotations
+
+import socket
+import threading
+from typing import Any, Callable, Iterator, List, Tuple
+
+from limit_trials import Row
+
+from lvs_agent.checks.endpoint import Endpoint
+from lvs_agent.checks.protocols import ber, ldap, mysql, pgsql
+from lvs_agent.checks.protocols.ftp import FtpCheck
+from lvs_agent.checks.protocols.http import HttpCheck, Url
+from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
+from lvs_agent.checks.protocols.match import MOST_BODY, Match
+from lvs_agent.checks.protocols.nntp import NntpCheck
+from lvs_agent.checks.protocols.simpletcp import SimpletcpCheck
+from lvs_agent.checks.protocols.sip import SipStreamCheck
+from lvs_agent.checks.protocols.smtp import SmtpCheck
+from lvs_agent.checks.runner_io import Runner
+from lvs_agent.checks.scheduler import Schedule
+from lvs_agent.loop import Loop
+
+
+def chunks(head: bytes, size: int, tail: bytes, filling: bytes = b"x") -> Iterator[bytes]:
+    """head and tail with so many bytes between them."""
+    yield head
+    left = size - len(head) - len(tail)
+    piece = filling * (65536 // len(filling))
+    while left > 0:
+        yield piece[:left] if len(filling) == 1 else piece[: left // len(filling) * len(filling)]
+        left -= len(piece)
+    yield tail
+
+
+def outcome_of(check: Any) -> Tuple[bool, str]:
+    """The first verdict of a check, by the runner that the agent has."""
+    loop, told = Loop(), []
+
+    def tell(_key: object, _before: object, _after: object, outcome: Any) -> None:
+        told.append((outcome.ok, outcome.text))
+        loop.stop()
+
+    runner = Runner(loop, tell, lambda: 0.0)
+    runner.load({"check": (Schedule(600.0, retry=0, warmup=0.0), check)}, lambda _key: None)
+    loop.run()
+    runner.stop()
+    return told[0]
+
+
+class Server:
+    """Answers the first who connects, then each further word of his, with the next of these. first: it speaks first."""
+
+    def __init__(self, *answers: Callable[[], Iterator[bytes]], first: bool = False) -> None:
+        self.answers, self.first = answers, first
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.end = Endpoint("127.0.0.1", self.listener.getsockname()[1], 5.0)
+        threading.Thread(target=self.serve, daemon=True).start()
+
+    def serve(self) -> None:
+        peer = self.listener.accept()[0]
+        try:
+            for number, answer in enumerate(self.answers):
+                if number or not self.first:
+                    asked = peer.recv(65536)
+                for part in answer(asked) if answer.__code__.co_argcount else answer():
+                    peer.sendall(part)
+            peer.shutdown(socket.SHUT_WR)
+            while peer.recv(65536):
+                pass
+        except OSError:
+            pass
+        peer.close()
+
+
+def lines(
+    times: int, head: bytes = b"", tail: bytes = b"220 x\r\n", filling: bytes = b"220-x\r\n"
+) -> Callable[[], Any]:
+    return lambda: chunks(head, 65000 * times, tail, filling)
+
+
+TEXT = Row("health checks", "SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP")
+WIRE = Row("health checks", "LDAP, PGSQL, MYSQL")
+
+
+class Found:
+    pattern = "needle"
+
+    @staticmethod
+    def search(text: bytes, start: int = 0) -> Any:
+        at = text.find(b"needle", start)
+        return None if at < 0 else at
+
+
+def entries(times: int) -> List[Callable[..., Any]]:
+    """An LDAP server: bound, then an entry, then the end."""
+    size = (1 << 20) * times - 100
+    entry = ldap.message(2, ber.element(0x64, ber.element(ber.OCTETS, b"x" * size)))
+    words = ber.number(0, ber.ENUMERATED), ber.element(ber.OCTETS), ber.element(ber.OCTETS)
+    done = ldap.message(2, ber.element(0x65, *words))
+    return [lambda: [ldap.message(1, ber.element(0x61, *words))], lambda: [entry, done]]
+
+
+def rows(times: int) -> List[Callable[..., Any]]:
+    """A PostgreSQL server: no password wanted, ready; a row; ready."""
+    ready = pgsql.message(b"Z", b"I")
+    row = pgsql.message(b"D", b"x" * ((1 << 20) * times - 4))
+    return [lambda: [pgsql.message(b"R", bytes(4)) + ready], lambda: [row, ready]]
+
+
+def scrammed(times: int) -> List[Callable[..., Any]]:
+    """A PostgreSQL server that wants so many iterations."""
+
+    def first(asked: bytes) -> List[bytes]:
+        nonce = asked.partition(b"r=")[2]
+        text = b"r=" + nonce + b"x,s=c2FsdA==,i=%d" % (100_000 * times)
+        return [pgsql.message(b"R", (11).to_bytes(4, "big") + text)]
+
+    return [
+        lambda: [pgsql.message(b"R", (10).to_bytes(4, "big") + b"SCRAM-SHA-256\0\0")],
+        first,
+        lambda: [pgsql.message(b"E", b"Mpassword authentication failed\0\0")],
+    ]
+
+
+def greeting(times: int) -> List[Callable[..., Any]]:
+    """A MySQL server whose greeting is so long."""
+    size = min((1 << 20) * times, (1 << 24) - 1)
+    return [lambda: [size.to_bytes(3, "little") + b"\0", b"\x0a" + b"5" * (size - 1)]]
+
+
+# row, its check, what the server says, which verdict the edge has and which ten times as much
+CHECKS = {
+    "HTTP header": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/"),)), False,
+                    lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\nX: ", 65500 * n, b"\r\n\r\n")], "200", "header without an end"),
+    "HTTP body": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/", match=Match(Found())),)), False,
+                  lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\n\r\n", MOST_BODY * n, b"needle")], "200", "regex did not match"),
+    "SMTP": (TEXT, SmtpCheck, True, lambda n: [lines(n), lambda: [b"250 x\r\n"], lambda: [b"221 x\r\n"]], "greets", "without an end"),
+    "FTP": (TEXT, lambda end: FtpCheck(end, "a", "b", "f"), True, lambda n: [lines(n), lambda: [b"530 no\r\n"]], "530", "without an end"),
+    "IMAP": (TEXT, ImapCheck, True, lambda n: [lambda: [b"* OK\r\n"], lines(n, tail=b"a1 NO\r\n", filling=b"* x\r\n")], "a1 NO", "without an end"),
+    "POP": (TEXT, PopCheck, True, lambda n: [lines(n, head=b"-ERR ", tail=b"\r\n", filling=b"x")], "-ERR", "without an end"),
+    "NNTP": (TEXT, NntpCheck, True, lambda n: [lines(n, tail=b"400 x\r\n", filling=b"x\r\n")], "400", "without an end"),
+    "SIMPLETCP": (TEXT, lambda end: SimpletcpCheck(end, b"x", Found()), False, lambda n: [lines(n, tail=b"needle", filling=b"x")], "matches", "no match in"),
+    "SIP": (TEXT, SipStreamCheck, False, lambda n: [lines(n, head=b"SIP/2.0 200 OK\r\n", tail=b"\r\n\r\n", filling=b"x")], "closed", "without an end"),
+    "SIP, provisional": (TEXT, SipStreamCheck, False, lambda n: [lines(n, tail=b"", filling=b"SIP/2.0 100 Trying\r\n\r\n")], "closed", "without an end"),
+    "LDAP": (WIRE, ldap.LdapCheck, False, entries, "finds the entry", "an element of"),
+    "PGSQL": (WIRE, lambda end: pgsql.PgsqlCheck(end, "a", "b", query="x"), False, rows, "gives a row", "not PostgreSQL's"),
+    "MYSQL": (WIRE, lambda end: mysql.MysqlCheck(end, "a", "b"), True, greeting, "", "not MySQL's"),
+    "SCRAM": (Row("health checks", "PGSQL with SCRAM"), lambda end: pgsql.PgsqlCheck(end, "a", "b"), False, scrammed, "authentication failed", "iterations"),
+}  # fmt: skip

@@ -1,0 +1,128 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manual's pages as somebody pastes them: files with a caption, and commands, in a folder outside of any checkout.
+
+The collection is installed there as a user does it, from a built archive or a git repository.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).parents[3]
+SITE = ROOT / "docs"
+HOWTO = SITE / "howto"
+FENCE = re.compile(r"^( *)(`{3,})(.*?)\n(.*?)^\1\2$", re.MULTILINE | re.DOTALL)
+RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
+
+
+class Block(NamedTuple):
+    """A block of a page: its language (none for commands), its caption (a file's name), its text."""
+
+    language: str
+    caption: str
+    text: str
+
+
+def blocks(path):
+    """The blocks of a page in their order."""
+    found = []
+    for indent, _fence, kind, body in FENCE.findall(path.read_text(encoding="utf-8")):
+        lines = [line[len(indent) :] for line in body.splitlines()]
+        language, caption = kind.replace("{code-block}", "").strip(), ""
+        if lines and lines[0].startswith(":caption:"):
+            caption = lines.pop(0).split()[1]
+        elif lines and lines[0].startswith("# ") and lines[0].endswith(".yml"):  # README.md, for GitHub
+            caption = lines[0][2:]
+        found.append(Block(language, caption, "\n".join(lines).strip("\n") + "\n"))
+    return found
+
+
+def commands(path):
+    """What a page says to type, line by line; lines that go on are one."""
+    text = "".join(block.text for block in blocks(path) if not block.language)
+    return [line.split("  # ")[0].strip() for line in text.replace("\\\n", " ").splitlines() if line.strip()]
+
+
+def shown(page, start):
+    """The first block of a how-to page that begins so."""
+    return next(block.text for block in blocks(HOWTO / f"{page}.md") if block.text.startswith(start))
+
+
+def typed(page, *words):
+    """The commands of a how-to page that have all these words; there is at least one."""
+    found = [line for line in commands(HOWTO / f"{page}.md") if all(word in line for word in words)]
+    assert found, f"{page}.md has no command with {words}"
+    return found
+
+
+def archive(folder):
+    """The collection's archive, built from this checkout."""
+    done = subprocess.run(
+        [sys.executable, "-m", "ansible", "galaxy", "collection", "build", "--output-path", str(folder)],
+        cwd=ROOT, check=True, capture_output=True, text=True,
+    )  # fmt: skip
+    (built,) = folder.glob("lvs-cluster-*.tar.gz")
+    assert str(built) in done.stdout
+    return built
+
+
+class User:
+    """Somebody with a home and a folder of their own, beside the client; `ssh` finds the lab's hosts."""
+
+    def __init__(self, cluster, home):
+        self.cluster, self.home, self.folder = cluster, home, home / "lvs"
+        (home / "bin").mkdir(parents=True)
+        (self.folder / "group_vars").mkdir(parents=True)
+        # On a busy machine the controller's word comes late; that wait is tested in test_safe_change.py.
+        (self.folder / "group_vars" / "directors.yml").write_text("director_confirm_within: 90\n")
+        programs = {name: f"/usr/bin/{name} -F {cluster.folder}/ssh_config" for name in ("ssh", "scp", "sftp")}
+        programs["lvs-agent"] = f"env PYTHONPATH={ROOT}/agent:{ROOT}/.ansible/collections {sys.executable} -m lvs_agent"
+        for name, command in programs.items():
+            (home / "bin" / name).write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+            (home / "bin" / name).chmod(0o755)
+        kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE", "PYTHON"))}
+        path = f"{home}/bin:{Path(sys.executable).parent}:{os.environ['PATH']}"
+        self.environment = {**kept, "HOME": str(home), "PATH": path, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_TIMEOUT": "60"}
+
+    def paste(self, path):
+        """Write the files of a page."""
+        for block in blocks(path):
+            if block.caption:
+                place = self.folder / block.caption
+                place.parent.mkdir(exist_ok=True)
+                place.write_text(block.text, encoding="utf-8")
+
+    def type(self, command, check=True):
+        """One line in a shell, in the lab's namespace: what it printed."""
+        done = subprocess.run(
+            self.cluster.inside(["sh", "-c", command]), cwd=self.folder, env=self.environment,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+        )  # fmt: skip
+        assert done.returncode == 0 or not check, f"{command}: {done.stdout}"
+        return done.stdout
+
+    def install(self, path, source):
+        """The page's command that installs the collection, from where this test has it."""
+        (command,) = [line for line in commands(path) if line.startswith("ansible-galaxy collection install")]
+        assert " lvs.cluster " in command
+        self.type(command.replace(" lvs.cluster ", f" {source} "))
+
+
+def installed(cluster, home, inventory):
+    """A user with the collection, the manual's ansible.cfg, and this inventory.yml."""
+    user = User(cluster, home)
+    user.install(SITE / "quickstart.md", archive(home))
+    (user.folder / "ansible.cfg").write_text(shown("fleets", "# ansible.cfg"))
+    (user.folder / "inventory.yml").write_text(inventory)
+    return user
+
+
+def changes(output):
+    """How much a play changed on each host."""
+    return {host: int(changed) for host, changed, *_ in RECAP.findall(output)}

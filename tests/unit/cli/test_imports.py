@@ -1,0 +1,121 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A command waits for no module that it does not use."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+VRRP = """vrrp_instance V {
+    interface eth0
+    virtual_router_id 5
+    priority 100
+    virtual_ipaddress {
+        10.0.0.100
+    }
+}
+"""
+SERVICE = """virtual_server 10.0.0.100 80 {
+    lvs_sched wlc
+    lvs_method DR
+    protocol TCP
+    real_server 10.0.0.3 80 {
+        TCP_CHECK {
+        }
+    }
+}
+"""
+LANGUAGE = "ansible_collections.lvs.cluster.plugins.module_utils"
+ALWAYS_IDLE = {
+    "asyncio",
+    "ssl",
+    "multiprocessing",
+    "pickle",
+    "pyroute2.iproute",
+    "scapy",
+    "yaml",
+    "jinja2",
+    "logging.handlers",
+}
+NEVER_FOR_ONE_ANSWER = {*ALWAYS_IDLE, "subprocess", "shutil", "pathlib", "datetime", "hashlib", "ctypes"}
+ASKING = {
+    *("lvs_agent", "lvs_agent.text", "lvs_agent.cli", "lvs_agent.cli.main", "lvs_agent.cli.output"),
+    *("lvs_agent.cli.operate", "lvs_agent.cli.parser", "lvs_agent.control", "lvs_agent.control.client"),
+    *("lvs_agent.control.requests", "lvs_agent.control.unix"),
+}
+"""All that a command needs that only asks the running agent."""
+NEEDS_SERVICES = {
+    "lvs_agent.plan.checks",
+    "lvs_agent.plan.own_checks",
+    "lvs_agent.checks.protocols.http",
+    "lvs_agent.ipvs.table",
+}
+NEEDS_ROUTERS = {"lvs_agent.plan.vrrp", "lvs_agent.vrrp.machine", "pyroute2", "pyroute2.netlink"}
+
+
+def loaded(*words: str) -> set[str]:
+    program = f"import sys; from lvs_agent.cli.main import main; main({list(words)!r}); print(*sys.modules, sep='\\n')"
+    done = subprocess.run(
+        [sys.executable, "-c", program],
+        env={"PYTHONPATH": ":".join(sys.path)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    return set(done.stdout.split())
+
+
+@pytest.mark.parametrize(
+    ("text", "idle"), [(VRRP, NEEDS_SERVICES), (SERVICE, NEEDS_ROUTERS)], ids=("routers", "services")
+)
+def test_a_check_loads_what_its_file_names(tmp_path, text, idle):
+    path = tmp_path / "keepalived.conf"
+    path.write_text(text)
+    modules = loaded("check", str(path))
+    assert "lvs_agent.config.load" in modules
+    assert modules & ({*ALWAYS_IDLE, "shutil", "subprocess", "datetime", f"{LANGUAGE}.conf.masking"} | idle) == set()
+
+
+@pytest.mark.parametrize("words", [("status", "--socket", "/nonexistent"), ("drain", "--socket", "/nonexistent")])
+def test_a_question_loads_what_sends_it(words):
+    modules = loaded(*words)
+    assert {name for name in modules if name.startswith("lvs_agent")} == ASKING
+    assert modules & {*NEVER_FOR_ONE_ANSWER, "dataclasses", "logging"} == set()
+
+
+def test_a_list_of_the_kernels_table_loads_no_language():
+    modules = loaded("ipvs", "list")
+    assert "lvs_agent.ipvs.netlink_io" in modules
+    assert modules & NEVER_FOR_ONE_ANSWER == set()
+    assert not [name for name in modules if name.startswith(f"{LANGUAGE}.conf")]
+
+
+def test_the_program_itself_loads_still_less(tmp_path):
+    """Dataclasses are made without `inspect`, and with it without half a compiler."""
+    path = tmp_path / "keepalived.conf"
+    path.write_text(SERVICE)
+    done = subprocess.run(
+        [sys.executable, "-X", "importtime", "-m", "lvs_agent", "check", str(path)],
+        env={"PYTHONPATH": ":".join(sys.path)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    modules = {line.rpartition("|")[2].strip() for line in done.stderr.splitlines()}
+    assert "dataclasses" in modules
+    assert modules & {"inspect", "ast", "dis"} == set()
+
+
+def test_whoever_wants_the_whole_of_pyroute2_has_it():
+    program = "import lvs_agent.link.netlink_io, pyroute2; from pyroute2 import IPRoute, netlink; print(IPRoute.__name__, pyroute2.NetNS.__name__)"
+    done = subprocess.run(
+        [sys.executable, "-c", program],
+        env={"PYTHONPATH": ":".join(sys.path)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert done.stdout.split() == ["IPRoute", "NetNS"]

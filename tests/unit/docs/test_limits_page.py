@@ -1,0 +1,72 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""docs/limits.md has the numbers of the code."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax import expand, positions, tree
+from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture_io, journal_io
+from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as load
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, packets, report, rows
+
+from lvs_agent.checks.protocols import dialogue, http, ldap, match, pgsql, scram, simpletcp, sip, smtp
+from lvs_agent.config import prepared_table
+from lvs_agent.control import client, logs, unix
+from lvs_agent.monitoring import http_io
+from lvs_agent.notify import mail, scripts
+from lvs_agent.peers import session, stream_io
+
+PAGE = (Path(__file__).parents[3] / "docs" / "limits.md").read_text()
+ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAGE.splitlines()) if len(cells) == 5}
+
+
+@pytest.mark.parametrize(
+    ("row", "values"),
+    [
+        ("all files together", [expand._MOST_TEXT >> 20]),
+        ("included files", [expand._MOST_FILES, expand._DEEPEST]),
+        ("lines produced by variables and sequences", [expand._MOST_LINES]),
+        ("a line", [tree.LONGEST_LINE]),
+        ("nested blocks", [tree._DEEPEST]),
+        ("reported mistakes", [positions._MOST]),
+        ("the IPVS table that is kept for the next start", [prepared_table.MOST >> 20]),
+        ("connections of root, and of the `socket_group`", [unix.CLIENTS]),
+        ("time without a request, or without reading the answer", [client.IDLE]),
+        ("a request", [http_io.LONGEST]),
+        ("invalid requests", [client.MISTAKES]),
+        ("unread answers of all connections", [unix.MOST_UNREAD >> 20]),
+        ("connections from one director", [stream_io.MOST]),
+        ("time to prove the key", [int(stream_io.PROVE)]),
+        ("a message, and the first message", [session.LONGEST, session.LONGEST_UNPROVED]),
+        ("connections", [http_io.CLIENTS]),
+        ("duration of a connection", [http_io.PATIENCE]),
+        ("requests at one time", [load.MOST_CLIENTS, load.MOST_OF_ONE]),
+        ("time for a request", [load.CLIENT_LIMIT]),
+        ("time for a `command`", [load.COMMAND_LIMIT]),
+        ("HTTP_GET, SSL_GET", [http.MOST_HEADER, match.MOST_BODY]),
+        ("SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP", [dialogue.MOST_REPLY]),
+        ("LDAP, PGSQL, MYSQL", [ldap.MOST_ANSWER >> 20]),
+        ("PGSQL with SCRAM", [scram.MOST_ITERATIONS]),
+        ("notify scripts waiting to start", [scripts.MOST_WAITING]),
+        ("mails waiting for the mail server", [mail.MOST_WAITING]),
+        ("a journal entry", [logs.LONGEST]),
+        ("log lines read on a director", [journal_io.LINES, journal_io.MEBIBYTES]),
+        ("events on the page", [rows.MOST]),
+        ("rows of each other table", [report.MOST_SPANS]),
+        ("a capture by `lvs.cluster.segment`", [capture_io.MEBIBYTES]),
+        ("captures read on a director", [capture_io.KEPT]),
+        ("captures read on the controller", [captures_io.MEBIBYTES, packets.MOST]),
+    ],
+)
+def test_the_page_has_the_numbers_of_the_code(row, values) -> None:
+    written = [int(number.replace(",", "")) for number in re.findall(r"\d[\d,]*", ROWS[row])]
+    assert [value for value in values if value not in written] == []
+
+
+def test_checks_that_share_a_row_share_the_limit() -> None:
+    assert dialogue.MOST_REPLY == smtp.MOST_REPLY == simpletcp.MOST_ANSWER == sip.MOST_HEADER
+    assert ldap.MOST_ANSWER == pgsql.MOST_MESSAGE

@@ -1,0 +1,56 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the manual shows is right as it stands there: descriptions, names of plays, the agent's commands.
+
+On hosts: tests/lab/plays/test_pages.py, and the quick start in tests/lab/site/test_site_play.py.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
+from plugin_utils.inventories import inventory
+
+ROOT = Path(__file__).parents[3]
+sys.path.append(str(ROOT / "tests" / "lab" / "support"))
+import pages  # noqa: E402
+
+PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
+DESCRIBED = [
+    pytest.param(block.text, id=f"{path.stem}-{number}")
+    for path in PAGES
+    for number, block in enumerate(pages.blocks(path))
+    if block.language == "yaml" and re.search(r"^lvs_cluster:", block.text, re.MULTILINE)
+]
+TYPED = sorted({line for path in PAGES for line in pages.commands(path)})
+
+
+@pytest.mark.parametrize("text", DESCRIBED)
+def test_a_cluster_that_is_shown_has_no_mistake(text):
+    said = yaml.safe_load(text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32))[
+        "lvs_cluster"
+    ]
+    assert check.check_all(inventory(said)).errors == []
+
+
+@pytest.mark.parametrize("line", [line for line in TYPED if "lvs.cluster." in line])
+def test_plays_and_modules_that_are_typed_are_there(line):
+    for name in re.findall(r"lvs\.cluster\.(\w+)", line):
+        folder = "playbooks" if line.startswith("ansible-playbook") else "plugins/modules"
+        assert list((ROOT / folder).glob(f"{name}.*")) or (ROOT / "roles" / name).is_dir()
+
+
+@pytest.mark.parametrize("line", [line for line in TYPED if line.startswith("lvs-agent ")])
+def test_commands_of_the_agent_are_there(line):
+    assert line.split()[1].rstrip(",") in bridge.agent("cli.main").COMMANDS
+
+
+def test_there_is_something_to_read():
+    assert len(DESCRIBED) > 6
+    assert len(TYPED) > 30

@@ -1,0 +1,80 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Children whose parent died serve on while another one starts, however long that takes."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+
+import pytest
+
+from lvs_agent.ipc import handover_file
+
+
+class Clock:
+    """A loop whose deadlines are reached by hand."""
+
+    def __init__(self) -> None:
+        self.time, self.due, self.stopped = 0.0, None, False
+
+    def now(self) -> float:
+        return self.time
+
+    def wake(self, _name, when, callback) -> None:
+        self.due = (when, callback)
+
+    def stop(self) -> None:
+        self.stopped = True
+
+    def turn(self) -> None:
+        (self.time, callback), self.due = self.due, None
+        callback(self.time)
+
+
+@pytest.fixture
+def path(tmp_path) -> str:
+    found = str(tmp_path / "succession.json")
+    handover_file.write(
+        found, "0", {"vrrp": handover_file.Orphan(os.getpid(), handover_file.born(os.getpid()), {"VI_1": "MASTER"})}
+    )
+    return found
+
+
+def orphan(path: str, monkeypatch) -> Clock:
+    """A child whose parent is gone, after the time that it waits for another."""
+    loop = Clock()
+    gone = handover_file.outliving(loop, path)
+    monkeypatch.setattr(os, "getppid", lambda: 1)
+    gone()
+    return loop
+
+
+def test_without_a_successor_it_leaves(path, monkeypatch) -> None:
+    loop = orphan(path, monkeypatch)
+    loop.turn()
+    assert (loop.stopped, loop.time) == (True, handover_file.ORPHAN)
+
+
+def test_it_waits_for_one_that_starts_and_leaves_when_that_is_gone(path, monkeypatch) -> None:
+    with subprocess.Popen(["sleep", "1000"]) as starting:
+        with open(path + handover_file.CLAIM, "w") as file:
+            file.write(f"{starting.pid} {handover_file.born(starting.pid)}")
+        loop = orphan(path, monkeypatch)
+        for _turn in range(100):
+            loop.turn()
+        assert not loop.stopped
+        assert loop.time > 50
+        starting.kill()
+    loop.turn()
+    assert loop.stopped
+
+
+def test_who_starts_says_so_only_where_somebody_waits(path, tmp_path) -> None:
+    handover_file.claim(path)
+    assert handover_file.claimed(path)
+    handover_file.claim(str(tmp_path / "none"))
+    assert not (tmp_path / f"none{handover_file.CLAIM}").exists()
+    with open(path + handover_file.CLAIM, "w") as file:
+        file.write(f"{os.getpid()} 1")  # another process had this number
+    assert not handover_file.claimed(path)

@@ -1,0 +1,103 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`announce` of a description: its mistakes with their places, what follows for the agent, and BIRD's file."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.bird_io import MARK, hidden, is_free
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config, check
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.derive import ALIKE, derive
+
+from .inventories import SERVICE, inventory
+
+ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65000, "bfd": True}]
+SAID = {"as": 65010, "hold_time": 6, "routers": ROUTERS}
+
+
+def text(said=SAID, addresses=("192.0.2.11",)):
+    found, findings = announce.read(said, "announce")
+    assert found is not None, findings
+    return bird_config.render(found, 9651, addresses)
+
+
+@pytest.mark.parametrize(
+    ("said", "place", "message"),
+    [
+        ("yes", "announce", "announce is a mapping"),
+        ({"as": 65010}, "announce.routers", "announce has no routers"),
+        ({**SAID, "as": 0}, "announce.as", "0 does not belong here"),
+        ({**SAID, "as": True}, "announce.as", "True does not belong here"),
+        ({**SAID, "hold_time": 2}, "announce.hold_time", "2 does not belong here"),
+        ({**SAID, "router": []}, "announce.router", "'router' is not known here"),
+        ({**SAID, "routers": [{"as": 1}]}, "announce.routers[0]", "address is missing"),
+        ({**SAID, "routers": ["192.0.2.1"]}, "announce.routers[0]", "a router is a mapping"),
+        ({**SAID, "routers": [{"address": "r1", "as": 1}]}, "announce.routers[0].address", "'r1' does not belong here"),
+        ({**SAID, "routers": ROUTERS[:1] * 2}, "announce.routers[1].address", "the router 192.0.2.1 is there twice"),
+        ({**SAID, "password": 'x"; include "/etc/passwd'}, "announce.password", "the password does not belong here"),
+        ({**SAID, "password": "x\ny"}, "announce.password", "the password does not belong here"),
+        ({**SAID, "bfd": "yes"}, "announce.bfd", "'yes' does not belong here"),
+    ],
+)
+def test_a_mistake_has_its_place_and_the_way_to_mend_it(said, place, message) -> None:
+    found, findings = announce.read(said, "announce")
+    assert found is None
+    assert [(one.path, one.message) for one in findings] == [(place, message)]
+    assert findings[0].help
+
+
+def test_the_file() -> None:
+    made = text()
+    assert made.startswith(MARK)
+    assert "router id 192.0.2.11;" in made
+    assert made.count("hold time 6;") == 2
+    assert made.count("bfd on;") == made.count("protocol bfd {") == 1
+    assert "neighbor 2001:db8::1 as 65000;" in made
+    assert made.count("import none;") == 2  # nothing that a router says changes the host
+
+
+def test_a_password_is_text() -> None:
+    made = text({**SAID, "password": "a $b {c} # 'd' \\"})
+    assert made.count("password \"a $b {c} # 'd' \\\";") == 2
+    assert "$b" not in hidden(made)
+
+
+def test_one_family_needs_no_other() -> None:
+    assert "ipv6" not in text({"as": 1, "routers": ROUTERS[:1]})
+    assert "ipv4" not in text({"as": 1, "routers": ROUTERS[1:]}, ["2001:db8::11"])
+
+
+def test_what_follows_for_the_agent() -> None:
+    config = derive({"announce": SAID, "virtual_servers": [SERVICE]}, "d1", inventory(), "lvs_cluster").config
+    assert "announce" not in config
+    assert config["global_defs"]["announce_table"] == announce.TABLE
+    assert ALIKE.items() <= config["virtual_servers"][0].items()
+
+
+@pytest.mark.parametrize(("engine", "errors"), [("agent", 0), ("keepalived", 2)])
+def test_only_the_agent_announces(engine, errors) -> None:
+    said = {"announce": SAID, "virtual_servers": [SERVICE]}
+    known = inventory(
+        said,
+        d1={"ansible_host": "192.0.2.1", "director_engine": engine, "lvs_cluster": said},
+        d2={"ansible_host": "192.0.2.2", "director_engine": engine, "lvs_cluster": said},
+    )
+    found = check.check_all(known)
+    assert ["announced-engine" in one for one in found.errors] == [True] * errors
+    assert found.odd == []
+
+
+def test_a_scheduler_that_was_chosen_stays() -> None:
+    services = [{**SERVICE, "lvs_sched": "sh"}]
+    config = derive({"announce": SAID, "virtual_servers": services}, "d1", inventory(), "lvs_cluster").config
+    assert (config["virtual_servers"][0]["lvs_sched"], config["virtual_servers"][0].get("mh_port")) == ("sh", None)
+
+
+@pytest.mark.parametrize(
+    ("data", "free"), [(None, True), (MARK.encode() + b"\nrest", True), (b"router id 1.1.1.1;", False)]
+)
+def test_the_file_of_somebody_else_stays(data, free, monkeypatch) -> None:
+    monkeypatch.setattr(shutil, "which", lambda _name: None)
+    assert is_free(lambda _words: (1, "", ""), "/etc/bird/bird.conf", data) is free
