@@ -90,7 +90,7 @@ import os
 import platform
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.host import other_tools
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
 

@@ -150,7 +150,7 @@ from typing import Any, Dict
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, observer, undo, watch
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
-from ansible_collections.lvs.cluster.plugins.module_utils.change.present import Present
+from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import Present
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io as configuration
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, output, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_io

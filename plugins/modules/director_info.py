@@ -92,10 +92,11 @@ director:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, kernel_table, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, observer
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import owners
 
@@ -128,7 +129,7 @@ def main() -> None:
                 "holds": [address for address in dict.fromkeys(virtual) if address in own],
                 "real_server_of": owners(read_record(module)),
                 "servers": {
-                    name: sorted(each) for name, each in kernel_table.up(observer.text_of(observer.IP_VS)).items()
+                    name: sorted(each) for name, each in ipvs_table.servers_up(observer.text_of(observer.IP_VS)).items()
                 },
                 "connections": {name: list(each) for name, each in observer.connections().items()},
                 "change": {

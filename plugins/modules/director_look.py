@@ -107,7 +107,7 @@ from typing import Iterator, Set
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import undo
-from ansible_collections.lvs.cluster.plugins.module_utils.change.present import Present
+from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import Present
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package

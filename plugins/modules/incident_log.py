@@ -94,7 +94,7 @@ import zlib
 from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import (
     capture_io,
     changes_io,

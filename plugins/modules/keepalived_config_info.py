@@ -91,7 +91,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, files_io, mapping
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable, said
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import finding_data, readable
 
 
 def main() -> None:
@@ -114,7 +114,7 @@ def main() -> None:
         changed=False,
         exists=True,
         config=readable(mapping.to_mapping(reading.document, mask=True)),
-        findings=readable([said(finding, text) for finding in reading.findings]),
+        findings=readable([finding_data(finding, text) for finding in reading.findings]),
         errors=sum(finding.level == ERROR for finding in reading.findings),
     )
 

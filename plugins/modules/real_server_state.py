@@ -109,17 +109,18 @@ import time
 from typing import Any, Dict, List, Optional, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import kernel_table, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, plan, records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 
 Texts = Tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""
 
 
-def table() -> List[kernel_table.Row]:
+def table() -> List[ipvs_table.Row]:
     """The current entries in the kernel's IPVS table."""
-    return list(kernel_table.rows(observer.text_of(observer.IP_VS)))
+    return list(ipvs_table.rows(observer.text_of(observer.IP_VS)))
 
 
 def refuse_unknown(module: AnsibleModule, places: List[plan.Place], asked: plan.Asked) -> None:

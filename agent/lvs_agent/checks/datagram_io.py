@@ -17,7 +17,7 @@ from .task import Task
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
-    from .exchange import Exchange
+    from .outcome import Exchange
     from .scheduler import Schedule, State
 
 _LONGEST = 65535

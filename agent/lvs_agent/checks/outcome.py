@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The outcome of an attempt, and the interface of conversations over a byte stream."""
+"""The outcome of an attempt, and the interfaces of checks over a byte stream and over datagrams."""
 
 from __future__ import annotations
 
@@ -56,3 +56,19 @@ class Conversation:
     def late(self) -> Optional[Outcome]:
         """The time limit is over. Returns the outcome if it is known already; None means a failure."""
         return None
+
+
+class Exchange:
+    """One attempt: sends a datagram and evaluates answers until one, or the time limit, gives the outcome."""
+
+    def request(self) -> bytes:
+        """The datagram to send."""
+        raise NotImplementedError
+
+    def received(self, data: bytes) -> Optional[Outcome]:
+        """Evaluate a datagram; None if it does not belong to this attempt and the wait continues."""
+        raise NotImplementedError
+
+    def silence(self) -> Outcome:
+        """The outcome without a decisive answer within the time limit."""
+        raise NotImplementedError

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, 
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import schedulers
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import ipvs_lines
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import checks, ignored
 
 from ..plan.parent import VRRP_PARTS
@@ -182,7 +182,7 @@ def _plan_failure(path: str, text: str, config_id: Optional[str], error: Excepti
 
 def _check_scheduler(finding: conf.Finding) -> conf.Finding:
     """Turn the finding for an unknown scheduler into an error if this machine has no module for it."""
-    if finding.code != schedulers.UNKNOWN:
+    if finding.code != ipvs_lines.UNKNOWN_SCHEDULER:
         return finding
     from ..ipvs import netlink_io as ipvs  # noqa: PLC0415 - rarely needed
 

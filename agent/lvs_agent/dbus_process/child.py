@@ -18,7 +18,7 @@ from ..ipc import messages
 from ..ipc.child_loop import follow_parent
 from ..ipc.events import InstanceMoved
 from ..loop import Loop
-from ..plan import dbus as plan_dbus
+from ..plan import monitoring as plan_dbus
 from ..plan import runnable
 from . import objects
 from .bus_io import connect, machine
@@ -83,7 +83,7 @@ class Service:
     def configure(self, document: model.Document) -> None:
         """Serve this document's virtual routers from now on."""
         document = runnable.here(document, lambda *_words: None)
-        name, first = plan_dbus.name(document), not self._name
+        name, first = plan_dbus.dbus_name(document), not self._name
         anew = name != self._name
         self._there, self._name = objects.objects(document), name
         self._connection.configure("the system bus", anew=anew)

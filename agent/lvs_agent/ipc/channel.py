@@ -4,6 +4,11 @@
 
 Both ends are processes of this program, one forked from the other, so pickle reads only data that this program wrote. A
 channel never blocks its process: data that the peer has not read yet is buffered and sent from the event loop.
+
+Encodes a document for a process that has the previous one: unchanged parts are sent as their positions there.
+
+A reload that parses only the changes (conf/cache.py) keeps the objects of unchanged virtual servers. They need not be
+sent to a child, which keeps its own objects too and need not plan them again.
 """
 
 from __future__ import annotations
@@ -13,13 +18,37 @@ import pickle
 import select
 import socket
 import struct
-from typing import TYPE_CHECKING, Any, Callable, Collection, List, Tuple
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, Callable, Collection, List, NamedTuple, Tuple, Union
 
-from .document_delta import apply_delta, delta
 from .messages import Message, Ping, Pong, Reload, Send
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Document, VirtualServer
+
     from ..loop import Loop
+
+
+class DocumentDelta(NamedTuple):
+    """rest: the document without its virtual servers; virtual_servers: each, or its index in the previous document."""
+
+    rest: Document
+    virtual_servers: Tuple[Union[int, VirtualServer], ...]
+
+
+def delta(before: Document, document: Document) -> DocumentDelta:
+    """The delta from `before` to `document`."""
+    places = {id(block): number for number, block in enumerate(before.virtual_servers)}
+    told = tuple(places.get(id(block), block) for block in document.virtual_servers)
+    return DocumentDelta(replace(document, virtual_servers=()), told)
+
+
+def apply_delta(before: Document, told: DocumentDelta) -> Document:
+    """The document that results from a delta to `before`."""
+    known = before.virtual_servers
+    blocks = (known[block] if isinstance(block, int) else block for block in told.virtual_servers)
+    return replace(told.rest, virtual_servers=tuple(blocks))
+
 
 _LENGTH = struct.Struct("!I")
 _CHUNK = 1 << 20

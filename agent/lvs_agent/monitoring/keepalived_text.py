@@ -1,13 +1,14 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The interfaces and addresses of virtual routers as keepalived shows them in its dumps and tables. Pure.
+"""Interfaces, addresses, scripts and servers as keepalived shows them in its dumps and tables. Pure.
 
 A virtual router with use_vmac or use_ipvlan is shown on its own interface, not on the one below.
 """
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List, NamedTuple
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional
 
 from ..plan import address as plan_address
 from ..plan import devices
@@ -40,3 +41,33 @@ def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) ->
         made = plan_address.address(line, devices.place(own, line, base))
         found.append(Shown(line, made, line.dev or base))
     return found
+
+
+def script_command(script: Optional[model.Script]) -> Optional[str]:
+    """A script with quoted arguments as in keepalived; a first word that begins with < or > is not quoted."""
+    if script is None or not script.argv:
+        return None
+    first, *rest = script.argv
+    return " ".join([first if first[:1] in ("<", ">") else f"'{first}'", *(f"'{word}'" for word in rest)])
+
+
+def script_path(script: Optional[model.Script]) -> Optional[str]:
+    """The program of a script."""
+    return script.argv[0] if script is not None and script.argv else None
+
+
+def weight(now: Mapping[str, Any]) -> int:
+    """A real server's weight. A failed one is without it in the kernel, which keepalived does not show."""
+    found: int = now["weight"] if now["alive"] and now["weight"] is not None else now["configured_weight"]
+    return found
+
+
+def last_address(m: model.GroupMember) -> Optional[bytes]:
+    """The last address of a range in a virtual_server_group, None for other members."""
+    if m.address is None or m.end is None:
+        return None
+    if ":" in m.end or "." in m.end:
+        return ip_address(m.end).packed
+    first = ip_address(m.address).packed
+    last = int(m.end, 16 if ":" in m.address else 10)
+    return first[:-2] + last.to_bytes(2, "big") if ":" in m.address else first[:-1] + bytes((last,))

@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..checker_process import child as checker_child
 from ..ipc import messages as m
-from ..plan import dbus as plan_dbus
+from ..plan import monitoring as plan_dbus
 from ..plan import monitoring as plan_snmp
 from ..plan import peers as plan_peers
 from ..plan.parent import VRRP_PARTS
@@ -38,7 +38,7 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
     def snmp(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
         from ..snmp_process import child as snmp_child  # noqa: PLC0415 - seldom wanted
 
-        want = partial(plan_snmp.wanted, option=chosen.snmp, socket=chosen.snmp_socket)
+        want = partial(plan_snmp.snmp_settings, option=chosen.snmp, socket=chosen.snmp_socket)
         return snmp_child.run(channel, document, want, planned())
 
     def vrrp(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
@@ -123,8 +123,8 @@ def _has_segment_watch(document: model.Document, _options: Options) -> bool:
 
 
 def _has_snmp(document: model.Document, options: Options) -> bool:
-    return plan_snmp.wanted(document, option=options.snmp).anything
+    return plan_snmp.snmp_settings(document, option=options.snmp).anything
 
 
 def _has_dbus(document: model.Document, options: Options) -> bool:
-    return options.vrrp and plan_dbus.wanted(document)
+    return options.vrrp and plan_dbus.dbus_enabled(document)

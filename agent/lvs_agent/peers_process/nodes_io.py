@@ -14,7 +14,7 @@ from ..checks.endpoint import Endpoint
 from ..checks.protocols.ping import PingCheck
 
 if TYPE_CHECKING:
-    from ..checks.exchange import Exchange
+    from ..checks.outcome import Exchange
     from ..loop import Loop
 
 log = logging.getLogger("peers")

@@ -11,8 +11,7 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Mapping, Tuple
 
-from ..shares.agreement import Share, Stand, decide, stand
-from ..shares.division import CELLS
+from ..shares.agreement import CELLS, Share, Stand, decide, stand
 from .sharing_io import Kernel, own_name
 
 if TYPE_CHECKING:

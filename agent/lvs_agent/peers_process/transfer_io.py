@@ -16,7 +16,7 @@ import socket
 import struct
 from typing import TYPE_CHECKING, BinaryIO, Callable, Deque, Dict, Iterator, List, Sequence, Set, TextIO
 
-from ..ipvs import connections, sync, transfer, whole_list
+from ..ipvs import connections, sync, transfer
 from . import slices
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ class Giver:
         def steps() -> Iterator[bool]:
             nonlocal count
             ways = transfer.Ways(table)
-            for lines in whole_list.pieces(files) if len(files) > 1 else _pieces(files[0]):
+            for lines in connections.read_in_pieces(files) if len(files) > 1 else _pieces(files[0]):
                 for datagram in sync.datagrams(syncid, transfer.records(connections.read(new(lines)), ways), LENGTH):
                     count += datagram[4]
                     self._stream.send(b"D" + datagram)

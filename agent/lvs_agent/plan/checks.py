@@ -32,7 +32,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..pool import weights
-from . import paths as plan_paths
+from . import services as plan_paths
 from .checkers import HOLD, CheckKey, Real, checks_of, undone
 from .real_servers import with_shared
 from .services import forwarding, kernel_services, mark_family
@@ -288,11 +288,13 @@ def _service(
         if checks is None:
             servers.append(pool_state.Server(key, weight, shared.inhibit))
             continue
-        mark = plan_paths.mark(name, key, marks) if shared.data_path else 0
+        mark = plan_paths.data_path_mark(name, key, marks) if shared.data_path else 0
         own = dict(checks_of(Real(document, outer, real_server, script_user, mark), name, key, shared.schedules))
         checks.update(own)
         if shared.data_path:
-            private = plan_paths.entries((check for _schedule, check in own.values()), mark, destinations[key])
+            private = plan_paths.data_path_entries(
+                (check for _schedule, check in own.values()), mark, destinations[key]
+            )
             paths += private
             marks.update(entry.service.key.fwmark for entry in private)
         alpha = frozenset([key for key, (schedule, _check) in own.items() if schedule.alpha]) or pool_state.NONE

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of SNMP that the file and the command line enable, and the master agent's socket. Pure."""
+"""What the file and the command line enable of SNMP and D-Bus. Pure."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-SOCKET = "/var/agentx/master"
+SNMP_SOCKET = "/var/agentx/master"
 """snmpd's default socket for subagents."""
 
 
-class Wanted(NamedTuple):
+class SnmpSettings(NamedTuple):
     """KEEPALIVED-MIB for VRRP and for checkers, VRRP-MIB, VRRPv3-MIB; notifications; the master agent's socket."""
 
     vrrp: bool = False
@@ -23,7 +23,7 @@ class Wanted(NamedTuple):
     rfcv2: bool = False
     rfcv3: bool = False
     traps: bool = False
-    socket: str = SOCKET
+    socket: str = SNMP_SOCKET
 
     @property
     def anything(self) -> bool:
@@ -31,15 +31,28 @@ class Wanted(NamedTuple):
         return self.vrrp or self.checker or self.rfcv2 or self.rfcv3
 
 
-def wanted(document: model.Document, *, option: bool = False, socket: Optional[str] = None) -> Wanted:
+def snmp_settings(document: model.Document, *, option: bool = False, socket: Optional[str] = None) -> SnmpSettings:
     """The enabled parts. option: -x, which enables everything but traps. socket: -A, which overrides the file."""
     glob = effective.global_defs(document)
     vrrp, checkers = bool(document.vrrp_instances), bool(document.virtual_servers)
-    return Wanted(
+    return SnmpSettings(
         vrrp=vrrp and (option or bool(glob.enable_snmp_vrrp)),
         checker=checkers and (option or bool(glob.enable_snmp_checker)),
         rfcv2=vrrp and (option or bool(glob.enable_snmp_rfc or glob.enable_snmp_rfcv2)),
         rfcv3=vrrp and (option or bool(glob.enable_snmp_rfc or glob.enable_snmp_rfcv3)),
         traps=bool(glob.enable_traps),
-        socket=socket or glob.snmp_socket or SOCKET,
+        socket=socket or glob.snmp_socket or SNMP_SOCKET,
     )
+
+
+DBUS_NAME = "org.keepalived.Vrrp1"
+
+
+def dbus_enabled(document: model.Document) -> bool:
+    """Whether D-Bus is enabled; as in keepalived only with virtual routers."""
+    return bool(effective.global_defs(document).enable_dbus and document.vrrp_instances)
+
+
+def dbus_name(document: model.Document) -> str:
+    """The name on the bus."""
+    return effective.global_defs(document).dbus_service_name or DBUS_NAME

@@ -1,19 +1,32 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Translates a virtual_server to its kernel services: key, scheduler, flags, persistence, forwarding. Pure."""
+"""Translates a virtual_server to its kernel services: key, scheduler, flags, persistence, forwarding. Pure.
+
+Private IPVS services for checks with data_path: a firewall mark for each real server.
+
+Such a check connects to the virtual server's address. On the active director that is a local address, so no route could
+send the packet to a real server. But IPVS also handles locally generated packets, and finds a service by mark before
+one by address. So the packet is forwarded like a client's: by DR, or by the tunnel with its type, port and checksum.
+The mark is a hash of the names, so that it survives a reload.
+"""
 
 from __future__ import annotations
 
+import zlib
+from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from socket import AF_INET, AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
-from typing import TYPE_CHECKING, Any, Dict, Iterator
+from typing import TYPE_CHECKING, Any, Collection, Dict, Iterable, Iterator, List
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs import table as ipvs
+from ..text import octets
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..checks.runner_io import Check
 
 _PROTOCOLS = {"TCP": IPPROTO_TCP, "UDP": IPPROTO_UDP, "SCTP": IPPROTO_SCTP}
 _FORWARD = {"NAT": ipvs.Forward.MASQ, "DR": ipvs.Forward.DR, "TUN": ipvs.Forward.TUN}
@@ -122,3 +135,30 @@ def _netmask(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:
     bits = int(ip_address(granularity))
     length = bin(bits).count("1")
     return length if key.family == AF_INET and bits == (0xFFFFFFFF << (32 - length)) & 0xFFFFFFFF else -bits
+
+
+DATA_PATH_MARK_BASE = 0x4C000000
+"""The first mark for data paths; 24 bits follow."""
+
+_BITS = 0xFFFFFF
+
+
+def data_path_mark(service: str, server: str, taken: Collection[int]) -> int:
+    """The mark for a server of a virtual server: always the same for the same names, unless it is taken."""
+    number = zlib.crc32(octets(f"{service} {server}")) & _BITS
+    while DATA_PATH_MARK_BASE + number in taken:
+        number = (number + 1) & _BITS
+    return DATA_PATH_MARK_BASE + number
+
+
+def data_path_entries(checks: Iterable[Check], number: int, destination: ipvs.Destination) -> List[ipvs.Entry]:
+    """The kernel services for a server's checks: one for each address family that they use."""
+    ends = [getattr(check, "endpoint", None) for check in checks]
+    addresses = [end.address for end in ends if end is not None and end.toward is not None]
+    if not addresses:
+        return []
+    only = replace(destination, port=0, weight=1, upper=0, lower=0)
+    return [
+        ipvs.Entry(ipvs.Service(ipvs.ServiceKey(family, fwmark=number), "rr"), (only,))
+        for family in sorted({AF_INET6 if ":" in address else AF_INET for address in addresses})
+    ]

@@ -30,7 +30,7 @@ from typing import (
     Tuple,
 )
 
-from . import slow_start
+from . import weights as slow_start
 from .events import (
     Effect,
     QuorumDown,
@@ -183,7 +183,7 @@ def finish_slow_start(pool: Pool, state: State, now: float) -> State:
 def next_weight_change(pool: Pool, state: State, now: float) -> Optional[float]:
     """When a slow start next changes a weight; None if there is none in progress."""
     ends = [since + pool.slow_start for since in finish_slow_start(pool, state, now).rising.values()]
-    return min(now + slow_start.pause(pool.slow_start), max(ends)) if ends else None
+    return min(now + slow_start.slow_start_pause(pool.slow_start), max(ends)) if ends else None
 
 
 def reload(
@@ -244,7 +244,7 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> Tuple[PoolEntry
         if (standing.up or server.key in held) and not state.sorry_in:
             load = state.loads.get(server.key)
             weight = standing.weight(server) if load is None else load.weight(standing.weight(server))
-            weight = slow_start.share(pool.slow_start, weight, state.rising.get(server.key), now)
+            weight = slow_start.slow_start_share(pool.slow_start, weight, state.rising.get(server.key), now)
             pool_entries.append(PoolEntry(server.key, weight, most=None if load is None else load.most))
         elif server.inhibit:
             pool_entries.append(PoolEntry(server.key, 0))

@@ -1,10 +1,14 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adjusts a server's share of its weight to its agent's answers, damped so that loads do not oscillate. Pure.
+"""A server's share of its weight: by its load, and during a slow start. Pure.
+
+Adjusts a server's share of its weight to its agent's answers, damped so that loads do not oscillate.
 
 The file sets the full weight. An agent can only lower it, and below the floor only with the answer `drain`. An answer
 takes at least one interval plus the length of the connections to change the load, so each answer moves the share only
 part of the way; docs/howto/load.md has the simulation.
+
+Slow start: the weight of a recovered server grows from a small share to the full value. Pure; times in seconds.
 """
 
 from __future__ import annotations
@@ -88,3 +92,19 @@ def _move(following: Following, load: Load, wanted: float) -> Load:
         return load._replace(share=share)
     direction = (change > 0) - (change < 0) or load.direction
     return load._replace(share=share, applied=round(share), direction=direction)
+
+
+SLOW_START_STEPS = 20
+"""The number of steps in a slow start; each takes at least a second."""
+
+
+def slow_start_pause(slow_start: float) -> float:
+    """Seconds between two steps."""
+    return max(1.0, slow_start / SLOW_START_STEPS)
+
+
+def slow_start_share(slow_start: float, weight: int, since: Optional[float], now: float) -> int:
+    """The weight of a server whose slow start began at `since`: at least 1, so that it gets connections."""
+    if since is None or weight <= 1 or now - since >= slow_start:
+        return weight
+    return max(1, int(weight * (now - since) / slow_start))

@@ -7,15 +7,50 @@ only while all others have the same view, because then their former owner has dr
 
 The MASTER of the virtual router has no special part in the division, but a director that hears of no MASTER accepts
 nothing: it is cut off from the others, which go on without it.
+
+Divides the clients among directors.
+
+Each client address belongs to one of CELLS cells, by a hash that the kernel computes. Each director draws a number for
+each cell, and the highest number has it (rendezvous hashing). So all directors compute the same division without
+talking about it, and when one of them leaves or returns, only its own cells move.
 """
 
 from __future__ import annotations
 
+import functools
 import hashlib
+import struct
 from dataclasses import dataclass, field
-from typing import Any, Dict, FrozenSet, Mapping
+from typing import Any, Dict, FrozenSet, List, Mapping, Tuple
 
-from .division import MOST_WEIGHT, divide
+CELLS = 8192
+"""With this many, the part of each of three directors is typically within 2 % of a third."""
+MOST_WEIGHT = 10
+"""A director draws as many numbers for each cell as its weight says, and keeps the highest."""
+
+Division = Mapping[str, FrozenSet[int]]
+
+
+def divide(weights: Mapping[str, int]) -> Division:
+    """The cells of each director, by its name. Directors with weight 0 get none."""
+    return _divide(tuple(sorted((name, weight) for name, weight in weights.items() if weight > 0)))
+
+
+@functools.lru_cache(maxsize=8)
+def _divide(weights: Tuple[Tuple[str, int], ...]) -> Division:
+    found: Dict[str, List[int]] = {name: [] for name, _weight in weights}
+    names = tuple(found)
+    for cell, numbers in enumerate(zip(*(_draw(name, weight) for name, weight in weights))):
+        found[names[numbers.index(max(numbers))]].append(cell)
+    return {name: frozenset(cells) for name, cells in found.items()}
+
+
+@functools.lru_cache(maxsize=32)
+def _draw(name: str, weight: int) -> Tuple[int, ...]:
+    """The director's number for each cell: the highest of `weight` ones."""
+    stream = hashlib.shake_256(name.encode()).digest(8 * CELLS * weight)
+    numbers = struct.unpack(f"!{CELLS * weight}Q", stream)
+    return tuple(map(max, *(numbers[CELLS * n : CELLS * (n + 1)] for n in range(weight)))) if weight > 1 else numbers
 
 
 @dataclass(frozen=True)

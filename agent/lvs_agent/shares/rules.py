@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from ipaddress import ip_address
 from typing import Iterable, Tuple
 
-from .division import CELLS
+from .agreement import CELLS
 from .lease import renewal
 
 LEASE = 2.5

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Callable, Dict, List, Mapping, NamedTuple, Optional, Sequence
 
-from . import least, maglev, rounds, schedulers
+from . import maglev, schedulers
 from .servers import Client, Server, Service
 
 Scheduler = Callable[[Sequence[Server], Sequence[Client], Service], List[Optional[str]]]
@@ -20,12 +20,12 @@ SCHEDULERS: Dict[str, Scheduler] = {
     "mh": maglev.choose,
     "sh": schedulers.source,
     "dh": schedulers.destination,
-    "rr": rounds.equal,
-    "wrr": rounds.weighted,
-    "lc": least.connections,
-    "wlc": least.weighted,
-    "sed": least.delay,
-    "nq": least.idle,
+    "rr": schedulers.round_robin,
+    "wrr": schedulers.weighted_round_robin,
+    "lc": schedulers.connections,
+    "wlc": schedulers.weighted_connections,
+    "sed": schedulers.delay,
+    "nq": schedulers.idle,
 }
 
 

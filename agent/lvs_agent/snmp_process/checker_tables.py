@@ -11,8 +11,7 @@ from typing import TYPE_CHECKING, Any, Callable, List, Mapping, NamedTuple, Opti
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.table import F_SCHED1, F_SCHED2, F_SCHED3
-from ..monitoring.command import command, path
-from ..monitoring.shown_servers import last_address, weight
+from ..monitoring.keepalived_text import last_address, script_command, script_path, weight
 from ..monitoring.traffic import of_server, of_service
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, nested, numbered, scalar
@@ -194,8 +193,8 @@ VIRTUAL = (
     Column(21, Kind.GAUGE, lambda v: sum(bool(server["alive"]) for server in v.now["servers"])),
     Column(22, Kind.GAUGE, lambda v: v.now["quorum"]),
     Column(23, Kind.INTEGER, lambda v: bool(v.now["quorum_up"])),
-    Column(24, Kind.OCTETS, lambda v: command(v.block.quorum_up)),
-    Column(25, Kind.OCTETS, lambda v: command(v.block.quorum_down)),
+    Column(24, Kind.OCTETS, lambda v: script_command(v.block.quorum_up)),
+    Column(25, Kind.OCTETS, lambda v: script_command(v.block.quorum_down)),
     Column(26, Kind.GAUGE, lambda v: v.now["hysteresis"]),
     *_numbers(_counts(conns=27, packets=28, rates=32, wide=38, wide_rates=74), lambda v: v.counted),
     Column(37, Kind.INTEGER, lambda v: bool(v.block.ops)),
@@ -224,8 +223,8 @@ VIRTUAL = (
     Column(69, Kind.GAUGE, lambda v: _tunnel(effective.forwarding(v.block), "port")),
     Column(70, Kind.INTEGER, lambda v: _tunnel(effective.forwarding(v.block), "checksum")),
     Column(71, Kind.OCTETS, lambda v: v.block.snmp_name),
-    Column(72, Kind.OCTETS, lambda v: path(v.block.quorum_up)),
-    Column(73, Kind.OCTETS, lambda v: path(v.block.quorum_down)),
+    Column(72, Kind.OCTETS, lambda v: script_path(v.block.quorum_up)),
+    Column(73, Kind.OCTETS, lambda v: script_path(v.block.quorum_down)),
 )
 
 
@@ -264,8 +263,8 @@ REAL = (
     Column(8, Kind.GAUGE, _without_sorry(lambda _r, b: b.uthreshold or None)),
     Column(9, Kind.GAUGE, _without_sorry(lambda _r, b: b.lthreshold or None)),
     Column(10, Kind.INTEGER, _without_sorry(lambda r, b: not effective.inhibit_on_failure(r.virtual.block, b))),
-    Column(11, Kind.OCTETS, _without_sorry(lambda _r, b: command(b.notify_up))),
-    Column(12, Kind.OCTETS, _without_sorry(lambda _r, b: command(b.notify_down))),
+    Column(11, Kind.OCTETS, _without_sorry(lambda _r, b: script_command(b.notify_up))),
+    Column(12, Kind.OCTETS, _without_sorry(lambda _r, b: script_command(b.notify_down))),
     Column(13, Kind.GAUGE, _without_sorry(lambda r, _b: _failed(r, run=True))),
     *_numbers(_counts(conns=14, packets=18, rates=22, wide=27, wide_rates=58), lambda r: r.counted[0]),
     Column(15, Kind.GAUGE, lambda r: r.counted[1]),
@@ -291,8 +290,8 @@ REAL = (
     Column(53, Kind.GAUGE, lambda r: _tunnel(r.method, "port")),
     Column(54, Kind.INTEGER, lambda r: _tunnel(r.method, "checksum")),
     Column(55, Kind.OCTETS, lambda r: r.block.snmp_name if r.block else None),
-    Column(56, Kind.OCTETS, _without_sorry(lambda _r, b: path(b.notify_up))),
-    Column(57, Kind.OCTETS, _without_sorry(lambda _r, b: path(b.notify_down))),
+    Column(56, Kind.OCTETS, _without_sorry(lambda _r, b: script_path(b.notify_up))),
+    Column(57, Kind.OCTETS, _without_sorry(lambda _r, b: script_path(b.notify_down))),
     Column(63, Kind.GAUGE, _without_sorry(lambda r, _b: _failed(r, run=False))),
 )
 

@@ -54,7 +54,7 @@ LATE = 10.0
 """Seconds that a notification waits for a connection to the master agent."""
 WAITING = 1000
 """The most waiting notifications."""
-Want = Callable[["model.Document"], plan_snmp.Wanted]
+Want = Callable[["model.Document"], plan_snmp.SnmpSettings]
 
 
 def run(channel: Channel, document: model.Document, want: Want, planned: Optional[plan_checks.Plan]) -> int:
@@ -79,7 +79,7 @@ class Subagent:
 
     def __init__(self, loop: Loop, tell: messages.Send, want: Want) -> None:
         self.loop, self._tell, self._want = loop, tell, want
-        self.wanted = plan_snmp.Wanted()
+        self.wanted = plan_snmp.SnmpSettings()
         self.world: Optional[World] = None
         self._plan: Optional[plan_checks.Plan] = None
         self._known: Mapping[str, plan_checks.Service] = {}

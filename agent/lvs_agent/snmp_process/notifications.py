@@ -16,7 +16,7 @@ from .snapshot import KEEPALIVED, family, packed, state
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..plan.monitoring import Wanted
+    from ..plan.monitoring import SnmpSettings
     from .snapshot import World
 
 TRAP = (1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0)
@@ -27,7 +27,7 @@ _VIRTUAL, _REAL = (*checker_tables.ROOT, 3, 1), (*checker_tables.ROOT, 4, 1)
 Notification = List[Binding]
 
 
-def of(what: Happened, world: World, wanted: Wanted) -> List[Notification]:
+def of(what: Happened, world: World, wanted: SnmpSettings) -> List[Notification]:
     """The notifications for an event, by the enabled parts."""
     if isinstance(what, InstanceMoved):
         return _instance(what, world, wanted)
@@ -64,7 +64,7 @@ def _block(name: str, world: World) -> Optional[model.VrrpInstance]:
     return next((block for block in world.document.vrrp_instances if block.name == name), None)
 
 
-def _instance(what: InstanceMoved, world: World, wanted: Wanted) -> List[Notification]:
+def _instance(what: InstanceMoved, world: World, wanted: SnmpSettings) -> List[Notification]:
     block, found = _block(what.name, world), []
     if wanted.vrrp:
         entry = (*vrrp_tables.ROOT, 3, 1)
@@ -101,7 +101,7 @@ def _index(block: model.VrrpInstance, world: World) -> Oid:
     return world.index(block.interface) or 0, block.virtual_router_id or 0
 
 
-def _refused(what: AdvertRefused, world: World, wanted: Wanted) -> List[Notification]:
+def _refused(what: AdvertRefused, world: World, wanted: SnmpSettings) -> List[Notification]:
     block = _block(what.name, world)
     if block is None or not block.virtual_ipaddress:
         return []

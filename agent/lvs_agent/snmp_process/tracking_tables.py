@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from ..monitoring.command import command, path
+from ..monitoring.keepalived_text import script_command, script_path
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, nested, numbered
 from .vrrp_tables import ROOT, groups
@@ -46,14 +46,14 @@ def _result(one: Tracked) -> int:
 
 SCRIPTS = (
     Column(2, Kind.OCTETS, lambda t: t.block.name),
-    Column(3, Kind.OCTETS, lambda t: command(t.block.script)),
+    Column(3, Kind.OCTETS, lambda t: script_command(t.block.script)),
     Column(4, Kind.INTEGER, lambda t: int(t.block.interval or 1)),
     Column(5, Kind.INTEGER, lambda t: t.weight),
     Column(6, Kind.INTEGER, _result),
     Column(7, Kind.GAUGE, lambda t: t.block.rise or 1),
     Column(8, Kind.GAUGE, lambda t: t.block.fall or 1),
     Column(9, Kind.INTEGER, lambda t: t.reverse),
-    Column(10, Kind.OCTETS, lambda t: path(t.block.script)),
+    Column(10, Kind.OCTETS, lambda t: script_path(t.block.script)),
     Column(11, Kind.GAUGE, lambda t: round((t.block.interval or 1) * _MILLION)),
     Column(12, Kind.GAUGE, lambda t: round((t.block.timeout or 0) * _MILLION)),
 )

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, List, NamedTuple, Optional, Sequence, Tup
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..monitoring import keepalived_text
-from ..monitoring.command import command
+from ..monitoring.keepalived_text import script_command
 from ..plan import address as plan_address
 from ..plan import host as plan_host
 from ..plan.names import number
@@ -53,12 +53,12 @@ GROUPS = (
     Column(3, Kind.INTEGER, lambda g: state(g.now["state"])),
     Column(4, Kind.INTEGER, lambda g: effective.vrrp_smtp_alert(g.world.document, g.block)),
     Column(5, Kind.INTEGER, lambda g: _has_notify(g.block)),
-    Column(6, Kind.OCTETS, lambda g: command(g.block.notify_master)),
-    Column(7, Kind.OCTETS, lambda g: command(g.block.notify_backup)),
-    Column(8, Kind.OCTETS, lambda g: command(g.block.notify_fault)),
-    Column(9, Kind.OCTETS, lambda g: command(g.block.notify)),
+    Column(6, Kind.OCTETS, lambda g: script_command(g.block.notify_master)),
+    Column(7, Kind.OCTETS, lambda g: script_command(g.block.notify_backup)),
+    Column(8, Kind.OCTETS, lambda g: script_command(g.block.notify_fault)),
+    Column(9, Kind.OCTETS, lambda g: script_command(g.block.notify)),
     Column(10, Kind.INTEGER, lambda g: bool(g.block.sync_group_tracking_weight)),
-    Column(11, Kind.OCTETS, lambda g: command(g.block.notify_stop)),
+    Column(11, Kind.OCTETS, lambda g: script_command(g.block.notify_stop)),
 )
 MEMBERS = (Column(2, Kind.OCTETS, lambda name: name),)
 
@@ -108,17 +108,17 @@ INSTANCES = (
     Column(19, Kind.GAUGE, lambda r: int(effective.garp(r.world.document, r.block).master_delay)),
     Column(20, Kind.INTEGER, lambda r: effective.vrrp_smtp_alert(r.world.document, r.block)),
     Column(21, Kind.INTEGER, lambda r: _has_notify(r.block)),
-    Column(22, Kind.OCTETS, lambda r: command(r.block.notify_master)),
-    Column(23, Kind.OCTETS, lambda r: command(r.block.notify_backup)),
-    Column(24, Kind.OCTETS, lambda r: command(r.block.notify_fault)),
-    Column(25, Kind.OCTETS, lambda r: command(r.block.notify_stop)),
-    Column(26, Kind.OCTETS, lambda r: command(r.block.notify)),
+    Column(22, Kind.OCTETS, lambda r: script_command(r.block.notify_master)),
+    Column(23, Kind.OCTETS, lambda r: script_command(r.block.notify_backup)),
+    Column(24, Kind.OCTETS, lambda r: script_command(r.block.notify_fault)),
+    Column(25, Kind.OCTETS, lambda r: script_command(r.block.notify_stop)),
+    Column(26, Kind.OCTETS, lambda r: script_command(r.block.notify)),
     Column(27, Kind.INTEGER, lambda r: effective.accept(r.world.document, r.block) if r.now["version"] == 3 else 0),
     Column(28, Kind.INTEGER, lambda r: bool(r.block.promote_secondaries)),
     Column(29, Kind.INTEGER, lambda r: bool(r.block.linkbeat_use_polling or r.world.document.linkbeat_use_polling)),
     Column(30, Kind.INTEGER, lambda r: r.now["version"]),
-    Column(31, Kind.OCTETS, lambda r: command(r.block.notify_master_rx_lower_pri)),
-    Column(32, Kind.OCTETS, lambda r: command(r.block.notify_deleted)),
+    Column(31, Kind.OCTETS, lambda r: script_command(r.block.notify_master_rx_lower_pri)),
+    Column(32, Kind.OCTETS, lambda r: script_command(r.block.notify_deleted)),
     Column(33, Kind.INTEGER, lambda r: r.block.notify_deleted is not None),
     Column(34, Kind.INTEGER, lambda r: family(_multicast(r))),
     Column(35, Kind.OCTETS, lambda r: packed(_multicast(r))),

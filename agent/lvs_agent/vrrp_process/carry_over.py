@@ -1,13 +1,22 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Matches running virtual routers with those of a reloaded file. Pure."""
+"""What a virtual router keeps across a reload or a new process. Pure.
+
+Matches running virtual routers with those of a reloaded file.
+
+Finds out which routers were MASTER in the previous process, from the addresses it left in the kernel.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Dict, Mapping
 
+from ..vrrp.router import State
+
 if TYPE_CHECKING:
+    from ..link import state as link
     from ..plan.vrrp import Instance
+    from .instance import VirtualRouter
 
 
 def goes_on(running: Mapping[str, Instance], wanted: Mapping[str, Instance]) -> Dict[str, str]:
@@ -23,3 +32,10 @@ def goes_on(running: Mapping[str, Instance], wanted: Mapping[str, Instance]) -> 
         if name not in found and each.identity in free:
             found[name] = free.pop(each.identity)
     return found
+
+
+def resumed_masters(routers: Mapping[str, VirtualRouter], told: Mapping[str, str], links: link.Links) -> Dict[str, str]:
+    """The states to resume. The last reported state (`told`) counts only for an instance without virtual addresses."""
+    states = {name: told[name] for name, router in routers.items() if name in told and not router.virtual}
+    masters = (name for name, router in routers.items() if router.virtual and not router.missing(links))
+    return {**states, **dict.fromkeys(masters, State.MASTER.value)}

@@ -40,7 +40,7 @@ from ..vrrp.events import (
 from ..vrrp.pacing import Pacer
 from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
-from . import carry_over, resuming
+from . import carry_over
 from .instance import VirtualRouter
 from .mastership import Mastership, Ports
 from .notices import Notices
@@ -127,7 +127,7 @@ class Routers:
         self._on_link_messages()
         new = tuple(name for name, each in self.routers.items() if each.router.state is State.INIT)
         resumed, self._resumed = self._resumed, {}
-        self._start(new, resuming.found(self.routers, resumed, self.links) if handed else resumed)
+        self._start(new, carry_over.resumed_masters(self.routers, resumed, self.links) if handed else resumed)
 
     def stop(self, *, keep: bool) -> None:
         """Stop gracefully: masters send priority 0 and remove their addresses. keep: only notify of the stop."""

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Observes a director: its engine, its addresses, the kernel's table and the network segment. It changes nothing."""
+"""Observes a director: its engine, its addresses, the kernel's table and the network segment. It changes nothing.
+
+Reads the current file and engine of a director, and the version of the running agent.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +16,15 @@ import subprocess
 import time
 from typing import Any, Dict, FrozenSet, List, Optional, Sequence, Set, Tuple
 
+from ..director_files import file_io as configuration
+from ..engine import commands
+from ..engine import systemd_io as service
 from ..engine.commands import ENGINES
 from ..engine.systemd_io import ask_agent
+from ..host import ipvs_table
 from ..host.real_server import LINKS
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
-from . import kernel_table
 from .judge import NOBODY, SELF, Expected, View
 
 IP_VS = "/proc/net/ip_vs"
@@ -97,8 +103,8 @@ class Observer:
             instances,
             holders,
             {router: self._masters(router, now, window) for router in self.expected.routers},
-            kernel_table.up(table),
-            kernel_table.local(table, own),
+            ipvs_table.servers_up(table),
+            ipvs_table.local_servers(table, own),
             {probe.name: probe.answered(now) for probe in probes},
         )
 
@@ -208,7 +214,7 @@ def _unit() -> Tuple[str, int]:
 
 def saved_table() -> Optional[str]:
     """The kernel's table in the format of `ipvsadm -Sn`. None if the host has no program that can print it."""
-    if not kernel_table.services(text_of(IP_VS)):
+    if not ipvs_table.servers_by_service(text_of(IP_VS)):
         return ""
     for words in (["lvs-agent", "ipvs", "save"], ["ipvsadm", "-Sn"]):
         program = next(
@@ -226,8 +232,34 @@ _FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 def connections() -> Dict[str, Tuple[int, int]]:
     """The active and inactive connections, by `service -> destination`."""
     return {
-        f"{row.service} -> {row.destination}": (row.active, row.inactive) for row in kernel_table.rows(text_of(IP_VS))
+        f"{row.service} -> {row.destination}": (row.active, row.inactive) for row in ipvs_table.rows(text_of(IP_VS))
     }
 
 
 __all__ = ["Observer", "connections", "own_addresses", "run", "saved_table", "text_of"]
+
+
+class Present:
+    """The current state of the director, and the commands that would change it to the new one."""
+
+    def __init__(self, run: Any, path: str, *, systemd: bool = True) -> None:
+        self.before = configuration.content(path)
+        self.private = self.before is not None and configuration.is_private(path)
+        self.units = service.read_units(run) if systemd else {}
+        self.engine: Optional[str] = next((name for name, unit in self.units.items() if unit.runs), None)
+        answer = service.ask_agent("status") if self.engine == "agent" else None
+        self.program = str(answer["status"].get("program", "")) if answer and answer.get("ok") else None
+        self.stale, self.outdated = service.is_stale(answer), service.is_outdated(answer)
+
+    def differs(self, digest: str) -> bool:
+        """Whether the file differs from the one with this digest."""
+        return self.before is None or configuration.digest(self.before) != digest
+
+    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> Tuple[commands.Order, ...]:
+        """The arguments for systemctl that apply the file with this digest."""
+        units = dict(self.units)
+        if check_mode and not units[engine].exists:
+            # In a normal run, an earlier task would have installed the engine.
+            units[engine] = commands.Unit("loaded", "inactive", "disabled")
+        fresh = self.differs(digest) or self.stale
+        return commands.orders(units, engine, fresh, restart or self.outdated)

@@ -21,8 +21,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Callable, Optional
 
 from .parse import read
-from .rules.machine import Machine
-from .rules.own_host import OwnHost
+from .rules.machine import Machine, OwnHost
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

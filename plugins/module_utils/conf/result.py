@@ -2,20 +2,67 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The result of parsing a text."""
+"""The result of parsing a text.
+
+Removes from a document the blocks, keywords and items that keepalived reports as mistakes and skips.
+"""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from .findings import ERROR, Finding
+from .kinds.fields import Declared
+from .model.spec import spec
+from .reader.blocks import made
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Iterable
 
     from .model import Document
     from .rules.context import Left
+
+_T = TypeVar("_T", bound=Declared)
+
+
+def without(document: _T, left_out: Collection[Left]) -> _T:
+    """The document without these parts. Unchanged parts are the same objects as before."""
+    kept = _block(document, left_out)
+    return made(document.__class__, {}) if kept is None else kept  # type: ignore[no-any-return]
+
+
+def _block(block: Any, left_out: Collection[Left]) -> Any:
+    """A block without these parts. None if the rest has no effect."""
+    if (id(block), "", None) in left_out:
+        return None
+    values: dict[str, Any] = {}
+    for name, value in vars(block).items():
+        kept = None if (id(block), name, None) in left_out else _value(block, name, value, left_out)
+        if kept is not None or value is None:
+            values[name] = kept
+    if all(values.get(name) is value for name, value in vars(block).items()):
+        return block
+    lacks = any(keyword.attribute not in values for keyword in spec(block.__class__).required)
+    return None if lacks else made(block.__class__, values)
+
+
+def _value(block: Any, name: str, value: Any, left_out: Collection[Left]) -> Any:
+    """The value of a keyword without these parts. None if nothing is left."""
+    if value.__class__ is tuple and value:
+        items = [_item(one, left_out) for at, one in enumerate(value) if (id(block), name, at) not in left_out]
+        kept = tuple(one for one in items if one is not None)
+        same = len(kept) == len(value) and all(one is other for one, other in zip(kept, value))
+        return value if same else kept or None
+    return _item(value, left_out)
+
+
+def _item(value: Any, left_out: Collection[Left]) -> Any:
+    return _block(value, left_out) if isinstance(value, Declared) and _is_block(value.__class__) else value
+
+
+def _is_block(made_by: type) -> bool:
+    return bool(spec(made_by).keywords)
 
 
 @dataclass(frozen=True)
@@ -32,7 +79,6 @@ class Reading:
         """The document without the parts that keepalived reports and ignores."""
         if not self.left_out:
             return self.document
-        from .left_out import without  # noqa: PLC0415 - few files need it
 
         return without(self.document, self.left_out)
 

@@ -1,17 +1,24 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Masks the secrets of a keepalived.conf in the output and logs of modules; pure. conf/masking.py knows which they are.
+"""What modules return of a file: findings as data, and texts without secrets; pure.
+
+Masks the secrets of a keepalived.conf in the output and logs of modules; pure. conf/masking.py knows which they are.
 
 The old file is masked on the director already, because Ansible prints a module's whole result with -vvv, whatever the
 action plugin does with it.
+
+Converts findings and texts of a file to data that a module can return.
 """
 
 from __future__ import annotations
 
-from typing import Dict, Optional
+from typing import TYPE_CHECKING, Any, Dict, Optional
 
 from ..text import printable_lines
+
+if TYPE_CHECKING:
+    from ..conf import Finding
 
 MASK = "********"
 READS = MASK * 4
@@ -42,3 +49,24 @@ def diff(path: str, before: str, after: str, *, differ: Optional[bool] = None) -
     changed = before != after if differ is None else differ
     note = "# only secrets differ\n" if changed and shown[0] == shown[1] else ""
     return {"before_header": path, "after_header": path, "before": shown[0], "after": shown[1] + note}
+
+
+FINDING_KEYS = ("level", "code", "message", "help", "file", "line", "column")
+
+
+def finding_data(finding: Finding, text: str) -> Dict[str, Any]:
+    """One finding as data, with the secrets of the file masked."""
+    shown = {word: getattr(finding, word) for word in FINDING_KEYS}
+    for word in ("message", "help"):
+        shown[word] = masked_as_in(shown[word], text)
+    return shown
+
+
+def readable(item: Any) -> Any:
+    """The same data with a replacement character for each byte that is not valid UTF-8, because Ansible cannot return
+    it."""
+    if isinstance(item, str):
+        return item.encode("utf-8", "surrogateescape").decode("utf-8", "replace")
+    if isinstance(item, dict):
+        return {key: readable(part) for key, part in item.items()}
+    return [readable(part) for part in item] if isinstance(item, list) else item

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Dict, Iterator, NamedTuple, Optional, Sequence
 from .plan import as_asked
 
 if TYPE_CHECKING:
-    from ..change.kernel_table import Row
     from ..conf import model
+    from ..host.ipvs_table import Row
     from .plan import Asked, Place
 
 MARGIN = 1 << 20

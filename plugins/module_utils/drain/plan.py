@@ -9,7 +9,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
 if TYPE_CHECKING:
-    from ..change.kernel_table import Row
+    from ..host.ipvs_table import Row
 
 Record = Mapping[str, int]
 """The weights from before a drain, by `service -> destination`."""

@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from typing import Any, Dict, List, Optional, Tuple
 
 from ..host.detach import detach
-from . import marks
+from . import records
 
 FOLDER = "/run/lvs-drill"
 COMMAND_LIMIT = 60.0
@@ -51,7 +51,7 @@ class Fault:
     def mark(self, label: str, wall: float) -> None:
         """Send a mark to every probe. It may get lost, so it can be sent again; a probe recognises repeats by
         `wall`."""
-        data = marks.pack(self.token, label, self.host, wall)
+        data = records.pack_mark(self.token, label, self.host, wall)
         for address, port in self.probes:
             family = socket.AF_INET6 if ":" in address else socket.AF_INET
             try:

@@ -23,7 +23,7 @@ from ..host.detach import DetachError, detach
 from ..segment import socket_io
 from ..segment.listener import SegmentListener
 from ..segment.loop import READ, Loop
-from . import marks, proof, records
+from . import proof, records
 from .datagrams import Datagrams
 from .held_connections import HeldConnections
 from .new_connections import NewConnections
@@ -160,7 +160,7 @@ def _hear_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[], 
         for _turn in range(16):
             try:
                 data, origin = sock.recvfrom(1024)
-                mark = marks.unpack(data, settings.mark_token)
+                mark = records.unpack_mark(data, settings.mark_token)
                 if mark and mark[0] in (proof.PROVE, proof.PROVEN):
                     if socket_io.plain(origin[0]) == socket_io.plain(settings.address):
                         sock.sendto(data, origin)

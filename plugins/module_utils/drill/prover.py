@@ -12,7 +12,7 @@ import time
 from typing import List, Optional, Tuple
 
 from ..segment import socket_io
-from . import marks, proof
+from . import proof, records
 
 IP_FREEBIND = 15
 AGAIN = 0.2
@@ -33,7 +33,7 @@ def prove(address: str, probe: Tuple[str, int], token: str, host: str, limit: fl
     sockets: List[socket.socket] = []
     with contextlib.ExitStack() as opened:
         for label in (proof.PROVE, proof.PROVEN):
-            data = marks.pack(token, label, host, time.time())
+            data = records.pack_mark(token, label, host, time.time())
             while True:
                 if label == proof.PROVE:
                     sockets.append(opened.enter_context(socket.socket(socket_io.family(address), socket.SOCK_DGRAM)))

@@ -19,12 +19,18 @@ Every record has `e` (its kind) and `t` (seconds, CLOCK_MONOTONIC of the probe's
     mark    w, label, host              something was done at this moment; host and w are those who did it
     late    by                          the probe itself was late by so many seconds
     end     w, why, drops               drops: frames the kernel could not hand over
+
+Encodes and decodes marks. A mark is a datagram in which a host tells the probe that it has just done something.
+
+The probe records the time of its arrival by its own clock. So the time of a fault does not depend on the clocks of the
+hosts or the speed of the controller. The token prevents other hosts from writing into the log. No I/O.
 """
 
 from __future__ import annotations
 
+import hmac
 import json
-from typing import Any, Dict, Iterable, List, Tuple
+from typing import Any, Dict, Iterable, List, Optional, Tuple
 
 VERSION = 1
 Record = Dict[str, Any]
@@ -59,3 +65,19 @@ def parse(lines: Iterable[str]) -> Tuple[List[Record], int]:
             broken += 1
     records.sort(key=lambda record: float(record["t"]))
     return records, broken
+
+
+def pack_mark(token: str, label: str, host: str, wall: float) -> bytes:
+    """The datagram. `label` is one of the words `fault`, `done`, `undo`, `undone`, or a note."""
+    return json.dumps({"token": token, "label": label, "host": host, "w": round(wall, 6)}).encode()
+
+
+def unpack_mark(data: bytes, token: str) -> Optional[Tuple[str, str, float]]:
+    """(label, host, wall clock of the sender). None if it is not a mark with this token."""
+    try:
+        value = json.loads(data)
+        if not hmac.compare_digest(str(value["token"]).encode(), token.encode()):
+            return None
+        return str(value["label"])[:80], str(value["host"])[:80], float(value["w"])
+    except (ValueError, KeyError, TypeError):
+        return None

@@ -5,6 +5,11 @@
 
 Each version has its own directory in `TOP`, whose name is the digest of its archive. The link `current` points to the
 version that the next start uses. A running agent continues to use the directory from which it was started.
+
+The restrictions in the agent's systemd unit, and the reasons for them.
+
+They also apply to the users' scripts, which can mount storage, restart services, write to any directory, and use sudo.
+So there is no restriction that gives the service its own view of files, devices or mounts, or that prevents sudo.
 """
 
 from __future__ import annotations
@@ -13,7 +18,28 @@ import re
 from typing import Iterable, List, Optional
 
 from . import service_options
-from .sandbox import SANDBOX
+
+SANDBOX = """\
+# What neither the agent nor the scripts that it runs need is taken from them. `systemctl edit` lifts a limit for a
+# script that needs more: an empty assignment, as SystemCallFilter=
+# Left are the capabilities for addresses, VRRP, pings, nftables and the IPVS table (NET_*), real-time priority and
+# locked memory (SYS_NICE, IPC_LOCK, SYS_RESOURCE), modprobe ip_vs (SYS_MODULE), net_namespace and scripts that mount
+# (SYS_ADMIN), and for what scripts do: run as others, also with sudo (SET*, AUDIT_*), change files of others (DAC_*,
+# CHOWN, F*, MKNOD, LINUX_IMMUTABLE), look for processes and end them (SYS_PTRACE, KILL), reboot (SYS_BOOT).
+CapabilityBoundingSet=~CAP_SYS_TIME CAP_WAKE_ALARM CAP_BLOCK_SUSPEND CAP_SYS_RAWIO CAP_SYSLOG CAP_SYS_PACCT
+CapabilityBoundingSet=~CAP_SYS_TTY_CONFIG CAP_MAC_ADMIN CAP_MAC_OVERRIDE CAP_LEASE CAP_IPC_OWNER
+# Packet sockets send gratuitous ARP, netlink programs the kernel.
+RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK AF_PACKET
+# Namespaces are left: net_namespace enters one, and scripts look into containers (podman exec).
+# Not in the list: @module for modprobe, @mount and @reboot for scripts, @resources for real-time priority.
+SystemCallFilter=~@clock @cpu-emulation @debug @obsolete @raw-io @swap
+SystemCallErrorNumber=EPERM
+SystemCallArchitectures=native
+LockPersonality=yes
+KeyringMode=private
+"""
+"""Lines for the [Service] section."""
+
 
 TOP = "/usr/local/lib/lvs-agent"
 CURRENT = f"{TOP}/current"

@@ -5,12 +5,17 @@
 
 Reading it needs no program and no privileges. It does not contain thresholds, counters, scheduler flags, or the address
 family of a firewall mark without real servers. It shows the persistence timeout in kernel ticks, without their length.
+
+The real servers of each virtual service by name, from the text of /proc/net/ip_vs.
+
+The file does not contain the whole table (thresholds, tunnels and timeouts are missing), but it exists with every
+ip_vs.
 """
 
 from __future__ import annotations
 
 import ipaddress
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Container, Dict, FrozenSet, Iterator, List, NamedTuple, Optional, Set, Tuple
 
 _METHODS = {"Masq": "NAT", "Local": "NAT", "Route": "DR", "Tunnel": "TUN", "Bypass": "BYPASS"}
 Service = Dict[str, Any]
@@ -87,3 +92,54 @@ def _granularity(text: str, place: str) -> Optional[str]:
 
 def _family(address: str) -> str:
     return "inet6" if ":" in address else "inet"
+
+
+class Row(NamedTuple):
+    """One real server of a service, with names such as `10.0.0.1:80` and `TCP 192.0.2.1:80`.
+    method: NAT, DR, TUN or BYPASS.
+    """
+
+    service: str
+    destination: str
+    weight: int
+    active: int
+    inactive: int
+    method: str = "NAT"
+
+
+def rows(text: str) -> Iterator[Row]:
+    """All real servers, in the kernel's order."""
+    for service in services(text):
+        for server in service["real_servers"]:
+            numbers = server["weight"], server["active_connections"], server["inactive_connections"]
+            yield Row(_name(service), _endpoint(server), *numbers, server["lvs_method"])
+
+
+def servers_by_service(text: str) -> FrozenSet[str]:
+    """All virtual services, including those without real servers."""
+    return frozenset(map(_name, services(text)))
+
+
+def _name(service: Service) -> str:
+    return (
+        f"FWM {service['fwmark']}" if service["fwmark"] is not None else f"{service['protocol']} {_endpoint(service)}"
+    )
+
+
+def _endpoint(place: Dict[str, Any]) -> str:
+    address = place["address"]
+    return f"[{address}]:{place['port']}" if ":" in address else f"{address}:{place['port']}"
+
+
+def local_servers(text: str, own: Container[str]) -> FrozenSet[str]:
+    """The services for which the host with these addresses is a real server."""
+    return frozenset(row.service for row in rows(text) if row.destination.rpartition(":")[0].strip("[]") in own)
+
+
+def servers_up(text: str) -> Dict[str, FrozenSet[str]]:
+    """The real servers that accept connections, by service."""
+    found: Dict[str, Set[str]] = {}
+    for row in rows(text):
+        if row.weight > 0:
+            found.setdefault(row.service, set()).add(row.destination)
+    return {service: frozenset(each) for service, each in found.items()}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Mapping, Optional, Sequence, Tuple
 
-from . import firewalls, linux_io, show, sysctl_order
+from . import firewalls, linux_io, settings, sysctl_order
 from .settings import ConflictError, Kind, Record, RecordError, Want, concerned, plan, settled, wanted, with_owners
 
 if TYPE_CHECKING:
@@ -70,7 +70,7 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], *
                 linux_io.reload_units(run)
     except (linux_io.HostError, RecordError, ConflictError) as error:
         module.fail_json(msg=str(error), **results)
-    module.exit_json(changed=differs, diff=show.diffs(planned), **results)
+    module.exit_json(changed=differs, diff=settings.diffs(planned), **results)
 
 
 def differs(run: linux_io.Run, record: Record, wants: Wants) -> bool:

@@ -9,7 +9,7 @@ import typing as t
 
 from .events import Happening
 from .packets import Advert, Holder, Session, Sync
-from .time_text import clock
+from .times import clock
 
 if t.TYPE_CHECKING:
     from .holders import Routers

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from . import holders
 from .keepalived_lines import ENDED
-from .time_text import clock, lasted
+from .times import clock, lasted
 
 if TYPE_CHECKING:
     from .event_index import Past

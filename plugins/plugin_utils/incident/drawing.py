@@ -19,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.picture import (
     Scale,
 )
 
-from .time_text import clock
+from .times import clock
 
 ADDRESSES, SERVERS, SENDERS, MOMENTS = 6, 12, 6, 10
 """The largest number of each in the diagram. The tables contain all of them."""

@@ -12,7 +12,7 @@ import typing as t
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import template
 
 from . import drawing
-from .time_text import clock, lasted
+from .times import clock, lasted
 
 TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 

@@ -16,7 +16,7 @@ import zlib
 from . import capture_events, causes, events, holders, packets, rows
 from .clocks import Clock
 from .event_index import Past
-from .time_text import clock, lasted
+from .times import clock, lasted
 
 FORMAT = "lvs.cluster incident report"
 VERSION = 1

@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import ex
 
 from . import causes, holders
 from .events import WARNING, Happening
-from .time_text import clock, lasted
+from .times import clock, lasted
 
 if t.TYPE_CHECKING:
     from .event_index import Past

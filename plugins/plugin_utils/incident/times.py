@@ -1,13 +1,31 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses times such as "03:00" or "-90m", in the controller's time zone; pure. The current time is an argument."""
+"""Parses times such as "03:00" or "-90m", in the controller's time zone; pure. The current time is an argument.
+
+Times and durations as text.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
 import math
 import re
+
+
+def clock(at: float) -> str:
+    """The text for a time, with tenths of a second, in the controller's time zone."""
+    return dt.datetime.fromtimestamp(round(at, 1)).astimezone().strftime("%H:%M:%S.%f")[:-5]
+
+
+def lasted(seconds: float) -> str:
+    """The text for a duration."""
+    if seconds < 60:
+        return f"{seconds:.1f} s"
+    whole = round(seconds)
+    hours, minutes = whole // 3600, whole // 60 % 60
+    return f"{hours} h {minutes} min" if hours else f"{minutes} min {whole % 60} s"
+
 
 _AGO = re.compile(r"-\s*(\d+(?:\.\d+)?)\s*(s|m|min|h|d)")
 _SECONDS = {"s": 1, "m": 60, "min": 60, "h": 3600, "d": 86400}

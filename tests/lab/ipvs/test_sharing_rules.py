@@ -19,7 +19,7 @@ from sharing import CLIENTS, VIP, front, guest_interface
 
 from lvs_agent.peers_process.sharing_io import receive_too
 from lvs_agent.shares import lease
-from lvs_agent.shares.division import divide
+from lvs_agent.shares.agreement import divide
 from lvs_agent.shares.rules import Rules, shared_mac
 
 pytestmark = pytest.mark.uml(limit=240)

@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, marks
+from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, records
 from netns import wait
 
 pytestmark = pytest.mark.netns(limit=120)
@@ -49,7 +49,7 @@ def test_done_and_put_back_in_time(tmp_path):
         assert time.monotonic() - began >= 0.6
         labels = []
         while labels.count("undone") < 3:
-            labels.append(marks.unpack(probe.recv(1024), "word")[0])
+            labels.append(records.unpack_mark(probe.recv(1024), "word")[0])
     assert labels[:3] == ["fault", "done", "undo"]
     assert wait(lambda: not fault.state("one")["armed"], 10) is not None
     state = fault.state("one")

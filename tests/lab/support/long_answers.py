@@ -11,7 +11,7 @@ from typing import Any, Callable, Iterator, List, Tuple
 from limit_trials import Row
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols import ber, ldap, mysql, pgsql
+from lvs_agent.checks.protocols import ldap, mysql, pgsql
 from lvs_agent.checks.protocols.ftp import FtpCheck
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
@@ -98,10 +98,10 @@ class Found:
 def entries(times: int) -> List[Callable[..., Any]]:
     """An LDAP server: bound, then an entry, then the end."""
     size = (1 << 20) * times - 100
-    entry = ldap.message(2, ber.element(0x64, ber.element(ber.OCTETS, b"x" * size)))
-    words = ber.number(0, ber.ENUMERATED), ber.element(ber.OCTETS), ber.element(ber.OCTETS)
-    done = ldap.message(2, ber.element(0x65, *words))
-    return [lambda: [ldap.message(1, ber.element(0x61, *words))], lambda: [entry, done]]
+    entry = ldap.message(2, ldap.element(0x64, ldap.element(ldap.OCTETS, b"x" * size)))
+    words = ldap.ber_number(0, ldap.ENUMERATED), ldap.element(ldap.OCTETS), ldap.element(ldap.OCTETS)
+    done = ldap.message(2, ldap.element(0x65, *words))
+    return [lambda: [ldap.message(1, ldap.element(0x61, *words))], lambda: [entry, done]]
 
 
 def rows(times: int) -> List[Callable[..., Any]]:

@@ -18,7 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Enca
 
 from lvs_agent.link import netlink_io, state
 from lvs_agent.link.state import Address, Device, Hop, Raised, Route, Rule
-from lvs_agent.plan.encap import encap
+from lvs_agent.plan.routes import encap
 
 pytestmark = pytest.mark.netns(limit=60)
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import kernel_table
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 
 PROC = """\
 IP Virtual Server version 1.2.1 (size=4096)
@@ -22,7 +22,7 @@ TCP  C0000201:01BB wlc
 
 
 def test_what_takes_connections() -> None:
-    assert kernel_table.up(PROC) == {
+    assert ipvs_table.servers_up(PROC) == {
         "TCP 192.168.140.140:80": {"192.168.140.137:80"},
         "UDP [2001:db8::1]:53": {"[2001:db8::2]:53"},
     }
@@ -37,21 +37,21 @@ def test_what_takes_connections() -> None:
     ],
 )
 def test_where_this_host_is_a_destination(own: set[str], services: set[str]) -> None:
-    assert kernel_table.local(PROC, own) == services
+    assert ipvs_table.local_servers(PROC, own) == services
 
 
 def test_services_without_destinations_are_services() -> None:
-    assert kernel_table.services(PROC) == {
+    assert ipvs_table.servers_by_service(PROC) == {
         "TCP 192.168.140.140:80", "UDP [2001:db8::1]:53", "FWM 10", "TCP 192.0.2.1:443",
     }  # fmt: skip
 
 
 def test_connections_are_counted() -> None:
-    assert [(row.destination, row.active, row.inactive) for row in kernel_table.rows(PROC)][:2] == [
+    assert [(row.destination, row.active, row.inactive) for row in ipvs_table.rows(PROC)][:2] == [
         ("192.168.140.137:80", 12, 3),
         ("192.168.140.139:80", 4, 0),
     ]
 
 
 def test_no_ip_vs_is_no_table() -> None:
-    assert kernel_table.up("") == {}
+    assert ipvs_table.servers_up("") == {}

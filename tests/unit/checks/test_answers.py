@@ -19,7 +19,7 @@ import pytest
 from lvs_agent.checks import stream_io
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.genhash import main as genhash
-from lvs_agent.checks.protocols import ber
+from lvs_agent.checks.protocols import ldap
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.ldap import LdapCheck, message
 from lvs_agent.checks.runner_io import Runner
@@ -146,7 +146,7 @@ def test_genhash_takes_what_came_before_a_reset(context, capsys) -> None:
 
 
 def test_a_search_ends_at_the_second_entry() -> None:
-    entry = message(2, ber.element(0x64, ber.element(ber.OCTETS, b"x" * 1000)))
+    entry = message(2, ldap.element(0x64, ldap.element(ldap.OCTETS, b"x" * 1000)))
     talk = LdapCheck(Endpoint("192.0.2.1", 389)).converse(0)
     talk.opened()
     assert talk.received(entry) == (b"", None)

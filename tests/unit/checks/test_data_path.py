@@ -10,7 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from lvs_agent.checks.path_io import another
 from lvs_agent.ipvs import save
 from lvs_agent.plan import checks as plan_checks
-from lvs_agent.plan import paths as plan_paths
+from lvs_agent.plan import services as plan_paths
 
 BLOCK = """virtual_server {vip} 80 {{
 protocol TCP
@@ -52,7 +52,7 @@ def test_the_check_and_its_private_service(text, end, private):
     made = planned(text)
     ((_schedule, check),) = made.checks.values()
     assert (check.endpoint.address, check.endpoint.port, check.endpoint.toward) == end
-    assert check.endpoint.fwmark >= plan_paths.BASE
+    assert check.endpoint.fwmark >= plan_paths.DATA_PATH_MARK_BASE
     lines = table(text)
     assert lines[-2:] == [
         f"-A -f {check.endpoint.fwmark}{' -6' * ('-6' in private)} -s rr",
@@ -72,8 +72,8 @@ def test_marks_stay_and_never_meet():
     marks = [check.endpoint.fwmark for _schedule, check in planned(text).checks.values()]
     assert len(set(marks)) == 3
     assert [check.endpoint.fwmark for _schedule, check in planned(file()).checks.values()] == marks[:1]
-    taken = plan_paths.mark("a", "b", ())
-    assert plan_paths.mark("a", "b", {taken}) != taken
+    taken = plan_paths.data_path_mark("a", "b", ())
+    assert plan_paths.data_path_mark("a", "b", {taken}) != taken
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols import ber, ldap, mysql, pgsql
+from lvs_agent.checks.protocols import ldap, mysql, pgsql
 from lvs_agent.checks.protocols.dialogue import MOST_REPLY
 from lvs_agent.checks.protocols.ftp import FtpCheck
 from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
@@ -72,11 +72,11 @@ def test_lines(check, answers, said, ok, text):
 
 
 def done(code: int, tag: int = 0x65, number: int = 2) -> bytes:
-    words = (ber.number(code, ber.ENUMERATED), ber.element(ber.OCTETS), ber.element(ber.OCTETS))
-    return ldap.message(number, ber.element(tag, *words))
+    words = (ldap.ber_number(code, ldap.ENUMERATED), ldap.element(ldap.OCTETS), ldap.element(ldap.OCTETS))
+    return ldap.message(number, ldap.element(tag, *words))
 
 
-ENTRY = ldap.message(2, ber.element(0x64, ber.element(ber.OCTETS, b"dc=lab"), ber.element(ber.SEQUENCE)))
+ENTRY = ldap.message(2, ldap.element(0x64, ldap.element(ldap.OCTETS, b"dc=lab"), ldap.element(ldap.SEQUENCE)))
 BOUND = done(0, 0x61, 1)
 LDAP = ldap.LdapCheck(END, "dc=lab", receive=Expression("dc=l.b"))
 

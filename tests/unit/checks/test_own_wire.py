@@ -10,8 +10,8 @@ import pytest
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.checks.protocols import ber, ldap, mysql, pgsql, radius, sip
-from lvs_agent.checks.protocols.scram import MOST_ITERATIONS, Scram, ScramError
+from lvs_agent.checks.protocols import ldap, mysql, pgsql, radius, sip
+from lvs_agent.checks.protocols.pgsql import MOST_ITERATIONS, Scram, ScramError
 
 END = Endpoint("192.0.2.1", 1812)
 
@@ -104,24 +104,24 @@ def test_scram_refuses_a_server_that_does_not_know_the_password(message):
     [(0, "020100"), (127, "02017f"), (128, "02020080"), (256, "02020100")],  # X.690, 8.3, and RFC 2078's examples
 )
 def test_ber_numbers(number, data):
-    assert ber.number(number).hex() == data
-    found = ber.take(bytes.fromhex(data), 10)
+    assert ldap.ber_number(number).hex() == data
+    found = ldap.take_element(bytes.fromhex(data), 10)
     assert found is not None
     assert found[0].number == number
 
 
 def test_ber_lengths():
     for size, head in ((127, "047f"), (128, "048180"), (256, "04820100")):
-        data = ber.element(ber.OCTETS, bytes(size))
+        data = ldap.element(ldap.OCTETS, bytes(size))
         assert data.startswith(bytes.fromhex(head))
-        assert ber.take(data, size) == (ber.Element(ber.OCTETS, bytes(size)), b"")
-        assert ber.take(data[:-1], size) is None
+        assert ldap.take_element(data, size) == (ldap.Element(ldap.OCTETS, bytes(size)), b"")
+        assert ldap.take_element(data[:-1], size) is None
         with pytest.raises(ValueError, match=f"{size} bytes"):
-            ber.take(data, size - 1)
+            ldap.take_element(data, size - 1)
     with pytest.raises(ValueError, match="no length"):
-        ber.take(b"\x30\x80\x00\x00", 10)
+        ldap.take_element(b"\x30\x80\x00\x00", 10)
     with pytest.raises(ValueError, match="cut"):
-        list(ber.elements(b"\x02\x02\x00"))
+        list(ldap.elements(b"\x02\x02\x00"))
 
 
 def test_ldap_binds_as_rfc_4511_says():

@@ -18,7 +18,7 @@ from test_screen import STATUS
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import ftp, ldap, mail, mysql, nntp, pgsql, radius, sip
-from lvs_agent.checks.protocols.scram import Scram
+from lvs_agent.checks.protocols.pgsql import Scram
 from lvs_agent.cli import main as cli
 from lvs_agent.control import events
 from lvs_agent.control.logs import Journal, Stream

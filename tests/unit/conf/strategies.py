@@ -10,14 +10,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import (
     blocks,
     expressions,
-    hmac_keys,
     iprules,
     ipvs_lines,
     items,
     lines,
     routes,
     scalars,
-    schedulers,
     vrrp_lines,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import head_names, keywords
@@ -288,7 +286,7 @@ VALUES: dict[type, Any] = {
         st.integers(kind.low, kind.high), min_size=kind.least, max_size=min(4, kind.most)
     ).map(tuple),
     scalars.Choice: lambda kind: st.sampled_from([*kind.choices, *([kind.bare] if kind.bare is not None else [])]),
-    schedulers.Scheduler: lambda kind: st.sampled_from(kind.choices),
+    ipvs_lines.Scheduler: lambda kind: st.sampled_from(kind.choices),
     scalars.Address: lambda kind: (
         st.sampled_from([a for a in ("224.0.0.18", "ff02::12") if kind.family == 0 or (":" in a) == (kind.family == 6)])
         if kind.multicast
@@ -308,8 +306,8 @@ VALUES: dict[type, Any] = {
     ipvs_lines.SyncDaemonLine: lambda _kind: sync_daemon(),
     lines.GarpExtraLine: extra_if,
     lines.ForwardingLine: lambda _kind: forwarding(),
-    hmac_keys.HmacKeyLine: lambda _kind: hmac_key(),
-    hmac_keys.PeerKeyLine: lambda _kind: key_value(),
+    vrrp_lines.HmacKeyLine: lambda _kind: hmac_key(),
+    vrrp_lines.PeerKeyLine: lambda _kind: key_value(),
     vrrp_lines.VmacLine: lambda _kind: vmac(),
     vrrp_lines.IpvlanLine: lambda _kind: ipvlan(),
     lines.WeightLine: weight,

@@ -10,7 +10,6 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, model, read, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import (
     expressions,
-    hmac_keys,
     ipvs_lines,
     lines,
     scalars,
@@ -50,8 +49,8 @@ GOOD = {
     ipvs_lines.SyncDaemonLine: "eth0 inst VI_1 id 7 maxlen 1400 port 8848 ttl 1 group 224.0.0.81",
     lines.GarpExtraLine: "all 10",
     lines.ForwardingLine: "TUN type gue port 6080 csum",
-    hmac_keys.HmacKeyLine: "1 hex:" + "0123456789abcdef" * 4,
-    hmac_keys.PeerKeyLine: "hex:" + "0123456789abcdef" * 4,
+    vrrp_lines.HmacKeyLine: "1 hex:" + "0123456789abcdef" * 4,
+    vrrp_lines.PeerKeyLine: "hex:" + "0123456789abcdef" * 4,
     vrrp_lines.VmacLine: "name vrrp9 00:00:5f:00:01:09 netlink_notify_msg group 5",
     vrrp_lines.IpvlanLine: "ipv0 10.0.0.5 private",
     lines.WeightLine: "-10 reverse",
@@ -214,7 +213,7 @@ BAD = {
                             ("tcp 99999999999", "out-of-range")],
     ipvs_lines.SyncDaemonLine: [("", "missing-value"), ("eth0 id 256", "out-of-range"), ("eth0 id x", "not-a-number"),
                            ("eth0 port 65536", "out-of-range"), ("eth0 ttl 0", "out-of-range")],
-    hmac_keys.HmacKeyLine: [("", "missing-value"), ("1", "missing-value"), ("256 hex:00", "out-of-range"),
+    vrrp_lines.HmacKeyLine: [("", "missing-value"), ("1", "missing-value"), ("256 hex:00", "out-of-range"),
                             ("1 hex:zz", "key-length")],
     vrrp_lines.VmacLine: [("00:00:zz", "bad-value")],
     vrrp_lines.IpvlanLine: [("a b c d e", "unknown-option")],

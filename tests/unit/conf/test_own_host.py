@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.own_host import OwnHost
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import OwnHost
 
 TRIE = """Local:
   +-- 10.0.0.0/24 2 0 2

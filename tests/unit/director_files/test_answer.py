@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files.answer import readable, said
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import finding_data, readable
 
 
 def test_a_finding_as_data_shows_no_secret():
     found = Finding("warning", "password-cut", "'geheimnis' is cut to 'geheimni'", "at most 8", "k.conf", 4, 9, "x")
-    assert said(found, "auth_pass geheimnis\n") == {
+    assert finding_data(found, "auth_pass geheimnis\n") == {
         "level": "warning",
         "code": "password-cut",
         "message": "'********' is cut to '********'",

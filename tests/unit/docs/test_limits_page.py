@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.incident import captur
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as load
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, packets, report, rows
 
-from lvs_agent.checks.protocols import dialogue, http, ldap, match, pgsql, scram, simpletcp, sip, smtp
+from lvs_agent.checks.protocols import dialogue, http, ldap, match, pgsql, simpletcp, sip, smtp
 from lvs_agent.config import prepared_table
 from lvs_agent.control import client, logs, unix
 from lvs_agent.monitoring import http_io
@@ -50,7 +50,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("HTTP_GET, SSL_GET", [http.MOST_HEADER, match.MOST_BODY]),
         ("SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP", [dialogue.MOST_REPLY]),
         ("LDAP, PGSQL, MYSQL", [ldap.MOST_ANSWER >> 20]),
-        ("PGSQL with SCRAM", [scram.MOST_ITERATIONS]),
+        ("PGSQL with SCRAM", [pgsql.MOST_ITERATIONS]),
         ("notify scripts waiting to start", [scripts.MOST_WAITING]),
         ("mails waiting for the mail server", [mail.MOST_WAITING]),
         ("a journal entry", [logs.LONGEST]),

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change.kernel_table import Row
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Asked
+from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
 
 from lvs_agent.checks.protocols.track_file import FileCheck
 

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change.kernel_table import Row
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import plan
+from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
 
 WEB, DNS = "TCP 192.0.2.80:80", "UDP 192.0.2.80:53"
 R1, R2, R1_DNS = Row(WEB, "10.0.0.1:80", 3, 0, 0), Row(WEB, "10.0.0.2:80", 1, 0, 0), Row(DNS, "10.0.0.1:53", 1, 0, 0)

@@ -7,19 +7,19 @@ from __future__ import annotations
 import dataclasses
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.drill.marks import pack, unpack
+from ansible_collections.lvs.cluster.plugins.module_utils.drill.records import pack_mark, unpack_mark
 from ansible_collections.lvs.cluster.plugins.module_utils.drill.settings import Settings, problems
 
 
 def test_a_mark_comes_through():
-    assert unpack(pack("word", "fault", "dir1", 1700000000.25), "word") == ("fault", "dir1", 1700000000.25)
+    assert unpack_mark(pack_mark("word", "fault", "dir1", 1700000000.25), "word") == ("fault", "dir1", 1700000000.25)
 
 
 @pytest.mark.parametrize(
     "data",
     [
-        pack("other", "fault", "dir1", 1.0),
-        pack("", "fault", "dir1", 1.0),
+        pack_mark("other", "fault", "dir1", 1.0),
+        pack_mark("", "fault", "dir1", 1.0),
         b"",
         b"\xff\xfe",
         b"[]",
@@ -29,7 +29,7 @@ def test_a_mark_comes_through():
     ],
 )
 def test_anything_else_does_not(data):
-    assert unpack(data, "word") is None
+    assert unpack_mark(data, "word") is None
 
 
 GOOD = Settings(log="/run/x", limit=10, address="192.0.2.80")

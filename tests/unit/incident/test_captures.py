@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import packets, report
-from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.time_text import clock
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.times import clock
 
 from lvs_agent.bfd.packet import Control, State
 from lvs_agent.control import events

@@ -8,7 +8,7 @@ import html.parser
 import time
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import drawing, page, report
-from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.time_text import clock
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.times import clock
 
 from lvs_agent.control import events
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import report
-from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.time_text import clock
+from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.times import clock
 
 from lvs_agent.control import events
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised, PlannedStandBy, PlannedTakeOver, Shutdown

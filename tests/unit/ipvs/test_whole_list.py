@@ -9,7 +9,7 @@ import random
 
 import pytest
 
-from lvs_agent.ipvs import whole_list
+from lvs_agent.ipvs import connections
 
 LINES = [f"TCP 0A40{n:04X} 07D0 0A000064 0050 0A00000B 0050 ESTABLISHED     900" for n in range(3000)]
 
@@ -24,7 +24,7 @@ def read(lines: list, expiring: int) -> tuple:
         file.truncate()
 
     show()
-    for number, piece in enumerate(whole_list.pieces([file, file])):
+    for number, piece in enumerate(connections.read_in_pieces([file, file])):
         found += piece
         if number % 20 == 19:
             for _each in range(min(expiring, len(left))):
@@ -47,6 +47,6 @@ def test_what_stays_is_read_once(expiring: int) -> None:
 
 
 def test_without_going_back_some_are_missed(monkeypatch) -> None:
-    monkeypatch.setattr(whole_list, "MOST_GAPS", 0)
+    monkeypatch.setattr(connections, "MOST_GAPS", 0)
     found, left = read(LINES, 300)
     assert set(left) - set(found)

@@ -7,7 +7,8 @@ from __future__ import annotations
 import shlex
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, show
+from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls
+from ansible_collections.lvs.cluster.plugins.module_utils.host import settings as show
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     Kind,
     Record,

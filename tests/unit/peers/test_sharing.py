@@ -13,8 +13,7 @@ from lvs_agent.loop import Loop
 from lvs_agent.peers_process import sharing
 from lvs_agent.peers_process.sharing import Sharing
 from lvs_agent.plan import shares as plan_shares
-from lvs_agent.shares.agreement import Stand
-from lvs_agent.shares.division import CELLS
+from lvs_agent.shares.agreement import CELLS, Stand
 
 VIP = "10.0.0.100"
 FILE = """global_defs {

@@ -10,8 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lvs_agent.shares.agreement import Share, Stand, decide, stand
-from lvs_agent.shares.division import CELLS
+from lvs_agent.shares.agreement import CELLS, Share, Stand, decide, stand
 
 NAMES = ("a", "b", "c")
 PATIENCE = 5.0

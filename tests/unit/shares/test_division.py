@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lvs_agent.shares.division import CELLS, divide
+from lvs_agent.shares.agreement import CELLS, divide
 
 THREE = {"10.0.0.1": 1, "10.0.0.2": 1, "10.0.0.3": 1}
 

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from lvs_agent.simulate import least, maglev, rounds, schedulers
+from lvs_agent.simulate import maglev, schedulers
 from lvs_agent.simulate.outcome import SCHEDULERS, Table, outcome
 from lvs_agent.simulate.servers import Client, Server, Service, Wanted, changed, fold
 
@@ -128,10 +128,10 @@ def test_mh_moves_little_more_than_the_share_of_a_server_that_goes():
 
 
 RULES = {
-    "lc": (least.connections, lambda count, weight: Fraction(count)),
-    "wlc": (least.weighted, Fraction),
-    "sed": (least.delay, lambda count, weight: Fraction(count + 1, weight)),
-    "nq": (least.idle, lambda count, weight: Fraction(count + 1, weight) if count else Fraction(-1)),
+    "lc": (schedulers.connections, lambda count, weight: Fraction(count)),
+    "wlc": (schedulers.weighted_connections, Fraction),
+    "sed": (schedulers.delay, lambda count, weight: Fraction(count + 1, weight)),
+    "nq": (schedulers.idle, lambda count, weight: Fraction(count + 1, weight) if count else Fraction(-1)),
 }
 
 
@@ -154,9 +154,9 @@ def test_the_first_of_the_least_loaded_is_taken(name, weights):
 @given(st.lists(st.integers(0, 9), min_size=1, max_size=6))
 def test_a_round_of_wrr_gives_each_its_weight(weights):
     servers = listed(*weights)
-    divisor = rounds.gcd(*weights) or 1
+    divisor = schedulers.gcd(*weights) or 1
     whole = sum(weights) // divisor
-    found = rounds.weighted(servers, many(whole * 3), PLAIN)[-whole:] if whole else []
+    found = schedulers.weighted_round_robin(servers, many(whole * 3), PLAIN)[-whole:] if whole else []
     assert Counter(found) == {server.name: server.weight // divisor for server in servers if server.weight}
 
 

@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from lvs_agent.checker_process import snmp_events
 from lvs_agent.ipc.events import AdvertRefused, GroupMoved, InstanceMoved, QuorumMoved, ServerMoved
 from lvs_agent.plan import checks
-from lvs_agent.plan.monitoring import Wanted, wanted
+from lvs_agent.plan.monitoring import SnmpSettings, snmp_settings
 from lvs_agent.pool import state as pool_state
 from lvs_agent.snmp.agentx import Kind
 from lvs_agent.snmp_process import notifications
@@ -64,10 +64,10 @@ SERVICES = checks.plan(DOCUMENT).services
 (SERVICE,) = SERVICES.values()
 ONE, TWO, THREE = SERVICE.real_servers
 WORLD = World(DOCUMENT, {}, {"eth0": Link(4, b"")}, SERVICES)
-ALL = Wanted(vrrp=True, checker=True, rfcv2=True, rfcv3=True, traps=True)
+ALL = SnmpSettings(vrrp=True, checker=True, rfcv2=True, rfcv3=True, traps=True)
 
 
-def told(what: Any, parts: Wanted = ALL) -> List[List[tuple]]:
+def told(what: Any, parts: SnmpSettings = ALL) -> List[List[tuple]]:
     """Kind of notification below its MIB, then names below K or mib-2 and values."""
     found = []
     for first, *rest in notifications.of(what, WORLD, parts):
@@ -140,15 +140,15 @@ def test_a_server_and_a_quorum() -> None:
 
 
 def test_parts_that_are_not_wanted_tell_nothing() -> None:
-    nothing = Wanted(traps=True)
+    nothing = SnmpSettings(traps=True)
     for what in (InstanceMoved("A", "MASTER"), GroupMoved("G", "MASTER"), ServerMoved(SERVICE.name, ONE, True, 1, 3)):
         assert told(what, nothing) == []
 
 
 def test_what_a_file_and_the_command_line_ask_for() -> None:
-    assert wanted(DOCUMENT) == Wanted(vrrp=True, traps=True)
-    assert wanted(DOCUMENT, option=True, socket="/s") == ALL._replace(socket="/s")
-    assert not wanted(read("global_defs {\n enable_traps\n}\n", "k.conf").document).anything
+    assert snmp_settings(DOCUMENT) == SnmpSettings(vrrp=True, traps=True)
+    assert snmp_settings(DOCUMENT, option=True, socket="/s") == ALL._replace(socket="/s")
+    assert not snmp_settings(read("global_defs {\n enable_traps\n}\n", "k.conf").document).anything
     assert KEEPALIVED[-2:] == (100, 5)
 
 

@@ -8,8 +8,7 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Optional
 
-from ..exchange import Exchange
-from ..outcome import Outcome
+from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint

@@ -1,21 +1,82 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""LDAP_CHECK: a simple bind and a search for one base object, which must be found. RFC 4511, 4.2 and 4.5."""
+"""LDAP_CHECK: a simple bind and a search for one base object, which must be found. RFC 4511, 4.2 and 4.5.
+
+The part of BER (X.690) that LDAP needs: definite lengths and one-byte tags.
+"""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, List, Optional
+from typing import TYPE_CHECKING, Iterator, List, NamedTuple, Optional, Tuple
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import Secured
-from . import ber
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
     from ..tls_settings import Tls
     from .match import Expression
+
+INTEGER, OCTETS, ENUMERATED, SEQUENCE, BOOLEAN = 0x02, 0x04, 0x0A, 0x30, 0x01
+
+
+class Element(NamedTuple):
+    """One element: its tag byte and its content."""
+
+    tag: int
+    content: bytes
+
+    @property
+    def number(self) -> int:
+        """The content as a signed number."""
+        return int.from_bytes(self.content, "big", signed=True)
+
+
+def element(tag: int, *parts: bytes) -> bytes:
+    """Encode an element that contains these parts."""
+    content = b"".join(parts)
+    size = len(content)
+    if size < 0x80:
+        return bytes([tag, size]) + content
+    length = size.to_bytes((size.bit_length() + 7) // 8, "big")
+    return bytes([tag, 0x80 | len(length)]) + length + content
+
+
+def ber_number(value: int, tag: int = INTEGER) -> bytes:
+    """Encode a non-negative number."""
+    return element(tag, value.to_bytes(value.bit_length() // 8 + 1, "big"))
+
+
+def take_element(data: bytes, most: int) -> Optional[Tuple[Element, bytes]]:
+    """Decode the first element; return it and the rest, None if incomplete. ValueError: longer than `most` bytes."""
+    if len(data) < 2:
+        return None
+    size, start = data[1], 2
+    if size & 0x80:
+        count = size & 0x7F
+        if not 0 < count <= 4:
+            raise ValueError("no length that LDAP has")
+        if len(data) < 2 + count:
+            return None
+        size, start = int.from_bytes(data[2 : 2 + count], "big"), 2 + count
+    if size > most:
+        raise ValueError(f"an element of {size} bytes")
+    if len(data) < start + size:
+        return None
+    return Element(data[0], data[start : start + size]), data[start + size :]
+
+
+def elements(data: bytes) -> Iterator[Element]:
+    """Decode the elements in `data`. Raises ValueError if the last one is incomplete."""
+    while data:
+        found = take_element(data, len(data))
+        if found is None:
+            raise ValueError("an element is cut")
+        one, data = found
+        yield one
+
 
 MOST_ANSWER = 1 << 20
 """The longest message in bytes."""
@@ -49,29 +110,29 @@ class LdapCheck(Secured):
 
 def message(number: int, operation: bytes) -> bytes:
     """Encode an LDAPMessage."""
-    return ber.element(ber.SEQUENCE, ber.number(number), operation)
+    return element(SEQUENCE, ber_number(number), operation)
 
 
 def bind(login: str, passwd: str) -> bytes:
     """Encode a simple bind of version 3, anonymous if both are empty."""
-    words = (ber.number(3), ber.element(ber.OCTETS, octets(login)), ber.element(_SIMPLE, octets(passwd)))
-    return message(1, ber.element(_BIND, *words))
+    words = (ber_number(3), element(OCTETS, octets(login)), element(_SIMPLE, octets(passwd)))
+    return message(1, element(_BIND, *words))
 
 
 def search(base: str) -> bytes:
     """Encode a search for only the base object, with (objectClass=*) and at most two entries."""
     return message(
         2,
-        ber.element(
+        element(
             _SEARCH,
-            ber.element(ber.OCTETS, octets(base)),
-            ber.number(0, ber.ENUMERATED),  # scope: the base object
-            ber.number(0, ber.ENUMERATED),  # do not dereference aliases
-            ber.number(2),
-            ber.number(0),
-            ber.element(ber.BOOLEAN, b"\0"),
-            ber.element(_PRESENT, b"objectClass"),
-            ber.element(ber.SEQUENCE),
+            element(OCTETS, octets(base)),
+            ber_number(0, ENUMERATED),  # scope: the base object
+            ber_number(0, ENUMERATED),  # do not dereference aliases
+            ber_number(2),
+            ber_number(0),
+            element(BOOLEAN, b"\0"),
+            element(_PRESENT, b"objectClass"),
+            element(SEQUENCE),
         ),
     )
 
@@ -94,12 +155,12 @@ class _Session(Conversation):
         say = b""
         try:
             while True:
-                found = ber.take(self._buffer, MOST_ANSWER)
+                found = take_element(self._buffer, MOST_ANSWER)
                 if found is None:
                     return say, None
                 whole, self._buffer = found
-                parts = list(ber.elements(whole.content))
-                if whole.tag != ber.SEQUENCE or len(parts) < 2:
+                parts = list(elements(whole.content))
+                if whole.tag != SEQUENCE or len(parts) < 2:
                     raise ValueError("no message")
                 more, outcome = self._message(parts[1])
                 say += more
@@ -112,7 +173,7 @@ class _Session(Conversation):
         """The server closed the connection too early."""
         return Outcome(False, "closed without an answer")
 
-    def _message(self, operation: ber.Element) -> Step:
+    def _message(self, operation: Element) -> Step:
         if operation.tag == _ENTRY:
             self._entries.append(operation.content)
             return b"", None if len(self._entries) == 1 else Outcome(False, "search: 2 entries")
@@ -121,7 +182,7 @@ class _Session(Conversation):
         if operation.tag not in (_BIND_ANSWER, _DONE):
             raise ValueError(f"operation {operation.tag:#x}")
         what = "bind" if operation.tag == _BIND_ANSWER else "search"
-        code = next(ber.elements(operation.content), ber.Element(0, b"\x01")).number
+        code = next(elements(operation.content), Element(0, b"\x01")).number
         if code:
             return b"", Outcome(False, f"{what}: {_CODES.get(code, f'result code {code}')}")
         if what == "bind":
@@ -134,4 +195,4 @@ class _Session(Conversation):
                 return b"", Outcome(False, "the entry does not match")
         except ValueError as error:
             return b"", Outcome(False, f"the search for a match is given up: {error}")
-        return message(3, ber.element(_UNBIND)), Outcome(True, "binds and finds the entry")
+        return message(3, element(_UNBIND)), Outcome(True, "binds and finds the entry")

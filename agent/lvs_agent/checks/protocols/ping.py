@@ -13,8 +13,7 @@ from dataclasses import dataclass
 from socket import AF_INET6, IPPROTO_ICMP, IPPROTO_ICMPV6
 from typing import TYPE_CHECKING, Optional
 
-from ..exchange import Exchange
-from ..outcome import Outcome
+from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint

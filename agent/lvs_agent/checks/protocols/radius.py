@@ -15,8 +15,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Optional
 
 from ...text import octets
-from ..exchange import Exchange
-from ..outcome import Outcome
+from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint

@@ -10,8 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Optional
 
 from ...text import octets
-from ..exchange import Exchange
-from ..outcome import Conversation, Outcome, Step
+from ..outcome import Conversation, Exchange, Outcome, Step
 from ..tls_settings import Secured
 
 if TYPE_CHECKING:

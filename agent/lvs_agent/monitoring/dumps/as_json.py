@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Dict, List, Mapping
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..command import command
+from ..keepalived_text import script_command
 from . import vrrp
 
 if TYPE_CHECKING:
@@ -82,13 +82,13 @@ _SCRIPTS = {
 
 def _scripts(block: model.VrrpInstance) -> Dict[str, str]:
     """The notify scripts by keepalived's names."""
-    found = {name: command(getattr(block, word)) for name, word in _SCRIPTS.items()}
+    found = {name: script_command(getattr(block, word)) for name, word in _SCRIPTS.items()}
     return {name: text for name, text in found.items() if text}
 
 
 def _tracked(document: model.Document, block: model.VrrpInstance) -> Dict[str, List[str]]:
     """The tracked interfaces, and the commands of the tracked scripts."""
-    commands = {script.name: command(script.script) or "" for script in document.vrrp_scripts}
+    commands = {script.name: script_command(script.script) or "" for script in document.vrrp_scripts}
     found = {
         "track_ifp": [line.name for line in block.track_interface],
         "track_script": [commands[line.name] for line in block.track_script if line.name in commands],

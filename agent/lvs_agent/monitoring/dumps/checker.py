@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, List, Mapping, Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..shown_servers import last_address, weight
+from ..keepalived_text import last_address, weight
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

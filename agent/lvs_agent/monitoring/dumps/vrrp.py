@@ -4,23 +4,68 @@
 
 keepalived.data: exporters search for its labels and indentation. keepalived.stats: the same instances in the same
 order. keepalived.json is in dumps_json.
+
+A virtual address as keepalived prints it: `10.0.0.80/24 dev eth0 scope global set`.
+
+Exporters take the address from the first word and the interface from the third one, even where that is another word.
 """
 
 from __future__ import annotations
 
 import os
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Tuple
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Mapping, NamedTuple, Tuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..command import command
+from .. import keepalived_text
+from ..keepalived_text import script_command
 from .checker import general
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ...plan.devices import Own
+
+_SCOPES = {0: "global", 200: "site", 253: "link", 254: "host", 255: "nowhere"}
+_WORDS = {
+    "home": "home",
+    "nodad": "-nodad",
+    "mngtmpaddr": "mngtmpaddr",
+    "noprefixroute": "noprefixroute",
+    "autojoin": "autojoin",
+    "no_track": "no_track",
+}
+
+
+def address_lines(own: Own, block: model.VrrpInstance, *, there: bool, excluded: bool) -> List[str]:
+    """The advertised or the excluded addresses of a virtual router; there: whether they are set now."""
+    found = keepalived_text.addresses(own, block, excluded=excluded)
+    return [" ".join([*_words(each), *(["set"] if there else [])]) for each in found]
+
+
+def _words(item: keepalived_text.Shown) -> Iterator[str]:
+    line, made = item.line, item.address
+    six = len(made.address) == 16
+    single = made.prefixlen == len(made.address) * 8
+    yield str(ip_address(made.address)) + ("" if single else f"/{made.prefixlen}")
+    if made.broadcast:
+        yield f"brd {ip_address(made.broadcast)}"
+    yield f"dev {made.interface}" + ("" if made.interface == item.base else f"@{item.base}")
+    if line.use_vmac:
+        yield "use_vmac"
+    yield f"scope {_SCOPES.get(made.scope, made.scope)}"
+    if made.label:
+        yield f"label {made.label}"
+    if made.peer:
+        yield f"peer {ip_address(made.peer)}/{made.prefixlen}"
+    for field, word in _WORDS.items():
+        if getattr(line, field):
+            yield word
+    if six:
+        yield {None: "preferred_lft forever", 0: "deprecated"}.get(made.preferred, f"preferred_lft {made.preferred}")
+
 
 STATES = {"INIT": 0, "BACKUP": 1, "MASTER": 2, "FAULT": 3}
 ERRORS: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
@@ -61,10 +106,8 @@ class Running(NamedTuple):
 
     def addresses(self, *, excluded: bool) -> List[str]:
         """Its addresses as keepalived prints them."""
-        from . import addresses as dumps_addresses  # noqa: PLC0415 - as above
-
         there = self.now["state"] == "MASTER"
-        return dumps_addresses.addresses(self.own, self.block, there=there, excluded=excluded)
+        return address_lines(self.own, self.block, there=there, excluded=excluded)
 
 
 def wanted_state(one: Mapping[str, Any]) -> str:
@@ -223,7 +266,7 @@ def _interface(running: Running) -> str:
 def _script(script: model.VrrpScript, now: Script) -> List[str]:
     return [
         f" VRRP Script = {script.name}",
-        f"   Command = {command(script.script) or ''}",
+        f"   Command = {script_command(script.script) or ''}",
         f"   Interval = {script.interval or 1:g} sec",
         f"   Weight = {script.weight.weight if script.weight else 0}",
         f"   Rise = {script.rise or 1}",

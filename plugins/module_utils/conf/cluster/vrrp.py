@@ -10,7 +10,7 @@ from ipaddress import ip_address, ip_interface
 from typing import TYPE_CHECKING, Any, Optional
 
 from ..model import effective
-from .routers import Member, routers, segment
+from .context import Member, routers, segment
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,12 +10,12 @@ from __future__ import annotations
 from typing import Optional
 
 from ..kinds.fields import Declared, declared, key
-from ..kinds.hmac_keys import PeerKeyLine
 from ..kinds.ipvs_lines import LvsTimeoutsLine, SyncDaemonLine
 from ..kinds.items import NameList
 from ..kinds.lines import AddressesLine, AddressPortLine, FifoLine, GarpExtraLine, HostPortLine, ScriptLine, UserLine
 from ..kinds.scalars import Address, Choice, Flag, Int, Numbers, OnOff, OptionalWord, Seconds, Word, Words
 from ..kinds.values import AddressPort, Fifo, GarpExtraIf, HostPort, LvsSyncDaemon, LvsTimeouts, Script, UserGroup
+from ..kinds.vrrp_lines import PeerKeyLine
 
 _U32 = 0xFFFFFFFF
 _READS_AGAIN = "if a buffer is too small, the agent reads everything again"

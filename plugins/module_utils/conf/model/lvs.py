@@ -11,9 +11,9 @@ from typing import Optional
 
 from ..kinds.blocks import Blocks, Checks
 from ..kinds.fields import Declared, declared, key
+from ..kinds.ipvs_lines import Scheduler
 from ..kinds.lines import AddressPortLine, ForwardingLine, ScriptLine
 from ..kinds.scalars import Choice, Flag, GranularityLine, Int, OnOff, Seconds, Word
-from ..kinds.schedulers import Scheduler
 from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
 from .check import Check
 

@@ -11,7 +11,6 @@ from typing import Optional
 
 from ..kinds.blocks import Block
 from ..kinds.fields import Declared, declared, key
-from ..kinds.hmac_keys import HmacKeyLine
 from ..kinds.iprules import RuleLines
 from ..kinds.items import AddressLines, NameList, PeerLines, TrackLines
 from ..kinds.lines import GarpExtraLine, ScriptLine
@@ -29,7 +28,7 @@ from ..kinds.values import (
     UseVmac,
     VirtualAddress,
 )
-from ..kinds.vrrp_lines import IpvlanLine, VmacLine
+from ..kinds.vrrp_lines import HmacKeyLine, IpvlanLine, VmacLine
 
 _U32 = 0xFFFFFFFF
 _GARP_SECONDS = Int(0, 4294)

@@ -7,6 +7,8 @@
 A command without a slash is searched for in PATH. A script is not run if it does not exist, if its user may not run it,
 if it has no #! line, or if enable_script_security forbids it. The instance or server that uses it continues without it.
 This only reads files and users, and changes nothing.
+
+Checks the interfaces, addresses and sysctls of the host for its own configuration file. Reads /proc.
 """
 
 from __future__ import annotations
@@ -14,8 +16,10 @@ from __future__ import annotations
 import grp
 import os
 import pwd
+import re
 import stat
 from dataclasses import replace
+from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple, Optional, Union
 
 if TYPE_CHECKING:
@@ -206,3 +210,45 @@ def _no_program(path: str) -> Optional[Refusal]:
             return Refusal(f"{path} asks for {os.fsdecode(words[0])}, which does not exist")
         return None
     return None if b"\0" in beginning else Refusal(f"{path} has no #! line")
+
+
+_LOCAL = re.compile(r"\|-- ([0-9.]+)\n\s+/32 host LOCAL")
+
+
+class OwnHost(Machine):
+    """The host to which the configuration file belongs. proc: the path of /proc."""
+
+    def __init__(self, proc: str = "/proc") -> None:
+        self._proc = proc
+
+    def _text(self, name: str) -> Optional[str]:
+        try:
+            with open(f"{self._proc}/{name}", encoding="ascii", errors="replace") as file:
+                return file.read()
+        except OSError:
+            return None
+
+    def has_interface(self, name: str) -> Optional[bool]:
+        """Whether the host has this interface. None if that is not known."""
+        text = self._text("net/dev")
+        return None if text is None else any(line.split(":")[0].strip() == name for line in text.splitlines()[2:])
+
+    def has_address(self, address: str) -> Optional[bool]:
+        """Whether an interface has this address. None if that is not known."""
+        where = ip_address(address.partition("%")[0])
+        text = self._text("net/fib_trie" if where.version == 4 else "net/if_inet6")
+        if text is None:
+            return None
+        return str(where) in _LOCAL.findall(text) if where.version == 4 else f"{int(where):032x}" in text
+
+    def setting(self, name: str) -> Optional[str]:
+        """The value of a sysctl such as net/ipv4/ip_forward. None if it does not exist."""
+        text = self._text(f"sys/{name}")
+        return None if text is None else text.strip()
+
+    def behind_link(self, path: str) -> Optional[str]:
+        """The real path of a program if its directory path contains a symbolic link, otherwise None."""
+        folder = os.path.dirname(path)
+        real = os.path.realpath(folder)
+        name = os.path.join(real, os.path.basename(path))
+        return name if path.startswith("/") and real != os.path.normpath(folder) and os.path.exists(name) else None

@@ -16,9 +16,8 @@ import re
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 
 from ..findings import WARNING
-from .sequences import Sequences, WrongSequence
 from .tree import LONGEST_LINE, Builder
-from .variables import RecursiveVariable, Variables
+from .variables import RecursiveVariable, Sequences, Variables, WrongSequence
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
