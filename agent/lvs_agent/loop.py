@@ -179,16 +179,16 @@ class Loop:
         """Let `run` return after the present iteration."""
         self._running = False
 
-    def turn(self, patience: Optional[float] = None) -> None:
-        """Run one iteration, waiting at most `patience` seconds (None: until an event)."""
+    def turn(self, timeout: Optional[float] = None) -> None:
+        """Run one iteration, waiting at most `timeout` seconds (None: until an event)."""
         earliest = self._wheel.earliest()
         if earliest <= self.now() or self._afterwards:
-            patience = 0
+            timeout = 0
         elif (
             earliest < self._armed
         ):  # one that is set too early costs one wake-up, setting it anew a system call each time
             self._arm(earliest)
-        events = self._epoll.poll(patience, MOST_EVENTS)
+        events = self._epoll.poll(timeout, MOST_EVENTS)
         looked = self.now()
         self._forgotten.clear()
         for fd, bits in events:

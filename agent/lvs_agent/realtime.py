@@ -50,7 +50,7 @@ def real_time(process: plan_process.Process) -> Dict[str, str]:
     return said
 
 
-def as_said(process: plan_process.Process, before: plan_process.Process) -> None:
+def apply_configured(process: plan_process.Process, before: plan_process.Process) -> None:
     """Apply only the configured settings. before: the previous ones; those that are no longer configured are reset to
     the system's defaults.
     """

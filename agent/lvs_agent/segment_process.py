@@ -85,7 +85,7 @@ class Watcher:
                 signal.signal(number, signal.SIG_DFL)
             signal.alarm(60)
             try:
-                said = {"findings": look(self.document)}
+                said = {"findings": check_segments(self.document)}
             except (ObserveError, OSError, ValueError) as error:
                 said = {"failed": str(error)}  # type: ignore[dict-item]
             os.write(writer, json.dumps(said).encode()[:60000])
@@ -148,16 +148,14 @@ def _key(row: Row) -> Tuple[str, str, str]:
     return row["code"], row["host"], row["address"]
 
 
-def look(document: model.Document, seconds: float = LONG) -> List[Row]:
+def check_segments(document: model.Document, seconds: float = LONG) -> List[Row]:
     """Check every segment, one after the other. Raises ObserveError, OSError."""
     found: List[Row] = []
     wanted = plan_segment.servers(document)
     for interface, routers in plan_segment.routers(document).items():
         asked = [address for router in routers for address in (*router.addresses, *router.others)]
         view = observe(_run, interface, asked, seconds, ASK)
-        near = [
-            (address, mac) for address, mac in bfd_sessions(interface) if mac != view["mac"] and address not in asked
-        ]
+        near = [(address, mac) for address, mac in neighbours(interface) if mac != view["mac"] and address not in asked]
         servers = {mac: address for address, mac in near if address in wanted}
         others = {mac: address for address, mac in near if address not in wanted}
         own = local_findings.Own(os.uname().nodename, routers, servers, others)
@@ -165,7 +163,7 @@ def look(document: model.Document, seconds: float = LONG) -> List[Row]:
     return found
 
 
-def bfd_sessions(interface: str) -> List[Tuple[str, str]]:
+def neighbours(interface: str) -> List[Tuple[str, str]]:
     """The interface's neighbours in the kernel's table, as (address, MAC)."""
     status, output, _error = _run(["ip", "-json", "neighbour", "show", "dev", interface])
     rows = json.loads(output or "[]") if status == 0 else []
@@ -181,7 +179,7 @@ def _run(words: List[str]) -> Tuple[int, str, str]:
 def command(document: model.Document, seconds: float, *, as_json: bool) -> int:
     """Run the command `segment`; return its exit status: 0 without findings, 1 with some, 3 if it cannot check."""
     try:
-        found = look(document, seconds)
+        found = check_segments(document, seconds)
     except (ObserveError, OSError) as error:
         print(f"lvs-agent: the segment cannot be looked at: {error}", file=sys.stderr)
         return 3

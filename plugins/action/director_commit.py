@@ -117,7 +117,7 @@ class ActionModule(KeepalivedConfig):
         if found["_table"] is None:
             return [{"prepared": "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"}]
         lines = guard.kernel_diff(old, wanted, found["_table"], found["_connections"])
-        for warning in guard.cut(lines):
+        for warning in guard.cut_connection_warnings(lines):
             # Shown now, because a warning in the task's result would appear after the change.
             self._display.warning(warning)
         shown = "".join(f"{line}\n" for line in lines)

@@ -52,4 +52,4 @@ def _captures(place: str | None, logs: t.Mapping[str, t.Any]) -> list[report.Cap
     if not place or not pathlib.Path(place).exists():
         return []
     since = min((float(log["since"]) for log in logs.values() if isinstance(log, dict) and "since" in log), default=0.0)
-    return captures_io.found(pathlib.Path(place), since)
+    return captures_io.list_captures(pathlib.Path(place), since)

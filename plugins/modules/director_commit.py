@@ -150,7 +150,7 @@ from typing import Any, Dict
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, observer, undo, watch
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
-from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import Present
+from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import DirectorState
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io as configuration
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, output, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_io
@@ -158,7 +158,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_io as service
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
-PATIENCE = 110.0
+GUARD_TIMEOUT = 110.0
 """Seconds over its times that the guard may take to end: looks, and orders to systemd, which waits 90 s for a stop."""
 
 
@@ -178,7 +178,7 @@ def shown(data: bytes) -> str:
     return octets(output.masked(from_octets(data), output.READS)).hex()
 
 
-def wanted(module: AnsibleModule, present: Present) -> bytes:
+def wanted(module: AnsibleModule, present: DirectorState) -> bytes:
     """The new file: the one from the action plugin, or one that was confirmed earlier and is saved on this director."""
     source = module.params["_source"]
     found = (configuration.content(source), "") if source else director_io.last_good(present.before, present.engine)
@@ -191,7 +191,7 @@ def look_step(module: AnsibleModule) -> None:
     """Return the current state of the director, so that the action plugin can decide what to do."""
     options = module.params
     tidy(module)
-    present = Present(module.run_command, options["path"])
+    present = DirectorState(module.run_command, options["path"])
     answer: Dict[str, Any] = {"_before": shown(present.before or b""), "_engine": present.engine}
     if options["state"] == "previous":
         found = director_io.last_good(present.before, present.engine)
@@ -217,10 +217,10 @@ def look_step(module: AnsibleModule) -> None:
 def apply_step(module: AnsibleModule) -> None:
     """Start the guard, which makes the change, and wait for its result."""
     options = module.params
-    present = Present(module.run_command, options["path"])
+    present = DirectorState(module.run_command, options["path"])
     data = wanted(module, present)
     text = from_octets(data)
-    was = original_state.look(
+    was = original_state.read_file_state(
         options["path"]
     )  # read before the temporary file is written, which may create the directory
     staged = configuration.stage(options["path"], data)
@@ -248,7 +248,7 @@ def apply_step(module: AnsibleModule) -> None:
     times = watch.Times(float(options["watch"]), max(8.0, float(options["confirm_within"] - options["watch"])))
     interfaces = tuple({**dict.fromkeys(expected.interfaces), **dict.fromkeys(options["_expected"]["listen"])})
     director_io.begin(change, expected, interfaces, times)
-    said = director_io.follow(times.watch + PATIENCE, (watch.GOOD, watch.BACK))
+    said = director_io.follow(times.watch + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
     told = [" ".join(order) for order in orders]
     answer = director_io.outcome(said)
     if answer.get("failed"):

@@ -82,7 +82,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, systemd_io
 
 
-def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[commands.Order, ...]:
+def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[commands.Command, ...]:
     """The arguments of the systemctl commands to run."""
     options, was = module.params, original_state.service()
     if options["state"] == "restored":
@@ -91,7 +91,7 @@ def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[
         return commands.restored(rests if module.check_mode else units["keepalived"], *was) if was else ()
     if options["state"] == "absent":
         mine = {name: unit for name, unit in units.items() if was or name != "keepalived"}
-        return commands.orders(mine, None, reload=False, restart=False)
+        return commands.plan_commands(mine, None, reload=False, restart=False)
     engine = options["engine"]
     if module.check_mode and not units[engine].exists:
         # In a normal run, an earlier task would have installed it.
@@ -101,7 +101,7 @@ def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[
         options["reload"] or systemd_io.is_stale(answer),
         options["restart"] or systemd_io.is_outdated(answer),
     )
-    return commands.orders(units, engine, reload, restart)
+    return commands.plan_commands(units, engine, reload, restart)
 
 
 def main() -> None:

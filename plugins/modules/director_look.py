@@ -107,7 +107,7 @@ from typing import Iterator, Set
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import undo
-from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import Present
+from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import DirectorState
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package
@@ -123,7 +123,7 @@ PROGRAMS = ("/usr/sbin/keepalived", "/usr/sbin/ipvsadm")
 """What the engine keepalived needs."""
 
 
-def differing(module: AnsibleModule, record: Record, present: Present) -> Iterator[str]:
+def differing(module: AnsibleModule, record: Record, present: DirectorState) -> Iterator[str]:
     """The parts of the director that need a change."""
     options, run = module.params, runner(module)
     engine, digest = options["engine"], options["digest"]
@@ -185,7 +185,7 @@ def main() -> None:
     record = read_record(module)
     try:
         systemd = module.params["service_manager"] == "systemd"
-        present = Present(module.run_command, module.params["path"], systemd=systemd)
+        present = DirectorState(module.run_command, module.params["path"], systemd=systemd)
         found = list(differing(module, record, present)) if module.params["digest"] else ["file"]
     except (
         OSError,

@@ -111,7 +111,7 @@ def wanted(module: AnsibleModule) -> List[scripts.Script]:
 def bring(module: AnsibleModule) -> None:
     new = [script for script in wanted(module) if not script.settled]
     paths = [script.path for script in new]
-    before = [(path, original_state.look(path)) for path in paths]
+    before = [(path, original_state.read_file_state(path)) for path in paths]
     diff = [
         {
             "before_header": script.path,

@@ -138,7 +138,7 @@ def main() -> None:
         window = [f"--since=@{since}", f"--until=@{until}"]
         entries = journal_io.read(window, journal.ENGINES, bounds)
         before = journal_io.before(since, 1000, journal.STATES)
-        kernel = journal_io.read(window, journal.KERNEL, bounds, journal.telling)
+        kernel = journal_io.read(window, journal.KERNEL, bounds, journal.is_relevant)
         now = {"at": time.time(), "mono": time.clock_gettime(time.CLOCK_MONOTONIC), "boot": boot}
         starts = journal_io.starts([*entries, *kernel], since, now)
     except (OSError, journal_io.JournalError) as error:

@@ -156,7 +156,7 @@ def write(module: AnsibleModule) -> None:
     """Compare the current file with the digest. If the action plugin has copied the new file, test it and install
     it."""
     path, source = module.params["path"], module.params["_source"]
-    before, was = file_io.content(path), original_state.look(path)
+    before, was = file_io.content(path), original_state.read_file_state(path)
     differ = before is None or file_io.digest(before) != module.params["_digest"]
     if before is not None and not differ and file_io.is_private(path):
         module.exit_json(changed=False)

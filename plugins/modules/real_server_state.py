@@ -213,7 +213,7 @@ def carry_out(
     if planned.record != records_io.weights():
         records_io.remember_weights(planned.record)
     if module.params["state"] == "serving":
-        records_io.let_go(asked)
+        records_io.release_drain(asked)
     for row, weight in planned.changes:
         module.run_command([program, *plan.command(row, weight)], check_rc=True)  # type: ignore[no-untyped-call]
     if module.params["state"] == "maintenance" and files:

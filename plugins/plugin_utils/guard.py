@@ -166,7 +166,7 @@ def kernel_diff(
 GONE = re.compile(r"- -a -[tu] (\S+) -r (\S+) .*# ([1-9]\d*) active")
 
 
-def cut(lines: t.Iterable[str]) -> list[str]:
+def cut_connection_warnings(lines: t.Iterable[str]) -> list[str]:
     """Warnings about removed real servers that still have connections, from the lines of `kernel_diff`."""
     found = filter(None, map(GONE.match, lines))
     return [

@@ -18,7 +18,7 @@ from unittest import mock
 import pytest
 
 from lvs_agent.ipc import messages
-from lvs_agent.peers.takeover_filter import Quiet
+from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import directors, nodes_io
 from lvs_agent.plan.peers import Plan
 from lvs_agent.vrrp.events import Startup
@@ -77,7 +77,7 @@ class Director:
             return SimpleNamespace(stream=self.stream(place[0], answers=False), anew=lambda: None)
 
         with mock.patch.object(directors, "Caller", caller):
-            made.configure(Plan(others, 1, b"", "same", checked=True, quiet=Quiet(), nodes=(("a",), ("b",))))
+            made.configure(Plan(others, 1, b"", "same", checked=True, quiet=TakeoverFilter(), nodes=(("a",), ("b",))))
         made.hear({self.name: self.router.state.value})
 
     def restart_peers(self):

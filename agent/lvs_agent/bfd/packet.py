@@ -27,11 +27,11 @@ class State(enum.IntEnum):
 
 @dataclass(frozen=True)
 class Control:
-    """One Control packet. `mine` and `yours` are discriminators, `tx` and `rx` the desired intervals."""
+    """One Control packet. `tx` and `rx` are the desired intervals."""
 
     state: State
-    mine: int
-    yours: int
+    my_discriminator: int
+    your_discriminator: int
     tx: int
     rx: int
     multiplier: int
@@ -43,17 +43,31 @@ class Control:
         """The packet's 24 bytes."""
         flags = self.state << 6 | _POLL * self.poll | _FINAL * self.final
         head = 1 << 5 | self.diagnostic, flags, self.multiplier, _FORM.size
-        return _FORM.pack(*head, self.mine, self.yours, self.tx, self.rx, 0)
+        return _FORM.pack(*head, self.my_discriminator, self.your_discriminator, self.tx, self.rx, 0)
 
 
 def decode(data: bytes) -> Optional[Control]:
     """Decode a packet; None for one that RFC 5880 6.8.6 discards before selecting the session."""
     if len(data) < _FORM.size:
         return None
-    first, flags, multiplier, length, mine, yours, tx, rx, _echo = _FORM.unpack_from(data)
+    first, flags, multiplier, length, my_discriminator, your_discriminator, tx, rx, _echo = _FORM.unpack_from(data)
     if first >> 5 != 1 or not _FORM.size <= length <= len(data) or flags & (_AUTH | _MULTIPOINT):
         return None
     state = State(flags >> 6)
-    if not multiplier or not mine or (not yours and state not in (State.DOWN, State.ADMIN_DOWN)):
+    if (
+        not multiplier
+        or not my_discriminator
+        or (not your_discriminator and state not in (State.DOWN, State.ADMIN_DOWN))
+    ):
         return None
-    return Control(state, mine, yours, tx, rx, multiplier, first & 31, bool(flags & _POLL), bool(flags & _FINAL))
+    return Control(
+        state,
+        my_discriminator,
+        your_discriminator,
+        tx,
+        rx,
+        multiplier,
+        first & 31,
+        bool(flags & _POLL),
+        bool(flags & _FINAL),
+    )

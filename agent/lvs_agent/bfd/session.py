@@ -31,17 +31,17 @@ class Config:
 
 @dataclass(frozen=True)
 class Session:
-    """`mine` and `yours` are discriminators; `remote_*` are from the neighbour's last packet, in seconds. `detect_at`:
+    """`remote_*` are from the neighbour's last packet, in seconds. `detect_at`:
     without a packet by then the session goes down. `polling`: our interval has changed and is not confirmed yet.
     `excused`: the neighbour ended the session administratively (RFC 5882 3.2), and has neither returned nor failed
     since.
     """
 
     config: Config
-    mine: int
+    my_discriminator: int
     state: State = State.DOWN
     diagnostic: int = NOTHING
-    yours: int = 0
+    your_discriminator: int = 0
     remote_min_rx: float = 1 / _MICRO  # 6.8.1
     remote_min_tx: float = 0.0
     remote_multiplier: int = 0
@@ -69,9 +69,9 @@ class Session:
 Step = Tuple[Session, Tuple[Control, ...]]
 
 
-def begin(config: Config, mine: int, now: float) -> Session:
+def begin(config: Config, my_discriminator: int, now: float) -> Session:
     """A new session in state DOWN; unless it is passive it sends at once."""
-    return Session(config, mine, send_at=None if config.passive else now)
+    return Session(config, my_discriminator, send_at=None if config.passive else now)
 
 
 def wake_at(session: Session) -> Optional[float]:
@@ -88,7 +88,7 @@ def due(session: Session, now: float, jitter: float) -> Step:
             session,
             state=State.DOWN if lost else session.state,
             diagnostic=EXPIRED if lost else session.diagnostic,
-            yours=0,
+            your_discriminator=0,
             remote_min_rx=1 / _MICRO,
             polling=False,
             excused=session.excused and not lost,
@@ -101,18 +101,18 @@ def due(session: Session, now: float, jitter: float) -> Step:
     # 6.8.7: 75 to 100 % of the interval, with a multiplier of 1 at most 90 %
     most = 0.9 if session.config.multiplier == 1 else 1.0
     following = now + session.interval * (0.75 + (most - 0.75) * jitter)
-    quiet = not session.remote_min_rx or (session.config.passive and not session.yours)  # 6.8.7
+    quiet = not session.remote_min_rx or (session.config.passive and not session.your_discriminator)  # 6.8.7
     return replace(session, send_at=None if quiet else following), (packet,)
 
 
 def heard(session: Session, packet: Control, now: float) -> Step:
     """Handle a packet from the neighbour for this session (6.8.6)."""
-    if packet.yours and packet.yours != session.mine:
+    if packet.your_discriminator and packet.your_discriminator != session.my_discriminator:
         return session, ()
     before = session
     session = replace(
         session,
-        yours=packet.mine,
+        your_discriminator=packet.my_discriminator,
         remote_min_rx=packet.rx / _MICRO,
         remote_min_tx=packet.tx / _MICRO,
         remote_multiplier=packet.multiplier,
@@ -150,8 +150,8 @@ def end(session: Session) -> Control:
 def _packet(session: Session, *, final: bool = False) -> Control:
     return Control(
         state=session.state,
-        mine=session.mine,
-        yours=session.yours,
+        my_discriminator=session.my_discriminator,
+        your_discriminator=session.your_discriminator,
         tx=round(session.desired_tx * _MICRO),
         rx=round(session.config.min_rx * _MICRO),
         multiplier=session.config.multiplier,

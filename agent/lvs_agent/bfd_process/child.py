@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipc import messages
-from ..ipc.child_loop import follow_parent, keep_what_is_made
+from ..ipc.child_loop import follow_parent, freeze_heap
 from ..ipc.handover_file import ORPHAN
 from ..loop import Loop
 from ..plan import bfd as plan_bfd
@@ -47,7 +47,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
     )
     configure(document, presumed=bool(resume))
     channel.send(messages.Ready())
-    keep_what_is_made()
+    freeze_heap()
     loop.run()
     sessions.close()
     return 0

@@ -9,7 +9,7 @@ import socket
 from typing import Dict
 
 PATH = "/run/bird/bird.ctl"
-PATIENCE = 0.3
+ANSWER_TIMEOUT = 0.3
 """Seconds to wait for BIRD, which normally answers within a millisecond."""
 _STATE = re.compile(r"BGP state: +(\S+)\s+Neighbor address: +(\S+)")
 _END = re.compile(r"^(?:0000|[89]\d{3}) ", re.MULTILINE)
@@ -20,7 +20,7 @@ def sessions(path: str = PATH) -> Dict[str, str]:
     text = ""
     try:
         with socket.socket(socket.AF_UNIX) as control:
-            control.settimeout(PATIENCE)
+            control.settimeout(ANSWER_TIMEOUT)
             control.connect(path)
             control.sendall(b"show protocols all\n")
             while not _END.search(text):

@@ -45,7 +45,7 @@ from ..checks.runner_io import Runner
 from ..control import events
 from ..ipc import handover_file as handover
 from ..ipc import messages
-from ..ipc.child_loop import follow_parent, keep_what_is_made
+from ..ipc.child_loop import follow_parent, freeze_heap
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs, load_module
 from ..ipvs.table import ServiceKey
@@ -142,16 +142,16 @@ def run(
 
     def reload(document: model.Document) -> None:
         gc.disable()
-        checker.tell = send_event if has_snmp(document) else None
+        checker.send_event = send_event if has_snmp(document) else None
         checker.reload(document)
-        keep_what_is_made()
+        freeze_heap()
         channel.send(messages.States(checker.handover()))
 
     def answer(request: messages.Request) -> None:
         said = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
         channel.send(messages.Answer(request.number, said))
 
-    checker.tell = send_event if has_snmp(document) else None
+    checker.send_event = send_event if has_snmp(document) else None
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
         messages.States(checker.handover())
     )
@@ -163,7 +163,7 @@ def run(
         handlers={
             messages.Journal: lambda message: checker.drains.open(message.path),
             messages.Request: answer,
-            messages.VrrpStates: lambda message: checker.hear(message.states),
+            messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: lambda _message: channel.send(messages.Settled(checker.settled())),
             messages.BfdStates: lambda message: checker.runner.hear(message.states),
         },
@@ -172,7 +172,7 @@ def run(
     )
     checker.start(resume)
     channel.send(messages.States(checker.handover()))
-    keep_what_is_made()
+    freeze_heap()
     channel.send(messages.Ready())
     loop.run()
     checker.stop()
@@ -189,12 +189,12 @@ class Checker:
     ) -> None:
         self.loop = loop
         self.scripts = scripts
-        self.document = document = runnable.here(document, log.warning)
+        self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self.plan = plan_checks.plan(document, default_user(document), planned)
         self.states: Dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, random.random)
         self.notices = Notices(scripts.start)
-        self.tell: Optional[Callable[[Happened], None]] = None
+        self.send_event: Optional[Callable[[Happened], None]] = None
         """Passes changes on to SNMP; None while SNMP is off."""
         self.drains = Drains(loop, time.time, self._drained)
         self.loads = Loads()
@@ -270,7 +270,7 @@ class Checker:
         self._apply_verdicts()
         self._update_weights()  # slow starts so far count by the old configuration
         before, old = self.plan, self.states
-        self.document = document = runnable.here(document, log.warning)
+        self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
         self.plan = plan_checks.plan(document, default_user(document), before)
         self.loads.configure(self.plan.services, before.services)
@@ -330,7 +330,7 @@ class Checker:
         self._report(service, effects)
         self.notices.removed(service, effects, stopping=False)
 
-    def hear(self, states: Mapping[str, str]) -> None:
+    def on_vrrp_states(self, states: Mapping[str, str]) -> None:
         """Take the states of the VRRP instances from the parent."""
         self.sync.states = dict(states)
         self._sync_settings(self.sync)
@@ -394,7 +394,7 @@ class Checker:
     def _set_process(self) -> None:
         """Apply the document's settings for scripts, notifications, maintenance_dir and the process itself."""
         process = plan_process.plan_checker(effective.global_defs(self.document))
-        realtime.as_said(process, self.process)
+        realtime.apply_configured(process, self.process)
         if process.name != self.process.name:
             rename(process.name or "lvs-checker")
         self.process = process
@@ -588,12 +588,12 @@ class Checker:
         for effect in effects:
             log.info(*checker_status.describe(service, effect))
             self.notices.tell(service, effect)
-        if self.tell is None:
+        if self.send_event is None:
             return
         state = self.states.get(service.name)
         told = snmp_events.stop(service, state) if stopping and state else snmp_events.changes(service, state, effects)
         for each in told:
-            self.tell(each)
+            self.send_event(each)
 
     # -- the kernel's table ------------------------------------------------------
 

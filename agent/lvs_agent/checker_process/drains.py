@@ -177,7 +177,7 @@ class Drains:
 
     def _entries_of(
         self, services: Mapping[str, Service], states: Mapping[str, state.State], now: float
-    ) -> Iterator[drain.PoolEntry]:
+    ) -> Iterator[drain.DrainCandidate]:
         for name, service in services.items():
             serving = {
                 entry.server
@@ -188,7 +188,7 @@ class Drains:
                 place = service.destinations[key]
                 takes = key in serving and self.out(place.address, place.port, now) is None
                 bound = any(each.scheduler == "dh" for each in service.services)
-                yield drain.PoolEntry(name, place.address, place.port, takes, bound)
+                yield drain.DrainCandidate(name, place.address, place.port, takes, bound)
 
     def status(
         self, connections: Iterable[Connection] = (), stats: Callable[[], Iterable[ServiceStats]] = tuple

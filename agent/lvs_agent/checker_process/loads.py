@@ -38,7 +38,7 @@ class Loads:
                 continue  # then 0 is the weight of a failed server
             known = weights.Load(share, share, heard=now) if share else weights.Load(drain=True, heard=now)
             self._known[service.name, server] = known
-            state = pool_state.with_load(state, server, weights.Applied(known.applied, known.drain))
+            state = pool_state.with_load(state, server, weights.LoadEffect(known.applied, known.drain))
         return state
 
     def configure(self, services: Mapping[str, Service], before: Mapping[str, Service]) -> None:
@@ -74,8 +74,8 @@ class Loads:
             drain = answer.drain or answer.weight == 0
             after = weights.answered(following, before, share, now, drain=drain, most=answer.most)
         self._known[service.name, server] = after
-        applied = weights.Applied(after.applied, after.drain, after.most)
-        if applied == weights.Applied(before.applied, before.drain, before.most):
+        applied = weights.LoadEffect(after.applied, after.drain, after.most)
+        if applied == weights.LoadEffect(before.applied, before.drain, before.most):
             return None
         weight = applied.weight(configured)
         if following.dry_run:
@@ -93,7 +93,7 @@ class Loads:
             return None
         configured = service.pool.by_key[server].weight
         return {
-            "weight": weights.Applied(known.applied, known.drain).weight(configured),
+            "weight": weights.LoadEffect(known.applied, known.drain).weight(configured),
             "share": known.applied,
             "moving_to": round(known.share),
             "drained": known.drain,

@@ -20,7 +20,7 @@ from .parser import parser
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
 _T = TypeVar("_T")
-PATIENCE = 1800.0
+DRAIN_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
 
 
@@ -171,7 +171,7 @@ def mastership(kind: str, arguments: List[str]) -> int:
     )
     options = p.parse_args(arguments)
     request = {"command": "end" if options.end else kind, "names": options.name, "seconds": options.seconds}
-    answer = ask(request, options.socket, PATIENCE)
+    answer = ask(request, options.socket, DRAIN_TIMEOUT)
     if answer is None:
         return UNREADABLE
     for name, state in answer.get("instances", {}).items():

@@ -39,9 +39,9 @@ def release(document: model.Document, socket_path: str) -> str:
         return f"nothing is taken away: {error}"
     path = handover_file.path_of(socket_path)
     if not handover_file.serves("checker", path):
-        checker_child.release(handover_file.told("checker", path))
+        checker_child.release(handover_file.last_report("checker", path))
     if handover_file.serves("vrrp", path):
         return "a process of the agent serves on and gives its addresses back itself"
     vrrp_child.release(document)
-    static_objects.restore(handover_file.told("vrrp", path))
+    static_objects.restore(handover_file.last_report("vrrp", path))
     return "nothing of it is left on this host"

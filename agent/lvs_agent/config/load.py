@@ -109,7 +109,7 @@ def _load(path: str, config_id: Optional[str], cache: Optional[Cache], planner: 
         raise Unreadable(f"{path}: {error.strerror}") from error
     findings, document = list(reading.findings), reading.served
     if not _wrong(findings):
-        findings += undone(document, path)
+        findings += unsupported(document, path)
         findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
     if not _wrong(findings):
         try:
@@ -133,7 +133,7 @@ def _note(inputs: Dict[str, str], kind: str, path: str, content: Any) -> None:
         inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
 
 
-def undone(document: model.Document, path: str) -> List[conf.Finding]:
+def unsupported(document: model.Document, path: str) -> List[conf.Finding]:
     """Findings for settings of a valid document that this agent does not support."""
     found: List[conf.Finding] = []
     if any(getattr(document, word) for word in VRRP_PARTS):

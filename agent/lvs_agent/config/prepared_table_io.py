@@ -98,7 +98,7 @@ def take_back(left: str) -> None:
     from ..ipvs.netlink_io import Ipvs  # noqa: PLC0415
     from ..ipvs.table import ServiceKey  # noqa: PLC0415
 
-    told = handover_file.told("checker", left)
+    told = handover_file.last_report("checker", left)
     if "prepared" not in told:
         return  # nothing was sent
     try:

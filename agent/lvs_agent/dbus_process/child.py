@@ -82,7 +82,7 @@ class Service:
 
     def configure(self, document: model.Document) -> None:
         """Serve this document's virtual routers from now on."""
-        document = runnable.here(document, lambda *_words: None)
+        document = runnable.without_unrunnable_scripts(document, lambda *_words: None)
         name, first = plan_dbus.dbus_name(document), not self._name
         anew = name != self._name
         self._there, self._name = objects.objects(document), name

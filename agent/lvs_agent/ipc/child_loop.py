@@ -53,7 +53,7 @@ def follow_parent(
     loop.on_signal(signal.SIGTERM, loop.stop)
 
 
-def keep_what_is_made() -> None:
+def freeze_heap() -> None:
     """Exclude all present objects from garbage collection: the child's plans live until the next reload."""
     gc.collect()
     gc.freeze()

@@ -26,7 +26,7 @@ CLAIM = ".claim"
 """Appended to the file's name: the file in which a starting parent announces itself."""
 LOOK = 0.5
 """Seconds between two checks whether a parent runs."""
-PATIENCE = 10.0
+EXIT_TIMEOUT = 10.0
 """Seconds that a child may take to stop gracefully."""
 
 
@@ -115,7 +115,7 @@ def read(path: str, sha256: str) -> Dict[str, Orphan]:
     return alive
 
 
-def told(name: str, path: str) -> Dict[str, str]:
+def last_report(name: str, path: str) -> Dict[str, str]:
     """The last report of the child of that name, running or not; empty if the file is unreadable."""
     try:
         states = _load(path)["children"][name][2]
@@ -146,10 +146,10 @@ def end(orphan: Orphan, *, keep: bool) -> None:
     except ProcessLookupError:
         return
     if watched >= 0:
-        select.select([watched], [], [], PATIENCE)
+        select.select([watched], [], [], EXIT_TIMEOUT)
         os.close(watched)
     else:
-        limit = time.monotonic() + PATIENCE
+        limit = time.monotonic() + EXIT_TIMEOUT
         while born(orphan.pid) == orphan.born and time.monotonic() < limit:
             time.sleep(0.002)
 

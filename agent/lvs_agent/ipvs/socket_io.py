@@ -28,7 +28,7 @@ SOL_NETLINK, NETLINK_CAP_ACK = 270, 10
 SO_RCVBUFFORCE = 33
 RECEIVE_BUFFER = 4 << 20  # bytes: enough for an error for every change of a batch
 DATAGRAM = 1 << 15  # bytes: the kernel sizes dump messages by the last recv, up to this limit
-PATIENCE = 10  # seconds for an answer; it comes at once unless the kernel has to load a module
+ANSWER_TIMEOUT = 10  # seconds for an answer; it comes at once unless the kernel has to load a module
 GET_SERVICE = 4  # wire.Command.GET_SERVICE
 
 
@@ -48,7 +48,7 @@ class IpvsSocket:
         self._sequence = 0
         try:
             # Not settimeout, which calls poll() before every recv and so doubles the time of a dump.
-            self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("@ll", PATIENCE, 0))
+            self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("@ll", ANSWER_TIMEOUT, 0))
             self._socket.setsockopt(SOL_NETLINK, NETLINK_CAP_ACK, 1)
             try:
                 self._socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, RECEIVE_BUFFER)
@@ -136,4 +136,4 @@ class IpvsSocket:
         try:
             return self._socket.recv(DATAGRAM)
         except BlockingIOError:
-            raise TimeoutError(errno.ETIMEDOUT, f"the kernel's IPVS gave no answer for {PATIENCE} s") from None
+            raise TimeoutError(errno.ETIMEDOUT, f"the kernel's IPVS gave no answer for {ANSWER_TIMEOUT} s") from None

@@ -26,7 +26,7 @@ from .state import (
     AddressGone,
     AddressSeen,
     Device,
-    Held,
+    KernelAddress,
     LinkEvent,
     LinkGone,
     LinkSeen,
@@ -268,7 +268,7 @@ def _address(kind: int, body: bytes) -> Optional[LinkEvent]:
     packed, flags = ip_address(text).packed, message.get_attr("IFA_FLAGS")
     if kind == RTM_DELADDR:
         return AddressGone(message["index"], packed, message["prefixlen"])
-    held = Held(packed, message["prefixlen"], message["scope"], message["flags"] if flags is None else flags)
+    held = KernelAddress(packed, message["prefixlen"], message["scope"], message["flags"] if flags is None else flags)
     return AddressSeen(message["index"], held)
 
 

@@ -135,7 +135,7 @@ Thing = Union[Address, Route, Rule, Device, Raised]
 
 
 @dataclass(frozen=True)
-class Held:
+class KernelAddress:
     """An address in the kernel."""
 
     address: bytes
@@ -156,7 +156,7 @@ class Interface:
     flags: int
     mac: bytes
     mtu: int
-    addresses: Tuple[Held, ...] = ()
+    addresses: Tuple[KernelAddress, ...] = ()
     kind: str = ""
     base: int = 0
 
@@ -191,7 +191,7 @@ class AddressSeen:
     """An address is new or has changed."""
 
     index: int
-    held: Held
+    held: KernelAddress
 
 
 @dataclass(frozen=True)
@@ -253,7 +253,7 @@ def apply(links: Links, message: LinkEvent) -> Dict[int, Interface]:
     return changed
 
 
-def _key(held: Held) -> Tuple[bytes, int]:
+def _key(held: KernelAddress) -> Tuple[bytes, int]:
     return held.address, held.prefixlen
 
 
@@ -274,7 +274,7 @@ def places(links: Links, addresses: Iterable[Address] = ()) -> Dict[str, int]:
     return found
 
 
-def stands(links: Links, device: Device) -> bool:
+def is_device_present(links: Links, device: Device) -> bool:
     """Whether our own interface exists with the right kind, base and MAC."""
     have, base = named(links, device.name), named(links, device.base)
     if have is None or base is None or (have.kind, have.base) != (device.kind, base.index):

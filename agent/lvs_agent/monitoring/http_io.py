@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-LONGEST, CLIENTS, PATIENCE = 8192, 16, 10.0
+LONGEST, CLIENTS, CONNECTION_TIMEOUT = 8192, 16, 10.0
 """The longest request in bytes, the most connections at once, and the seconds that one may take. If there are too many,
 the oldest one without a request is closed."""
 CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
@@ -138,7 +138,7 @@ class Listener:
             self.drop(silent)
         self.clients[sock.fileno()] = client
         self.loop.watch(sock.fileno(), select.EPOLLIN, client.ready)
-        self.loop.wake(("metrics", sock.fileno()), self.loop.now() + PATIENCE, lambda _now: self.drop(client))
+        self.loop.wake(("metrics", sock.fileno()), self.loop.now() + CONNECTION_TIMEOUT, lambda _now: self.drop(client))
 
     def ask(self, client: _Client) -> None:
         """Queue a client for the metrics; one status request answers all waiting clients."""

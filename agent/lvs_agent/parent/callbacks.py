@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
 
-from ..plan.parent import Life
+from ..plan.parent import ParentSettings
 
 if TYPE_CHECKING:
     from ..config.load import Config
@@ -34,7 +34,7 @@ class Callbacks:
     """Adds the IPVS counters to a status; returns the name of the document's cluster."""
     socket_group: Callable[[Any], Optional[str]] = lambda _document: None
     """The group that may use the control socket besides root."""
-    life: Callable[[Any], Life] = lambda _document: Life()
+    life: Callable[[Any], ParentSettings] = lambda _document: ParentSettings()
     """A document's settings for the parent process itself."""
     prepare_table: Optional[Callable[[Config], None]] = None
     """Writes the table of an accepted configuration for the next start. It may take seconds."""

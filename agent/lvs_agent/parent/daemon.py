@@ -28,7 +28,7 @@ from ..ipc.handover_file import CLAIM, path_of
 from ..loop import Loop
 from ..monitoring.dumps.files_io import Dumps
 from ..monitoring.http_io import Listener
-from ..plan.parent import Life
+from ..plan.parent import ParentSettings
 from ..system import pid_files, systemd_io
 from ..system import signal_numbers as signums
 from ..system.title_io import Title, rename
@@ -95,7 +95,7 @@ class Parent:
     def _show_name(self) -> None:
         """Set the process name; with process_name the command line too."""
         rename(self.life.name)
-        self.title.show(self.life.name if self.life.name != Life.name else "", sys.argv[1:])
+        self.title.show(self.life.name if self.life.name != ParentSettings.name else "", sys.argv[1:])
 
     # -- start and children ----------------------------------------------------
 

@@ -88,7 +88,8 @@ def place(socket_path: str, identity: Identity, *, fixed: bool = False) -> str:
     if beside and not fixed and socket_path != own and not agent(own, identity)[0]:
         return own
     raise Runs(
-        f"lvs-agent serves here already (process {other}: {told(other)}); `lvs-agent reload` has it read its file"
+        f"lvs-agent serves here already (process {other}: {command_line(other)});"
+        " `lvs-agent reload` has it read its file"
     )
 
 
@@ -125,7 +126,8 @@ def alone(roles: Roles) -> None:
     other = keepalived(roles)
     if other is not None:
         raise Runs(
-            f"keepalived serves here already (process {other}: {told(other)}): each would take addresses and table away"
+            f"keepalived serves here already (process {other}: {command_line(other)}):"
+            " each would take addresses and table away"
             " from the other. Stop it first (systemctl disable --now keepalived), or give this one a pid file (-p)"
         )
 
@@ -168,7 +170,7 @@ def roles_of(words: Sequence[str]) -> Roles:
     return "vrrp" in said or "check" not in said, "check" in said or "vrrp" not in said
 
 
-def told(pid: int) -> str:
+def command_line(pid: int) -> str:
     """The command line of a process."""
     return " ".join(_words(str(pid))) or "?"
 

@@ -41,7 +41,7 @@ class Handover:
         self._orphans = handover_file.read(self.path, self._sha256())
         for child in self._children.values():
             if child.kind.fills_table:
-                self._left = handover_file.told(child.name, self.path)
+                self._left = handover_file.last_report(child.name, self.path)
 
     @property
     def succeeds(self) -> bool:

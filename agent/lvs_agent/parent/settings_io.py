@@ -74,7 +74,7 @@ def _wait(process: subprocess.Popen[bytes], limit: float) -> int:
 
 
 @contextlib.contextmanager
-def reading(planned: parent.Life) -> Iterator[None]:
+def reading(planned: parent.ParentSettings) -> Iterator[None]:
     """Create reload_file for the duration of the context."""
     if planned.reload_file:
         try:
@@ -87,7 +87,7 @@ def reading(planned: parent.Life) -> Iterator[None]:
         pid_files.remove(planned.reload_file)
 
 
-def report(planned: parent.Life, lines: Sequence[str]) -> None:
+def report(planned: parent.ParentSettings, lines: Sequence[str]) -> None:
     """Write the findings about a file to the path in reload_check_config."""
     if planned.report:
         try:
@@ -118,7 +118,7 @@ def _in_use(path: str) -> bool:
     return pid != os.getpid() and os.path.exists(f"/proc/{pid}")
 
 
-def with_pid_files(planned: parent.Life, options: Options) -> Options:
+def with_pid_files(planned: parent.ParentSettings, options: Options) -> Options:
     """The options with the pid files by use_pid_dir and instance, unless others were given."""
     if planned.pid_name is None:
         return options
@@ -135,11 +135,11 @@ class Timetable:
 
     def __init__(self, loop: Loop, reload: Callable[[], object]) -> None:
         self._loop, self._reload = loop, reload
-        self._plan = parent.Life()
+        self._plan = parent.ParentSettings()
         self._seen: Optional[Tuple[int, int]] = None
         self._due: Optional[parent.Due] = None
 
-    def configure(self, planned: parent.Life) -> None:
+    def configure(self, planned: parent.ParentSettings) -> None:
         """Use this plan from now on."""
         self._plan = planned
         self._check_timetable(0.0)

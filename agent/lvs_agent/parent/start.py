@@ -268,9 +268,9 @@ def _enter_namespace(name: str) -> bool:
     return True
 
 
-def _life(document: model.Document) -> life.Life:
+def _life(document: model.Document) -> life.ParentSettings:
     alone = replace(document, vrrp_instances=(), vrrp_sync_groups=(), vrrp_scripts=(), virtual_servers=())
-    return life.plan(runnable.here(alone, log.warning), checker_notices.default_user(document))
+    return life.plan(runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document))
 
 
 def _detach() -> None:

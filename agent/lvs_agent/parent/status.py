@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 PROGRAM = os.path.dirname(os.path.dirname(os.path.realpath(package)))
 """The folder of the running version."""
-PATIENCE = 3.0
+ANSWER_TIMEOUT = 3.0
 """Seconds that the parent waits for a child's part."""
 
 
@@ -83,7 +83,7 @@ class Statuses:
         self._pending[number] = _Pending(self._own(), {}, set(channels), done)
         for channel in channels.values():
             channel.send(AskStatusPart(number))
-        self._loop.wake(("status", number), self._loop.now() + PATIENCE, lambda _now: self._finish(number))
+        self._loop.wake(("status", number), self._loop.now() + ANSWER_TIMEOUT, lambda _now: self._finish(number))
         if not channels:
             self._finish(number)
 

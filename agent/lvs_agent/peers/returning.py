@@ -18,7 +18,7 @@ SILENCE = 3.0
 
 
 @dataclass(frozen=True)
-class Said:
+class PeerState:
     """A director's state as it reports it. `services`: a digest of its virtual services; `settled`: every check has a
     result; `syncid`: the backup sync daemon's, -1 if none runs; `reached`: the number of ping nodes that it reaches.
     """
@@ -35,14 +35,14 @@ class Said:
         return dict(vars(self))
 
 
-def said(document: Mapping[str, Any]) -> Said:
+def parse_state(document: Mapping[str, Any]) -> PeerState:
     """Parse a received state. Unknown keys are ignored, as they come from a newer version. Raises ValueError."""
-    plain = Said()
+    plain = PeerState()
     values = {name: document.get(name, usual) for name, usual in vars(plain).items()}
     for name, value in values.items():
         if type(value) is not type(getattr(plain, name)):
             raise ValueError(f"{name} of another type")
-    return Said(**values)
+    return PeerState(**values)
 
 
 @dataclass(frozen=True)
@@ -51,19 +51,19 @@ class Peer:
     arrived; `refused`: why it does not send them.
     """
 
-    said: Said = Said()
+    said: PeerState = PeerState()
     heard: float = float("-inf")
     given: bool = False
     refused: str = ""
 
 
-def there(peer: Peer, now: float) -> bool:
+def is_alive(peer: Peer, now: float) -> bool:
     """Whether a director answers."""
     return now - peer.heard < SILENCE
 
 
-def waits(
-    here: Said, peers: Mapping[str, Peer], since: float, now: float, *, syncs: bool = False, pings: bool = False
+def takeover_blockers(
+    here: PeerState, peers: Mapping[str, Peer], since: float, now: float, *, syncs: bool = False, pings: bool = False
 ) -> Tuple[str, ...]:
     """What this director still waits for; empty if it can take over. syncs: lvs_sync_daemon is configured here.
     pings: it is not decided yet whether another director reaches more ping nodes.
@@ -71,7 +71,7 @@ def waits(
     found = []
     serving = False
     for name, peer in peers.items():
-        if not there(peer, now):
+        if not is_alive(peer, now):
             if now - since < LOOK:
                 found.append(f"a word of {name}")
         elif peer.said.master:
@@ -91,7 +91,7 @@ def waits(
     return tuple(found)
 
 
-def wanted(here: Said, peer: Peer, now: float) -> bool:
+def wanted(here: PeerState, peer: Peer, now: float) -> bool:
     """Whether to request the peer's connections now."""
-    same = there(peer, now) and peer.said.master and peer.said.services == here.services
+    same = is_alive(peer, now) and peer.said.master and peer.said.services == here.services
     return same and here.syncid >= 0 and not peer.given and not peer.refused

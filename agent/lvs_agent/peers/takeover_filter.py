@@ -21,7 +21,7 @@ LASTS = 5
 
 
 @dataclass(frozen=True)
-class Quiet:
+class TakeoverFilter:
     """The virtual addresses, and the (address, port) of their servers with NAT."""
 
     addresses: Tuple[str, ...] = ()

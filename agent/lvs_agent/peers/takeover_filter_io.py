@@ -9,11 +9,11 @@ import os
 import subprocess
 from typing import Optional, Set, Tuple
 
-from .takeover_filter import Quiet, iptables_removal, nft_removal
+from .takeover_filter import TakeoverFilter, iptables_removal, nft_removal
 
 log = logging.getLogger("peers")
 
-PATIENCE = 5.0
+COMMAND_TIMEOUT = 5.0
 _PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
 _RESTORE: Tuple[Tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
@@ -30,7 +30,7 @@ class Rules:
         self._failing: Set[str] = set()
         """The programs that refused the rules while another one worked."""
 
-    def set(self, wanted: Quiet) -> None:
+    def set(self, wanted: TakeoverFilter) -> None:
         """Set the rules. If no program works, log that connections a few seconds old may break at the switch."""
         self.remove()
         if not wanted.addresses:
@@ -70,7 +70,7 @@ def _run(words: Tuple[str, ...], text: str = "") -> Optional[bool]:
             input=text.encode(),
             stdout=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
-            timeout=PATIENCE,
+            timeout=COMMAND_TIMEOUT,
             check=False,
             env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
         )

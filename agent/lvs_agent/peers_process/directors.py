@@ -17,13 +17,13 @@ from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, List, Mapping, Opti
 
 from ..ipc import messages
 from ..peers import reach, returning, two_masters
-from ..peers.returning import Peer, Said
+from ..peers.returning import Peer, PeerState
 from ..peers.session import NAME
 from ..peers.stream_io import Caller, Listener, Stream
-from ..peers.takeover_filter import Quiet
+from ..peers.takeover_filter import TakeoverFilter
 from ..peers.takeover_filter_io import Rules
 from . import samples
-from .exchange import Exchange, Taken
+from .exchange import Exchange, TransferProgress
 from .nodes_io import Nodes
 from .sharing import Sharing
 
@@ -33,15 +33,15 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
-OFTEN, SELDOM = 0.1, 1.0
+RETURNING_INTERVAL, IDLE_INTERVAL = 0.1, 1.0
 """Seconds between two status messages, while this director is returning and otherwise."""
-AFTER = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
+REFETCH_DELAYS = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after the takeover at which to request connections that began on the old master in the meantime."""
 MASTERS = 4000
 """The most virtual routers that one message names."""
-CROSSED = 0.5
+STALE_WINDOW = 0.5
 """Seconds after allowing a takeover in which a `returning` message may be older than that."""
-HELD = 3.0
+RETURNING_TTL = 3.0
 """Seconds for which a `returning` message from the VRRP process is valid; it is repeated every second."""
 
 
@@ -51,14 +51,14 @@ class Directors:
     def __init__(self, loop: Loop, tell: messages.Send) -> None:
         self.loop, self.tell = loop, tell
         self.plan: Optional[Plan] = None
-        self.here = Said()
+        self.here = PeerState()
         self.peers: Dict[str, Peer] = {}
         self.exchange = Exchange(loop, self._answered)
         self.waits: tuple[str, ...] = ()
         self.trouble = ""
         """Why the port cannot be opened; '' if it is open."""
         self.nodes = Nodes(loop)
-        self.missing = samples.Missing(loop, self.exchange.connections)
+        self.missing = samples.SyncSampler(loop, self.exchange.connections)
         self._sampled = float("-inf")
         self.reach = reach.Reach()
         self.both_master: Dict[str, Mapping[str, float]] = {}
@@ -143,7 +143,12 @@ class Directors:
     def taking_over(self) -> None:
         """A virtual router is about to become MASTER, or has just done so: get the newest connections."""
         serving = any(self.peers[name].said.master for name in self._answering())
-        if serving and self.plan is not None and self.plan.syncs and self.loop.now() - self._quiet_since > AFTER[-1]:
+        if (
+            serving
+            and self.plan is not None
+            and self.plan.syncs
+            and self.loop.now() - self._quiet_since > REFETCH_DELAYS[-1]
+        ):
             self._fetch()
 
     def _serves(self) -> bool:
@@ -161,7 +166,7 @@ class Directors:
 
     def returning(self) -> None:
         """The VRRP process reports that it delays its takeover."""
-        if self.loop.now() - self._allowed_at < CROSSED:
+        if self.loop.now() - self._allowed_at < STALE_WINDOW:
             return
         self._held_at = self.loop.now()
         self.sharing.ready = False
@@ -171,13 +176,13 @@ class Directors:
             self.peers = {name: replace(peer, given=False, refused="") for name, peer in self.peers.items()}
             self.here = replace(self.here, returning=True)
             for name, caller in self.callers.items():
-                if not returning.there(self.peers[name], self._held_at):
+                if not returning.is_alive(self.peers[name], self._held_at):
                     caller.anew()
             self._turn(self._held_at)
 
     def _turn(self, now: float) -> None:
         """The periodic work: exchange states, request connections, and decide whether the takeover may continue."""
-        if self._since is not None and now - self._held_at > HELD:
+        if self._since is not None and now - self._held_at > RETURNING_TTL:
             self._end_return()
         if self._since is not None:
             self._look_for_daemon()
@@ -192,7 +197,7 @@ class Directors:
                     caller.stream.send_json({"ask": "sample"})
         self._tell_state()
         self._judge(now)
-        self.loop.wake("turn", now + (SELDOM if self._since is None else OFTEN), self._turn)
+        self.loop.wake("turn", now + (IDLE_INTERVAL if self._since is None else RETURNING_INTERVAL), self._turn)
 
     def _send_state(self, stream: Stream) -> None:
         """Two messages, because the first one of a connection has to be short."""
@@ -207,7 +212,7 @@ class Directors:
 
     def _answering(self) -> FrozenSet[str]:
         now = self.loop.now()
-        return frozenset(name for name, peer in self.peers.items() if returning.there(peer, now))
+        return frozenset(name for name, peer in self.peers.items() if returning.is_alive(peer, now))
 
     def _fetch(self) -> None:
         """Get the connections of the other directors, because their clients come here now."""
@@ -226,7 +231,7 @@ class Directors:
         able = [
             peer.said.reached
             for peer in self.peers.values()
-            if returning.there(peer, now) and peer.said.settled and not peer.said.returning
+            if returning.is_alive(peer, now) and peer.said.settled and not peer.said.returning
         ]
         before, self.reach = self.reach, reach.judge(self.reach, self.here.reached, able, now)
         gives = self.reach.gives_way
@@ -245,14 +250,14 @@ class Directors:
         self._compare_reach(now)
         syncs, before = self.plan is not None and self.plan.syncs, self.waits
         pings = now < self.nodes.since or self.reach.since is not None
-        self.waits = returning.waits(self.here, self.peers, self._since, now, syncs=syncs, pings=pings)
+        self.waits = returning.takeover_blockers(self.here, self.peers, self._since, now, syncs=syncs, pings=pings)
         if self.waits:
             for taken in self.exchange.taken.values():
                 taken.last = False
             if self.waits != before:
                 log.info("before it takes over, this director waits for %s", ", ".join(self.waits))
             return
-        serving = [name for name, peer in self.peers.items() if returning.there(peer, now) and peer.said.master]
+        serving = [name for name, peer in self.peers.items() if returning.is_alive(peer, now) and peer.said.master]
         late = [name for name in serving if self.peers[name].given and not self._last_answered(name)]
         for name in late:
             self._ask(name, last=True)
@@ -267,7 +272,7 @@ class Directors:
     def _allow_takeover(self, serving: List[str]) -> None:
         """Let the VRRP process continue: with a planned switch if another director serves, else as without the link."""
         for name in serving:
-            taken = self.exchange.taken.get(name, Taken())
+            taken = self.exchange.taken.get(name, TransferProgress())
             why = self.peers[name].refused
             log.info(
                 "%d connections of %s are here%s%s",
@@ -285,15 +290,15 @@ class Directors:
 
     def _be_quiet(self) -> None:
         """Drop packets of connections that may be on their way to this director."""
-        self._quiet.set(self.plan.quiet if self.plan is not None else Quiet())
+        self._quiet.set(self.plan.quiet if self.plan is not None else TakeoverFilter())
         self._quiet_since = self.loop.now()
-        self.loop.wake("quiet", self.loop.now() + AFTER[-1] + 1.0, lambda _now: self._quiet.remove())
+        self.loop.wake("quiet", self.loop.now() + REFETCH_DELAYS[-1] + 1.0, lambda _now: self._quiet.remove())
 
     def _ask_later(self, names: Iterable[str]) -> None:
         """Request connections that begin on these directors until the switch is over."""
         now = self.loop.now()
         for name in names:
-            for seconds in AFTER:
+            for seconds in REFETCH_DELAYS:
                 self.loop.wake(("after", name, seconds), now + seconds, functools.partial(self._ask, name))
 
     def _end_return(self) -> None:
@@ -343,7 +348,7 @@ class Directors:
         try:
             told = json.loads(body)
             if "said" in told:
-                self._on_state(name, returning.said(told["said"]))
+                self._on_state(name, returning.parse_state(told["said"]))
                 if "shares" in told:
                     self.sharing.hear(name, told)
                 if not caller:
@@ -376,9 +381,9 @@ class Directors:
         for router in found.announce:
             self.tell(messages.Announce(router))
 
-    def _on_state(self, name: str, said: Said) -> None:
+    def _on_state(self, name: str, said: PeerState) -> None:
         now, before = self.loop.now(), self.peers[name]
-        if not returning.there(before, now):
+        if not returning.is_alive(before, now):
             log.info("%s answers", name)
             self.both_master.pop(name, None)
         self.peers[name] = replace(before, said=said, heard=now)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Dict, List, Optional,
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
 from ..system.namespaces_io import inside
-from .transfer_io import Giver, Taker
+from .transfer_io import ConnectionReceiver, ConnectionSender
 
 if TYPE_CHECKING:
     from ..ipvs.stats import Daemon
@@ -30,7 +30,7 @@ SLOW = 2.0
 
 
 @dataclass
-class Taken:
+class TransferProgress:
     """The connections received from one director during this return."""
 
     datagrams: List[bytes] = field(default_factory=list)
@@ -51,9 +51,9 @@ class Exchange:
         self._loop, self._answered = loop, answered
         self.namespace: Optional[str] = None
         """The network namespace of the IPVS table."""
-        self.taken: Dict[str, Taken] = {}
-        self.taker: Optional[Taker] = None
-        self.givers: Dict[Stream, Giver] = {}
+        self.taken: Dict[str, TransferProgress] = {}
+        self.taker: Optional[ConnectionReceiver] = None
+        self.givers: Dict[Stream, ConnectionSender] = {}
         self._daemon: Optional[Daemon] = None
 
     def close(self) -> None:
@@ -69,7 +69,7 @@ class Exchange:
                 daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP), None)
                 if daemon != self._daemon and daemon is not None:
                     self.close()
-                    self.taker = Taker(self._loop, daemon, self.connections)
+                    self.taker = ConnectionReceiver(self._loop, daemon, self.connections)
         except OSError as error:
             log.debug("no sync daemon to be seen: %s", error)
             daemon = None
@@ -78,7 +78,7 @@ class Exchange:
 
     def ask(self, name: str, stream: Optional[Stream], *, last: bool, returning: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
-        taken = self.taken.setdefault(name, Taken())
+        taken = self.taken.setdefault(name, TransferProgress())
         if taken.asking or stream is None or self._daemon is None:
             return
         taken.asking, taken.last, taken.asked_at = True, last, self._loop.now()
@@ -87,13 +87,13 @@ class Exchange:
     def receive(self, name: str, datagram: bytes, *, returning: bool) -> None:
         """Take a part of an answer. Only the kernel of a returning director gets it before the comparison."""
         if self.taker is not None:
-            self.taken.setdefault(name, Taken()).datagrams.append(datagram)
+            self.taken.setdefault(name, TransferProgress()).datagrams.append(datagram)
             if returning:
                 self.taker.take(datagram)
 
     def complete(self, name: str, count: int, *, returning: bool) -> None:
         """Handle the end of an answer: compare the kernel's table with the connections received."""
-        taken, taker = self.taken.setdefault(name, Taken()), self.taker
+        taken, taker = self.taken.setdefault(name, TransferProgress()), self.taker
         datagrams, taken.datagrams = taken.datagrams, []
         taken.rounds, taken.connections = taken.rounds + 1, taken.connections + count
 
@@ -112,7 +112,7 @@ class Exchange:
 
     def give(self, stream: Stream, syncid: object, *, whole: bool) -> None:
         """Answer a request. whole: miss no connection, which takes twice as long. Raises ValueError."""
-        giver = self.givers.setdefault(stream, Giver(self._loop, stream))
+        giver = self.givers.setdefault(stream, ConnectionSender(self._loop, stream))
         if not isinstance(syncid, int) or not 0 <= syncid <= 255:
             raise ValueError("no syncid")
         try:

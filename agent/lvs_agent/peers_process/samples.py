@@ -32,7 +32,7 @@ def sample(file: TextIO) -> List[List[Any]]:
         return [list(transfer.key(one)) for one in islice(found, MOST)]
 
 
-class Missing:
+class SyncSampler:
     """Compares samples with this kernel's connections. `share`: the missing part of the last sample, None at first."""
 
     def __init__(self, loop: Loop, table: Callable[[], TextIO]) -> None:

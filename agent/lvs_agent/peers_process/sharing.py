@@ -11,7 +11,7 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Mapping, Tuple
 
-from ..shares.agreement import CELLS, Share, Stand, decide, stand
+from ..shares.agreement import CELLS, Share, ShareState, decide, parse_state
 from .sharing_io import Kernel, own_name
 
 if TYPE_CHECKING:
@@ -55,7 +55,7 @@ class Sharing:
         """By virtual router: since when it is in no fault."""
         self.requests: Mapping[str, Tuple[str, float]] = {}
         self._peers: Tuple[str, ...] = ()
-        self._others: Dict[str, Tuple[str, Dict[str, Stand]]] = {}
+        self._others: Dict[str, Tuple[str, Dict[str, ShareState]]] = {}
         """By the address of the link: the name that a director gives itself, and its stands by shared address."""
         self._served: Dict[str, Shared] = {}
         self._renewed = float("-inf")
@@ -104,7 +104,7 @@ class Sharing:
         shares = told["shares"]
         if not isinstance(shares, dict) or not isinstance(told.get("name"), str):
             raise ValueError("shares of another form")  # noqa: TRY004 - as every fault in a message
-        heard = (told["name"], {str(key): stand(each) for key, each in shares.items()})
+        heard = (told["name"], {str(key): parse_state(each) for key, each in shares.items()})
         if self._others.get(peer) != heard:
             self._others[peer] = heard
             self.look()
@@ -135,7 +135,7 @@ class Sharing:
         if self.kernel.hears(one) or alone:  # else the MASTER takes the clients, even if it may not get them
             self._heard[one.key] = now
         able = self.ready and well and not self.drained(one) and not self.kernel.trouble and not self._deaf(one, now)
-        own = Stand(one.weight if able else 0, master=state == "MASTER")
+        own = ShareState(one.weight if able else 0, master=state == "MASTER")
         after = decide(before, self.name, own, others, now, one.patience)
         present = after.present and state in _SERVES
         if present and one.key not in self._served:
@@ -172,7 +172,7 @@ class Sharing:
         """Whether the switch keeps the clients' frames from this director, so that another one has to take them."""
         return now - self._heard.get(one.key, float("-inf")) >= DEAF
 
-    def _others_of(self, one: Shared) -> Dict[str, Stand]:
+    def _others_of(self, one: Shared) -> Dict[str, ShareState]:
         answering = self._answering()
         heard = (self._others[peer] for peer in self._others if peer in answering)
         return {name: stands[one.key] for name, stands in heard if one.key in stands}

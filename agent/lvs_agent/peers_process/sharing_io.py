@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
-PATIENCE = 5.0
+COMMAND_TIMEOUT = 5.0
 ANNOUNCEMENTS = 3
 _PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
 _CALL = 0x88B5
@@ -97,7 +97,7 @@ class Kernel:
         trouble = ""
         try:
             with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETFILTER) as sock:
-                sock.settimeout(PATIENCE)
+                sock.settimeout(COMMAND_TIMEOUT)
                 sock.send(one.rules.renew())
                 errors = [number for number in lease.outcome(sock.recv(65536)) if number]
             trouble = os.strerror(errors[0]) if errors else ""
@@ -120,7 +120,7 @@ class Kernel:
                 input=commands.encode(),
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.PIPE,
-                timeout=PATIENCE,
+                timeout=COMMAND_TIMEOUT,
                 check=False,
                 env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
             )

@@ -30,7 +30,7 @@ def report(here: Directors) -> Dict[str, Any]:
 
 def _director(here: Directors, name: str) -> Dict[str, Any]:
     peer, caller, taken = here.peers[name], here.callers.get(name), here.exchange.taken.get(name)
-    answers = returning.there(peer, here.loop.now())
+    answers = returning.is_alive(peer, here.loop.now())
     why = (caller.trouble if caller is not None else "") or "no answer yet"
     return {
         "answers": answers,

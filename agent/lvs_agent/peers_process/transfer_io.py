@@ -56,7 +56,7 @@ def _pieces(file: BinaryIO) -> Iterator[List[str]]:
         yield lines
 
 
-class Giver:
+class ConnectionSender:
     """Sends this director's connections to another one: first all, then each time the new ones."""
 
     def __init__(self, loop: Loop, stream: Stream) -> None:
@@ -102,7 +102,7 @@ class Giver:
         slices.work(self._loop, self, steps(), over)
 
 
-class Taker:
+class ConnectionReceiver:
     """Passes the connections of another director to this host's backup daemon."""
 
     def __init__(self, loop: Loop, daemon: Daemon, table: Callable[[], TextIO]) -> None:

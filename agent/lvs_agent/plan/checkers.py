@@ -138,7 +138,7 @@ def _bfd_schedule(real: Real, declared: model.BfdCheck) -> Schedule:
 
 
 def _file(document: model.Document, declared: model.FileCheck) -> Optional[FileCheck]:
-    """The check of a track_file; None if that is not declared, which `undone` reports."""
+    """The check of a track_file; None if that is not declared, which `unsupported` reports."""
     for block in document.track_files:
         if block.name == declared.track_file and block.file:
             factor = declared.weight or block.weight or model.TrackWeight(1)
@@ -250,7 +250,7 @@ def _endpoint(real: Real, declared: Any) -> Endpoint:
     return replace(end, fwmark=real.mark, toward=real.server.address) if declared.data_path else end
 
 
-def undone(real: Real, declared: object) -> Iterator[str]:
+def unsupported_settings(real: Real, declared: object) -> Iterator[str]:
     """The reasons why this agent cannot run a checker block as written."""
     if not isinstance(declared, RUN):
         yield f"{getattr(declared, 'keyword', type(declared).__name__)} is not run by this version"

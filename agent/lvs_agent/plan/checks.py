@@ -33,7 +33,7 @@ from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..pool import weights
 from . import services as plan_paths
-from .checkers import HOLD, CheckKey, Real, checks_of, undone
+from .checkers import HOLD, CheckKey, Real, checks_of, unsupported_settings
 from .real_servers import with_shared
 from .services import forwarding, kernel_services, mark_family
 
@@ -318,16 +318,16 @@ def _service(
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 
 
-def _following(block: model.VirtualServer) -> Optional[weights.Following]:
+def _following(block: model.VirtualServer) -> Optional[weights.LoadSettings]:
     """How weights follow the load agents; None if the block has none."""
     if block.agent_check is None and all(real.agent_check is None for real in block.real_servers):
         return None
-    known = weights.Following()
+    known = weights.LoadSettings()
 
     def said(value: Optional[int], default: int) -> int:
         return default if value is None else value
 
-    return weights.Following(
+    return weights.LoadSettings(
         said(block.agent_damping, known.damping),
         said(block.agent_step, known.step),
         said(block.agent_floor, known.floor),
@@ -385,7 +385,7 @@ def unsupported(document: model.Document, path: str) -> List[Finding]:
                 continue
             place = f"virtual_server {service_name(block)}, real_server {real_server.address}"
             real = Real(document, block, real_server, None)
-            reasons = [text for declared in real_server.checks for text in undone(real, declared)]
+            reasons = [text for declared in real_server.checks for text in unsupported_settings(real, declared)]
             findings += (_finding(path, ERROR, f"{place}: {text}") for text in reasons)
             sound = sound if reasons else settings
     return findings

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 VRRP_PARTS = ("vrrp_instances", "static_ipaddress", "static_routes", "static_rules")
 """The parts of a document that the VRRP process handles."""
 RUN = "/run/keepalived"
-STOP_PATIENCE = 10.0
+STOP_TIMEOUT = 10.0
 """The default time in seconds for the children to stop."""
 ANNOUNCE_DELAY = 10.0
 """The default of announce_delay."""
@@ -24,7 +24,7 @@ _FORMS = {8: "%H:%M:%S", 17: "%y-%m-%d %H:%M:%S", 19: "%Y-%m-%d %H:%M:%S"}
 
 
 @dataclass(frozen=True)
-class Life:
+class ParentSettings:
     """startup, shutdown: scripts, with their time limits in seconds. reload_file: exists while the configuration is
     read. timetable: the file with the time of the next reload (reload_time_file); repeat: keep that file. report: the
     file for the findings of a reload. patience: seconds for the children to stop. pid_name: the prefix of pid files in
@@ -39,12 +39,12 @@ class Life:
     timetable: str = ""
     repeat: bool = False
     report: str = ""
-    patience: float = STOP_PATIENCE
+    patience: float = STOP_TIMEOUT
     pid_name: Optional[str] = None
     name: str = "lvs-agent"
 
 
-def plan(document: model.Document, script_user: Optional[model.UserGroup] = None) -> Life:
+def plan(document: model.Document, script_user: Optional[model.UserGroup] = None) -> ParentSettings:
     """Make the plan. script_user: runs scripts that name no user (None: root)."""
 
     def owned(script: Optional[model.Script]) -> Optional[model.Script]:
@@ -58,7 +58,7 @@ def plan(document: model.Document, script_user: Optional[model.UserGroup] = None
     marker = glob.reload_file
     if marker == "":
         marker = f"{RUN}/{instance}keepalived.reload" if own_folder else "/run/keepalived.reload"
-    return Life(
+    return ParentSettings(
         startup=owned(glob.startup_script),
         startup_limit=float(glob.startup_script_timeout or 10),
         shutdown=owned(glob.shutdown_script),
@@ -67,7 +67,7 @@ def plan(document: model.Document, script_user: Optional[model.UserGroup] = None
         timetable=glob.reload_time_file or "",
         repeat=bool(glob.reload_repeat),
         report=glob.reload_check_config or "",
-        patience=float(document.child_wait_time or STOP_PATIENCE) + _announce_delay(glob),
+        patience=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob),
         pid_name=instance if own_folder else None,
         name=glob.process_name or "lvs-agent",
     )

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Optional, Tuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.table import Forward
-from ..peers.takeover_filter import Quiet
+from ..peers.takeover_filter import TakeoverFilter
 from . import checks as plan_checks
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ class Plan:
     services: str
     checked: bool
     """Whether the document has health checks."""
-    quiet: Quiet
+    quiet: TakeoverFilter
     """The packets to drop during a switch."""
     syncs: bool = False
     """Whether lvs_sync_daemon is configured, and there are virtual servers: it does not run without any."""
@@ -86,7 +86,7 @@ def _identity(instance: model.VrrpInstance) -> str:
     ).hexdigest()[:10]
 
 
-def _quiet(document: model.Document, services: Services) -> Quiet:
+def _quiet(document: model.Document, services: Services) -> TakeoverFilter:
     held = [
         item.address
         for one in document.vrrp_instances
@@ -98,7 +98,7 @@ def _quiet(document: model.Document, services: Services) -> Quiet:
     ]
     behind = [one for service in services.services.values() for one in service.destinations.values()]
     servers = {one.key for one in behind if one.forward is Forward.MASQ and one.port}
-    return Quiet(tuple(sorted(set(addresses))), tuple(sorted(servers)))
+    return TakeoverFilter(tuple(sorted(set(addresses))), tuple(sorted(servers)))
 
 
 def _digest(services: Services) -> str:

@@ -50,7 +50,7 @@ def only(document: Document, machine: Machine) -> Tuple[Document, Tuple[str, ...
     return (replace(document, **found) if found else document), tuple(look.refused)
 
 
-def here(document: Document, tell: Callable[[str, str], None]) -> Document:
+def without_unrunnable_scripts(document: Document, tell: Callable[[str, str], None]) -> Document:
     """The document with the scripts that run on this host. tell: a logger's method, called for each removed script."""
     document, refused = only(document, Machine())
     if effective.global_defs(document).set_supplementary_groups:

@@ -79,7 +79,7 @@ def maintained(files: FrozenSet[str], hosts: Mapping[str, Sequence[str]], addres
 
 
 @dataclass(frozen=True)
-class PoolEntry:
+class DrainCandidate:
     """One server of one virtual server, for the check against the floor. takes: whether it gets connections now.
 
     bound: its scheduler (dh) does not move its clients to another server while it is drained.
@@ -92,7 +92,7 @@ class PoolEntry:
     bound: bool = False
 
 
-def refusal(pool_entries: Sequence[PoolEntry], new: Drain, floor: int) -> str:
+def refusal(pool_entries: Sequence[DrainCandidate], new: Drain, floor: int) -> str:
     """Why a drain is refused: the server is unknown, or too few would remain in a virtual server; '' if accepted."""
     mine = [entry for entry in pool_entries if new.names(entry.address, entry.port)]
     if not mine:

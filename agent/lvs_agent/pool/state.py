@@ -45,7 +45,7 @@ from .events import (
 )
 
 if TYPE_CHECKING:
-    from .weights import Applied, Following
+    from .weights import LoadEffect, LoadSettings
 
 MOST_WEIGHT = 0x7FFFFFFF
 NONE: FrozenSet[Hashable] = frozenset()
@@ -78,7 +78,7 @@ class Pool:
     init_notifies: bool = False
     floor: int = 0
     slow_start: float = 0.0
-    following: Optional[Following] = None
+    following: Optional[LoadSettings] = None
     """How weights follow the servers' load agents; None: there are no agents."""
 
     @cached_property
@@ -87,7 +87,7 @@ class Pool:
         return {server.key: server for server in self.servers}
 
 
-class Standing(NamedTuple):
+class ServerState(NamedTuple):
     """The state of one server: its failed checks, and what dynamic checks add to its weight."""
 
     failed: FrozenSet[Hashable] = NONE
@@ -111,13 +111,13 @@ class State:
     effect of the load agents on the weights.
     """
 
-    standings: Mapping[Hashable, Standing] = field(default_factory=dict)
+    standings: Mapping[Hashable, ServerState] = field(default_factory=dict)
     sum: int = 0
     quorum_up: bool = False
     sorry_in: bool = False
     held: Tuple[Hashable, ...] = ()
     rising: Mapping[Hashable, float] = field(default_factory=dict)
-    loads: Mapping[Hashable, Applied] = field(default_factory=dict)
+    loads: Mapping[Hashable, LoadEffect] = field(default_factory=dict)
 
 
 class Verdict(NamedTuple):
@@ -148,22 +148,22 @@ def begin(
     """The pool at start. failed: by server, the checks that count as failed before any ran (alpha, or from the adopted
     table). kept: the adopted table shows that the quorum was not lost, so it need not be gained again.
     """
-    book = _Update(pool, {server.key: Standing(failed.get(server.key, NONE)) for server in pool.servers})
+    update = _Update(pool, {server.key: ServerState(failed.get(server.key, NONE)) for server in pool.servers})
     if pool.init_notifies:
-        book.effects += [ServerUp(key) for key, standing in book.standings.items() if standing.up]
-    book.look_at_quorum(at_start=True, kept=kept)
-    return book.close()
+        update.effects += [ServerUp(key) for key, standing in update.standings.items() if standing.up]
+    update.look_at_quorum(at_start=True, kept=kept)
+    return update.close()
 
 
 def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0) -> Tuple[State, Tuple[Effect, ...]]:
     """The pool after these verdicts, applied in order. now: seconds of any monotonic clock."""
-    book = _Update(pool, state.standings, state, now)
+    update = _Update(pool, state.standings, state, now)
     for verdict in verdicts:
-        book.take(verdict)
-    return book.close()
+        update.take(verdict)
+    return update.close()
 
 
-def with_load(state: State, server: Hashable, load: Applied) -> State:
+def with_load(state: State, server: Hashable, load: LoadEffect) -> State:
     """The pool after a load agent's answer changed its server's weight or limit."""
     return replace(state, loads={**state.loads, server: load})
 
@@ -192,29 +192,29 @@ def reload(
     """The pool under a new configuration. standings: by server, the checks of the new configuration that fail. was: the
     old pool, whose sorry server may differ. The effects report changed and removed servers and the quorum.
     """
-    fresh: Dict[Hashable, Standing] = {}
+    fresh: Dict[Hashable, ServerState] = {}
     for server in pool.servers:
-        before = old.standings.get(server.key, Standing())
+        before = old.standings.get(server.key, ServerState())
         deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
-        fresh[server.key] = Standing(standings.get(server.key, NONE), deltas)
+        fresh[server.key] = ServerState(standings.get(server.key, NONE), deltas)
     sorry_in = old.sorry_in and pool.sorry is not None and (was is None or was.sorry == pool.sorry)
     held = tuple(key for key in old.held if pool.floor and key in fresh and not fresh[key].up)
     rising = old.rising if pool.slow_start else {}
     loads = old.loads if pool.following is not None else {}
-    book = _Update(pool, fresh, State({}, 0, old.quorum_up, sorry_in, held, rising, loads))
+    update = _Update(pool, fresh, State({}, 0, old.quorum_up, sorry_in, held, rising, loads))
     stood = {key: standing.up or key in old.held for key, standing in old.standings.items()}
-    book.effects += [ServerDown(key) for key, was_up in stood.items() if was_up and key not in fresh]
-    stood = {**{key: book.stands(key) and not pool.init_notifies for key in fresh}, **stood}
-    changed = {key: book.share(key) for key in fresh if stood[key] is not book.stands(key)}
-    book.sum -= sum(changed.values())
+    update.effects += [ServerDown(key) for key, was_up in stood.items() if was_up and key not in fresh]
+    stood = {**{key: update.counts_as_up(key) and not pool.init_notifies for key in fresh}, **stood}
+    changed = {key: update.share(key) for key in fresh if stood[key] is not update.counts_as_up(key)}
+    update.sum -= sum(changed.values())
     for key, share in changed.items():
-        book.effects.append(ServerUp(key) if book.stands(key) else ServerDown(key))
+        update.effects.append(ServerUp(key) if update.counts_as_up(key) else ServerDown(key))
         if share:  # the first servers that are up again may gain the quorum
-            book.sum += share
-            book.look_at_quorum()
-    book.let_go()
-    book.look_at_quorum(at_start=pool.sorry is not None)
-    return book.close()
+            update.sum += share
+            update.look_at_quorum()
+    update.release_held()
+    update.look_at_quorum(at_start=pool.sorry is not None)
+    return update.close()
 
 
 def stop(pool: Pool, state: State) -> Tuple[Effect, ...]:
@@ -270,7 +270,7 @@ class _Update:
     """
 
     def __init__(
-        self, pool: Pool, standings: Mapping[Hashable, Standing], state: State = State(), now: float = 0.0
+        self, pool: Pool, standings: Mapping[Hashable, ServerState], state: State = State(), now: float = 0.0
     ) -> None:
         self.pool = pool
         self.servers = pool.by_key
@@ -285,15 +285,15 @@ class _Update:
         self.effects: List[Effect] = []
         self.sum = state.sum if standings is state.standings else sum(self.share(key) for key in self.standings)
 
-    def stands(self, key: Hashable) -> bool:
+    def counts_as_up(self, key: Hashable) -> bool:
         """Whether the server counts as up: it is up or held."""
         return self.standings[key].up or key in self.held
 
     def share(self, key: Hashable) -> int:
         """Its contribution to the sum of weights."""
-        return self.standings[key].weight(self.servers[key]) if self.stands(key) else 0
+        return self.standings[key].weight(self.servers[key]) if self.counts_as_up(key) else 0
 
-    def let_go(self) -> None:
+    def release_held(self) -> None:
         """Release held servers that the floor no longer needs, the longest held first."""
         while self.held and self.ups + len(self.held) > self.pool.floor:
             key = next(iter(self.held))
@@ -301,7 +301,7 @@ class _Update:
             del self.held[key]
             self.effects.append(ServerDown(key))
 
-    def _apply_floor(self, key: Hashable, before: Standing, after: Standing) -> bool:
+    def _apply_floor(self, key: Hashable, before: ServerState, after: ServerState) -> bool:
         """Apply the floor: hold a failing server, or free a held one that is up again. True if either was done."""
         if key in self.held:
             if after.up:
@@ -326,7 +326,7 @@ class _Update:
         elif not verdict.up:
             deltas.pop(verdict.check, None)
         failed = before.failed - {verdict.check} or NONE if verdict.up else before.failed | {verdict.check}
-        after = Standing(failed, tuple(item for item in deltas.items() if item[1]))
+        after = ServerState(failed, tuple(item for item in deltas.items() if item[1]))
         share = self.share(key)
         self.standings[key] = after
         self.ups += after.up - before.up
@@ -343,7 +343,7 @@ class _Update:
             self.effects.append(ServerDown(key))
         if after.up and before.weight(server) != after.weight(server):
             self.effects.append(WeightChanged(key, after.weight(server)))
-        self.let_go()
+        self.release_held()
         self.look_at_quorum()
 
     def look_at_quorum(self, *, at_start: bool = False, kept: bool = False) -> None:
@@ -369,7 +369,7 @@ class _Update:
 
     def close(self) -> Tuple[State, Tuple[Effect, ...]]:
         """The resulting state and the changes to report."""
-        rising = {key: since for key, since in self.rising.items() if key in self.standings and self.stands(key)}
+        rising = {key: since for key, since in self.rising.items() if key in self.standings and self.counts_as_up(key)}
         loads = self.loads and {key: load for key, load in self.loads.items() if key in self.standings}
         state = State(self.standings, self.sum, self.quorum_up, self.sorry_in, tuple(self.held), rising, loads)
         return state, tuple(self.effects)

@@ -24,7 +24,7 @@ between two values would change for ever: each change moves load, which the next
 
 
 @dataclass(frozen=True)
-class Following:
+class LoadSettings:
     """How answers change the share; all in percent of the weight except hold. damping: the part of the way to the
     answer that is not taken; step: the largest change by one answer; floor: the smallest share; threshold: the smallest
     change that is applied. hold: seconds for which a silent agent's last answer counts, before the share returns to
@@ -53,7 +53,7 @@ class Load(NamedTuple):
     direction: int = 0
 
 
-class Applied(NamedTuple):
+class LoadEffect(NamedTuple):
     """The effect of an agent's answers on its server's weight and connection limit."""
 
     share: int = 100
@@ -67,19 +67,21 @@ class Applied(NamedTuple):
         return max(1, round(configured * self.share / 100))
 
 
-def answered(following: Following, load: Load, share: float, now: float, *, drain: bool, most: Optional[int]) -> Load:
+def answered(
+    following: LoadSettings, load: Load, share: float, now: float, *, drain: bool, most: Optional[int]
+) -> Load:
     """The load state after an answer of `share` percent."""
     return _move(following, load._replace(drain=drain, most=most, heard=now), share)
 
 
-def silent(following: Following, load: Load, now: float) -> Load:
+def silent(following: LoadSettings, load: Load, now: float) -> Load:
     """The load state after a missing answer: unchanged for `hold` seconds, then back to the full weight in steps."""
     if now - load.heard < following.hold:
         return load
     return _move(following, load._replace(drain=False, most=None, direction=0), WHOLE)
 
 
-def _move(following: Following, load: Load, wanted: float) -> Load:
+def _move(following: LoadSettings, load: Load, wanted: float) -> Load:
     wanted = min(WHOLE, max(float(following.floor), wanted))
     move = (wanted - load.share) * (100 - following.damping) / 100
     share = load.share + max(-following.step, min(following.step, move))

@@ -54,7 +54,7 @@ def _draw(name: str, weight: int) -> Tuple[int, ...]:
 
 
 @dataclass(frozen=True)
-class Stand:
+class ShareState:
     """What a director tells the others about one address. weight: 0 if it accepts no clients; master: whether its
     virtual router is MASTER.
     """
@@ -68,14 +68,14 @@ class Stand:
         return dict(vars(self))
 
 
-def stand(document: Any) -> Stand:
+def parse_state(document: Any) -> ShareState:
     """Parse what another director tells. Raises ValueError."""
     if not isinstance(document, dict):
         raise ValueError("a share is no mapping")  # noqa: TRY004 - as for every other fault in a message
-    weight, view, master = (document.get(name, usual) for name, usual in vars(Stand()).items())
+    weight, view, master = (document.get(name, usual) for name, usual in vars(ShareState()).items())
     if (type(weight), type(view), type(master)) != (int, str, bool) or not 0 <= weight <= MOST_WEIGHT:
         raise ValueError("a share of another form")
-    return Stand(weight, view, master)
+    return ShareState(weight, view, master)
 
 
 @dataclass(frozen=True)
@@ -85,14 +85,16 @@ class Share:
     """
 
     cells: FrozenSet[int] = frozenset()
-    stand: Stand = Stand()
+    stand: ShareState = ShareState()
     weights: Mapping[str, int] = field(default_factory=dict)
     led: float = float("-inf")
     present: bool = False
     agreed: bool = False
 
 
-def decide(before: Share, name: str, own: Stand, others: Mapping[str, Stand], now: float, patience: float) -> Share:
+def decide(
+    before: Share, name: str, own: ShareState, others: Mapping[str, ShareState], now: float, patience: float
+) -> Share:
     """The share after any news. own: this director's weight and state, its view is ignored; others: the directors that
     answer. patience: seconds without a MASTER that an election may take.
     """
@@ -105,7 +107,7 @@ def decide(before: Share, name: str, own: Stand, others: Mapping[str, Stand], no
     due = divide(weights).get(name, frozenset()) if present else frozenset()
     agreed = all(each.view == view for each in others.values())
     cells = due if agreed else before.cells & due
-    return Share(cells, Stand(own.weight, view, own.master), weights, led, present, agreed)
+    return Share(cells, ShareState(own.weight, view, own.master), weights, led, present, agreed)
 
 
 def _digest(weights: Mapping[str, int]) -> str:

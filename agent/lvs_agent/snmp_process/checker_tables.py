@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from ..ipvs.stats import Counters
     from ..plan.checks import Service
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 ROOT = (*KEEPALIVED, 3)
 _SCHEDULERS = ["rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "fo", "ovf", "mh", "twos"]
@@ -36,7 +36,7 @@ _MILLION = 1000000
 class Virtual(NamedTuple):
     """A virtual server: its plan and its part of the status."""
 
-    world: World
+    world: Snapshot
     service: Service
     now: Mapping[str, Any]
 
@@ -308,8 +308,8 @@ MEMBERS = (
 GROUPS = (Column(2, Kind.OCTETS, lambda name: name),)
 
 
-def _daemon(read: Callable[[model.LvsSyncDaemon], Any]) -> Callable[[World], Any]:
-    def found(w: World) -> Any:
+def _daemon(read: Callable[[model.LvsSyncDaemon], Any]) -> Callable[[Snapshot], Any]:
+    def found(w: Snapshot) -> Any:
         said = w.glob.lvs_sync_daemon
         return None if said is None else read(said)
 
@@ -334,7 +334,7 @@ TIMEOUTS = (
 )
 
 
-def virtual_servers(world: World) -> List[Virtual]:
+def virtual_servers(world: Snapshot) -> List[Virtual]:
     """The running virtual servers, in the file's order."""
     running = (world.status.get("checker") or {}).get("services") or ()
     return [Virtual(world, world.services[now["name"]], now) for now in running if now["name"] in world.services]
@@ -347,7 +347,7 @@ def real_servers(virtual: Virtual) -> List[Real]:
     return [Real(virtual, None, {**sorry, "checks": ()}), *found] if sorry else found
 
 
-def tables(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """The tables for checkers."""
     found = virtual_servers(world)
     groups = world.document.virtual_server_groups

@@ -32,7 +32,7 @@ from ..snmp.session import LostError, Session
 from ..snmp.tree import Tree
 from . import checker_tables, global_tables, notifications, rfc_tables, route_tables, tracking_tables, vrrp_tables
 from .host_io import links, master
-from .snapshot import KEEPALIVED, World
+from .snapshot import KEEPALIVED, Snapshot
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -46,7 +46,7 @@ FRESH = 1.0
 """Seconds for which a status answers requests; longer if getting it takes long."""
 SHARE = 10.0
 """Getting the status may take at most 1/SHARE of the time."""
-PATIENCE = 0.6
+STATUS_TIMEOUT = 0.6
 """Seconds that a request waits for a new status before the old one is used. snmpd waits for a second."""
 PING = 15.0
 """Seconds between two pings to the master agent, and between two attempts for refused registrations."""
@@ -80,7 +80,7 @@ class Subagent:
     def __init__(self, loop: Loop, tell: messages.Send, want: Want) -> None:
         self.loop, self._tell, self._want = loop, tell, want
         self.wanted = plan_snmp.SnmpSettings()
-        self.world: Optional[World] = None
+        self.world: Optional[Snapshot] = None
         self._plan: Optional[plan_checks.Plan] = None
         self._known: Mapping[str, plan_checks.Service] = {}
         """The virtual servers, including those that the last reload removed, for notifications about their end."""
@@ -95,7 +95,7 @@ class Subagent:
 
     def configure(self, document: model.Document, planned: Optional[plan_checks.Plan] = None) -> None:
         """Use this document from now on."""
-        document = runnable.here(document, lambda *_words: None)
+        document = runnable.without_unrunnable_scripts(document, lambda *_words: None)
         self.document, before = document, self.wanted
         gone = self._plan.services if self._plan else {}
         self._plan = plan_checks.plan(document, None, planned or self._plan) if document.virtual_servers else None
@@ -187,7 +187,7 @@ class Subagent:
             if not self._looking:
                 self._looking = now
                 self._tell(messages.AskStatus())
-                self.loop.wake("snmp answer", now + PATIENCE, lambda _now: self._send_answers())
+                self.loop.wake("snmp answer", now + STATUS_TIMEOUT, lambda _now: self._send_answers())
             return
         self._send_answers()
 
@@ -211,11 +211,11 @@ class Subagent:
         self.loop.wake("snmp answer", None, lambda _now: None)
         self._send_answers()
 
-    def _world(self, status: Mapping[str, Any], statistics: Counted) -> World:
+    def _world(self, status: Mapping[str, Any], statistics: Counted) -> Snapshot:
         services = self._plan.services if self._plan else {}
-        return World(self.document, status, links(), services, KEEPALIVED_VERSION, os.uname().nodename, statistics)
+        return Snapshot(self.document, status, links(), services, KEEPALIVED_VERSION, os.uname().nodename, statistics)
 
-    def _parts(self, world: World) -> List[Any]:
+    def _parts(self, world: Snapshot) -> List[Any]:
         wanted = self.wanted
         found: List[Any] = []
         if wanted.vrrp or wanted.checker:

@@ -11,7 +11,7 @@ from ..snmp.tree import Column, Rows, numbered, scalar
 from .snapshot import KEEPALIVED, family, packed
 
 if TYPE_CHECKING:
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 ROOT = (*KEEPALIVED, 1)
 
@@ -36,7 +36,7 @@ SCALARS = (
 )
 
 
-def _sender(w: World) -> Optional[str]:
+def _sender(w: Snapshot) -> Optional[str]:
     """The sender of mails; the default is root at this host, if mails are sent."""
     return w.glob.notification_email_from or (f"root@{w.host}" if w.glob.smtp_server else None)
 
@@ -55,7 +55,7 @@ MAIL = (
 ADDRESSES = (Column(2, Kind.OCTETS, lambda address: address),)
 
 
-def _server(world: World) -> Tuple[int, bytes, int]:
+def _server(world: Snapshot) -> Tuple[int, bytes, int]:
     """The mail server's address type, address and port; without one keepalived's values."""
     server = world.glob.smtp_server
     try:
@@ -68,7 +68,7 @@ def _server(world: World) -> Tuple[int, bytes, int]:
     return family(server.host) or 0, where, int(port) if port.isdigit() else 25
 
 
-def tables(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """The global tables."""
     return [
         (ROOT, SCALARS, scalar(world)),

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..plan.monitoring import SnmpSettings
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 TRAP = (1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0)
 """snmpTrapOID.0, whose value identifies the notification."""
@@ -27,7 +27,7 @@ _VIRTUAL, _REAL = (*checker_tables.ROOT, 3, 1), (*checker_tables.ROOT, 4, 1)
 Notification = List[Binding]
 
 
-def of(what: Happened, world: World, wanted: SnmpSettings) -> List[Notification]:
+def of(what: Happened, world: Snapshot, wanted: SnmpSettings) -> List[Notification]:
     """The notifications for an event, by the enabled parts."""
     if isinstance(what, InstanceMoved):
         return _instance(what, world, wanted)
@@ -52,7 +52,7 @@ def _which(name: Oid) -> Binding:
     return Binding(TRAP, Kind.NAME, name)
 
 
-def _router_id(world: World) -> Binding:
+def _router_id(world: Snapshot) -> Binding:
     return Binding((*KEEPALIVED, 1, 2, 0), Kind.OCTETS, world.router_id.encode("utf-8", "surrogateescape"))
 
 
@@ -60,11 +60,11 @@ def _state(word: str) -> int:
     return _ENDS.get(word) or state(word)
 
 
-def _block(name: str, world: World) -> Optional[model.VrrpInstance]:
+def _block(name: str, world: Snapshot) -> Optional[model.VrrpInstance]:
     return next((block for block in world.document.vrrp_instances if block.name == name), None)
 
 
-def _instance(what: InstanceMoved, world: World, wanted: SnmpSettings) -> List[Notification]:
+def _instance(what: InstanceMoved, world: Snapshot, wanted: SnmpSettings) -> List[Notification]:
     block, found = _block(what.name, world), []
     if wanted.vrrp:
         entry = (*vrrp_tables.ROOT, 3, 1)
@@ -97,11 +97,11 @@ def _instance(what: InstanceMoved, world: World, wanted: SnmpSettings) -> List[N
     return found
 
 
-def _index(block: model.VrrpInstance, world: World) -> Oid:
+def _index(block: model.VrrpInstance, world: Snapshot) -> Oid:
     return world.index(block.interface) or 0, block.virtual_router_id or 0
 
 
-def _refused(what: AdvertRefused, world: World, wanted: SnmpSettings) -> List[Notification]:
+def _refused(what: AdvertRefused, world: Snapshot, wanted: SnmpSettings) -> List[Notification]:
     block = _block(what.name, world)
     if block is None or not block.virtual_ipaddress:
         return []
@@ -123,7 +123,7 @@ def _refused(what: AdvertRefused, world: World, wanted: SnmpSettings) -> List[No
     return [[_which((*rfc_tables.V3, 0, 2)), Binding(name, Kind.INTEGER, reason)]]
 
 
-def _checker(what: Union[ServerMoved, QuorumMoved], world: World) -> List[Notification]:
+def _checker(what: Union[ServerMoved, QuorumMoved], world: Snapshot) -> List[Notification]:
     service = world.services[what.service]
     block = service.block
     found = [_which((*checker_tables.ROOT, 5, 0, 1 if isinstance(what, ServerMoved) else 2))]

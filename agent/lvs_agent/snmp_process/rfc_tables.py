@@ -16,7 +16,7 @@ from ..snmp.tree import Column, Rows, keyed, scalar
 from .snapshot import Router, packed
 
 if TYPE_CHECKING:
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 V2, V3 = (1, 3, 6, 1, 2, 1, 68), (1, 3, 6, 1, 2, 1, 207)
 _AUTHENTICATION = {"PASS": 2, "AH": 3}
@@ -66,7 +66,7 @@ def _said_authentication(r: Router) -> int:
 
 def master(r: Router) -> bytes:
     """The source address of the master's last advert."""
-    return packed(r.now["master"]) or bytes(16 if r.six else 4)
+    return packed(r.now["master"]) or bytes(16 if r.is_ipv6 else 4)
 
 
 def heard_from(r: Router) -> bytes:
@@ -76,7 +76,7 @@ def heard_from(r: Router) -> bytes:
 
 def source(r: Router) -> bytes:
     """The source address of its adverts."""
-    return packed(r.now["source"]) or bytes(16 if r.six else 4)
+    return packed(r.now["source"]) or bytes(16 if r.is_ipv6 else 4)
 
 
 OPERATIONS_2 = (
@@ -148,7 +148,7 @@ STATISTICS_3 = (
 
 def suits_v2(r: Router) -> bool:
     """Whether VRRP-MIB includes it: IPv4, version 2, and at least one address."""
-    return r.now["version"] == 2 and not r.six and bool(r.block.virtual_ipaddress)
+    return r.now["version"] == 2 and not r.is_ipv6 and bool(r.block.virtual_ipaddress)
 
 
 def index(r: Router) -> Oid:
@@ -158,7 +158,7 @@ def index(r: Router) -> Oid:
 
 def index_v3(r: Router) -> Oid:
     """Interface, virtual router, 1 or 2 for the family."""
-    return (*index(r), 2 if r.six else 1)
+    return (*index(r), 2 if r.is_ipv6 else 1)
 
 
 def _addresses(routers: Dict[Oid, Router]) -> Dict[Oid, Any]:
@@ -169,7 +169,7 @@ def _addresses(routers: Dict[Oid, Router]) -> Dict[Oid, Any]:
     }
 
 
-def tables_v2(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables_v2(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """VRRP-MIB."""
     routers = {index(each): each for each in world.instances if suits_v2(each)}
     node = (Column(1, Kind.INTEGER, lambda _w: 2), Column(2, Kind.INTEGER, lambda w: bool(w.glob.enable_traps)))
@@ -185,7 +185,7 @@ def tables_v2(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     ]
 
 
-def tables_v3(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables_v3(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """VRRPv3-MIB."""
     routers = {index_v3(each): each for each in world.instances if each.block.virtual_ipaddress}
     errors = tuple(

@@ -15,13 +15,13 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..link import state as link
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 
 class Route(NamedTuple):
     """A route: its line, its translation for the kernel, and whether it is set now."""
 
-    world: World
+    world: Snapshot
     line: model.Route
     made: link.Route
     there: bool
@@ -30,7 +30,7 @@ class Route(NamedTuple):
 class Rule(NamedTuple):
     """The same for a routing rule."""
 
-    world: World
+    world: Snapshot
     line: model.Rule
     made: link.Rule
     there: bool
@@ -39,7 +39,7 @@ class Rule(NamedTuple):
 class Hop(NamedTuple):
     """One of several next hops of a route."""
 
-    world: World
+    world: Snapshot
     made: link.Hop
 
 
@@ -194,7 +194,7 @@ RULES = (
 )
 
 
-def tables(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """The tables of routes and rules: first the static ones, then those of each virtual router."""
     document = routes.with_preferences(world.document)
     blocks = {block.name: block for block in document.vrrp_instances}

@@ -33,7 +33,7 @@ class Link(NamedTuple):
 
 
 @dataclass(frozen=True)
-class World:
+class Snapshot:
     """The data at one time. status: as in `lvs-agent status --json`."""
 
     document: model.Document
@@ -81,7 +81,7 @@ class World:
 class Router(NamedTuple):
     """A virtual router: its block and its part of the status."""
 
-    world: World
+    world: Snapshot
     block: model.VrrpInstance
     now: Mapping[str, Any]
 
@@ -91,7 +91,7 @@ class Router(NamedTuple):
         return keepalived_text.interface(self.world.owns[self.block.name], self.block)
 
     @property
-    def six(self) -> bool:
+    def is_ipv6(self) -> bool:
         """Whether it is for IPv6."""
         return effective.family(self.block) == 6
 

@@ -14,7 +14,7 @@ from .vrrp_tables import ROOT, groups
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 _MILLION = 1000000
 
@@ -127,7 +127,7 @@ _INTERFACES = tuple(column._replace(number=column.number - 1) for column in _USE
 """The columns for interfaces, where the name is the first one."""
 
 
-def tables(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """The tables about tracking."""
     document = world.document
     things: Mapping[str, Sequence[Any]] = {

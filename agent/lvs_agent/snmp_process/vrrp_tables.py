@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..link import state as link
-    from .snapshot import World
+    from .snapshot import Snapshot
 
 ROOT = (*KEEPALIVED, 2)
 _AUTHENTICATION = {"PASS": 1, "AH": 2}
@@ -32,7 +32,7 @@ _SCOPES = {0: 14, 255: 0, 254: 1, 253: 2, 200: 5}
 class Group(NamedTuple):
     """A sync group: its block and its part of the status."""
 
-    world: World
+    world: Snapshot
     block: model.VrrpSyncGroup
     now: Any
 
@@ -129,7 +129,7 @@ INSTANCES = (
 class Address(NamedTuple):
     """An address as it is planned, its label in the file, and whether it is set now."""
 
-    world: World
+    world: Snapshot
     made: link.Address
     there: bool
     advertised: bool
@@ -150,7 +150,7 @@ ADDRESSES = (
 )
 
 
-def addresses(world: World) -> List[List[Address]]:
+def addresses(world: Snapshot) -> List[List[Address]]:
     """The static addresses, then those of each virtual router: first the advertised ones, then the excluded ones."""
     default = plan_host.default_interface(world.document)
     static = (plan_address.address(line, line.dev or default) for line in world.document.static_ipaddress)
@@ -167,7 +167,7 @@ def addresses(world: World) -> List[List[Address]]:
     return found
 
 
-def groups(world: World) -> List[Group]:
+def groups(world: Snapshot) -> List[Group]:
     """The running sync groups."""
     running = (world.status.get("vrrp") or {}).get("groups") or {}
     return [
@@ -175,7 +175,7 @@ def groups(world: World) -> List[Group]:
     ]
 
 
-def tables(world: World) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     """The tables about VRRP."""
     found = groups(world)
     return [

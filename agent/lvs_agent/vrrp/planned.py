@@ -41,7 +41,7 @@ LINGER = 0.05
 set."""
 SETTLE = 0.1
 """Seconds after which a new master repeats its announcements, to correct ARP answers from the time with two holders."""
-FAREWELLS, PATIENCE = 3, 1.5
+FAREWELLS, GRACE_INTERVALS = 3, 1.5
 """How often a yielding master sends priority 0 (one may be lost) before it stays MASTER, and the advert intervals
 between them: more than the longest skew time, which each of them restarts."""
 
@@ -114,14 +114,14 @@ def _master_stand_by(router: Router, _event: PlannedStandBy, now: float) -> Step
 
 
 def _yield(router: Router, now: float) -> Step:
-    deadline = now + PATIENCE * router.settings.advert_int
+    deadline = now + GRACE_INTERVALS * router.settings.advert_int
     quiet = replace(router, garp_master_at=None, garp_refresh_at=None, garp_lower_prio_at=None, settle_at=None)
     return replace(quiet, farewells=1, deadline=deadline), (SendAdvert(0),)
 
 
 def longest_standby(router: Router) -> float:
     """The longest time in seconds until a standby has succeeded or failed."""
-    return FAREWELLS * PATIENCE * router.settings.advert_int + LINGER
+    return FAREWELLS * GRACE_INTERVALS * router.settings.advert_int + LINGER
 
 
 def yielding_advert(router: Router, event: AdvertReceived, now: float) -> Router:
@@ -142,7 +142,7 @@ def yielding_timer(router: Router, now: float) -> Step:
     if router.deadline is None or now < router.deadline or router.farewells is None:
         return router, ()
     if router.farewells < FAREWELLS:
-        deadline = now + PATIENCE * settings.advert_int
+        deadline = now + GRACE_INTERVALS * settings.advert_int
         return replace(router, farewells=router.farewells + 1, deadline=deadline), (SendAdvert(0),)
     stays = replace(router, farewells=None, planned=None, priority=router.own, master_priority=router.own)
     refresh = now + settings.garp_master_refresh if settings.garp_master_refresh else None

@@ -56,7 +56,7 @@ class Quorum:
 
 
 @dataclass(frozen=True)
-class Standing:
+class ProcessState:
     """The verdict in force (None: not known yet), and since when the count has contradicted it."""
 
     up: Optional[bool] = None
@@ -69,11 +69,11 @@ class Standing:
         return self.since + (quorum.terminate_delay if self.up else quorum.fork_delay)
 
 
-def judged(before: Standing, quorum: Quorum, count: int, now: float) -> Standing:
+def judged(before: ProcessState, quorum: Quorum, count: int, now: float) -> ProcessState:
     """The state after the processes were counted; the first result takes effect at once."""
     met = quorum.met(count)
     if before.up is None or before.up is met:
-        return Standing(met)
-    waiting = Standing(before.up, now if before.since is None else before.since)
+        return ProcessState(met)
+    waiting = ProcessState(before.up, now if before.since is None else before.since)
     due = waiting.wake_at(quorum)
-    return Standing(met) if due is None or now >= due else waiting
+    return ProcessState(met) if due is None or now >= due else waiting

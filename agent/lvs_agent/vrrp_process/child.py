@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Dict, Mapping, Optional
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
 
 from ..ipc import handover_file, messages
-from ..ipc.child_loop import follow_parent, keep_what_is_made
+from ..ipc.child_loop import follow_parent, freeze_heap
 from ..link import filter_io as packet_filter
 from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink, batch
@@ -45,7 +45,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     keep: leave addresses, routes and rules in the kernel.
     """
     gc.disable()  # objects made before it serves live as long as the process
-    plan = plan_vrrp.plan(runnable.here(document, log.warning))
+    plan = plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning))
     loop = Loop()
     scripts = Scripts(insecure)
     if plan.process.name:
@@ -61,7 +61,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     follow_parent(
         channel,
         loop,
-        lambda document: routers.reload(plan_vrrp.plan(runnable.here(document, log.warning))),
+        lambda document: routers.reload(plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning))),
         lambda: {**status.report(routers), "process": {"pid": os.getpid(), **scheduling}},
         handlers={
             messages.Begin: begin,
@@ -77,7 +77,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
         without_parent=handover_file.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
-    keep_what_is_made()
+    freeze_heap()
     # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.
     scheduling = real_time(plan.process)
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set

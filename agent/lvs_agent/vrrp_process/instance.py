@@ -21,7 +21,7 @@ from ..vrrp import ah, announce, packet, trailer
 from ..vrrp.events import Announce, Effect, Notify, RemoveAddresses, SendAdvert, SetAddresses
 from ..vrrp.router import OWNER, Settings, State, create, wake_at
 from ..vrrp.socket_io import Frames
-from .interface import Place, look, text
+from .interface import Place, read_place, text
 from .reasons import Reasons
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ class VirtualRouter:
 
     def look(self, links: link.Links) -> Place:
         """The interface's present index, MAC, source address and faults."""
-        return look(self.plan, links)
+        return read_place(self.plan, links)
 
     @property
     def keys(self) -> Tuple[Tuple[str, int, int], ...]:

@@ -31,7 +31,7 @@ class Place:
     there: bool = False
 
 
-def look(plan: Instance, links: link.Links) -> Place:
+def read_place(plan: Instance, links: link.Links) -> Place:
     """Evaluate the plan's interface in its present state."""
     name = plan.interface
     interface = link.named(links, name)
@@ -45,7 +45,9 @@ def look(plan: Instance, links: link.Links) -> Place:
     faults: List[str] = []
     if not interface.up and plan.track_primary:
         faults.append(f"interface {name} is down")
-    faults += [f"interface {each.name} is not there" for each in plan.devices if not link.stands(links, each)]
+    faults += [
+        f"interface {each.name} is not there" for each in plan.devices if not link.is_device_present(links, each)
+    ]
     own = frozenset(address.address for address in plan.addresses) if plan.settings.priority != OWNER else frozenset()
     speaks = link.named(links, plan.own.hears[0])
     source = plan.source or (link.primary(speaks, plan.family, own) if speaks else None) or b""

@@ -10,14 +10,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ..link.netlink_io import batch
-from ..link.state import Address, Device, Held, Interface, Raised, Route
+from ..link.state import Address, Device, Interface, KernelAddress, Raised, Route
 from .instance import VirtualRouter
 
 if TYPE_CHECKING:
     from ..link.state import Thing
     from ..plan.vrrp import Plan
 
-_HELD = (Held(bytes([10, 0, 0, 1]), 24, 0, 0), Held(bytes([0xFE, 0x80, *bytes(13), 1]), 64, 253, 0))
+_HELD = (KernelAddress(bytes([10, 0, 0, 1]), 24, 0, 0), KernelAddress(bytes([0xFE, 0x80, *bytes(13), 1]), 64, 253, 0))
 
 
 class _NoPacer:

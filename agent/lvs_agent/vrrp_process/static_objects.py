@@ -69,12 +69,12 @@ class StaticObjects:
                 break
             self._seen = seen
             links = self._hear()
-        gone = taken(self._held & self._lasting, links)
+        gone = removed_addresses(self._held & self._lasting, links)
         if gone:
             log.warning("%d static addresses were taken away; they are set again", len(gone))
             self._apply(batch(gone, link.places(links)), "refused")
             links = self._hear()
-        self._held = there(self._lasting, links)
+        self._held = present_addresses(self._lasting, links)
         if self._settings.configure(self._wanted):
             self._changed()
 
@@ -93,7 +93,7 @@ class StaticObjects:
         return tuple(
             each
             for each in wanted
-            if not link.stands(links, each)
+            if not link.is_device_present(links, each)
             and link.named(links, each.base) is not None
             and getattr(link.named(links, each.name), "kind", "macvlan") in _OURS
         )
@@ -120,16 +120,16 @@ class StaticObjects:
         self._things, self._wanted = (), {}
 
 
-def there(addresses: Iterable[link.Address], links: link.Links) -> FrozenSet[link.Address]:
+def present_addresses(addresses: Iterable[link.Address], links: link.Links) -> FrozenSet[link.Address]:
     """Those of the addresses that the kernel has."""
     held = {(each.name, one.address, one.prefixlen) for each in links.values() for one in each.addresses}
     return frozenset(each for each in addresses if (each.interface, each.address, each.prefixlen) in held)
 
 
-def taken(before: FrozenSet[link.Address], links: link.Links) -> List[link.Address]:
+def removed_addresses(before: FrozenSet[link.Address], links: link.Links) -> List[link.Address]:
     """Those of the addresses in `before` that are gone from an interface that is up."""
     up = {each.name for each in links.values() if each.flags & link.IFF_UP}
-    return [each for each in before - there(before, links) if each.interface in up]
+    return [each for each in before - present_addresses(before, links) if each.interface in up]
 
 
 def _addresses(things: Iterable[link.Thing]) -> Iterator[link.Address]:

@@ -83,7 +83,7 @@ class Processes:
     def __init__(self, loop: Loop, tell: Tell) -> None:
         self._loop, self._tell = loop, tell
         self._plans: Mapping[str, TrackProcess] = {}
-        self._standings: Dict[str, process.Standing] = {}
+        self._standings: Dict[str, process.ProcessState] = {}
         self._found: Dict[str, Set[int]] = {}
         self._new: Dict[str, Set[int]] = {}
         self._left: List[int] = []
@@ -92,7 +92,7 @@ class Processes:
     def configure(self, plans: Mapping[str, TrackProcess], *, presumed: bool) -> None:
         """Track these from now on. Unchanged ones keep their verdict; presumed: others count as running at first."""
         kept = {name for name, plan in plans.items() if self._plans.get(name) == plan}
-        first = process.Standing(True if presumed else None)
+        first = process.ProcessState(True if presumed else None)
         self._standings = {name: self._standings[name] if name in kept else first for name in plans}
         self._found = {name: self._found.get(name, set()) if name in kept else set() for name in plans}
         self._plans = plans

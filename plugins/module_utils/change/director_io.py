@@ -67,7 +67,7 @@ class Change:
     path: str
     data: bytes
     before: Optional[bytes]
-    orders: Tuple[commands.Order, ...]
+    orders: Tuple[commands.Command, ...]
     engine: str
     engine_was: Optional[str]
     program_was: Optional[str]
@@ -121,7 +121,7 @@ class Director:
             run(["systemctl", "reset-failed", *commands.ENGINES.values()])
             restart = anew and change.engine_was == "agent"
             units = service.read_units(run_list)
-            service.carry_out(run_list, commands.orders(units, change.engine_was, reload=True, restart=restart))
+            service.carry_out(run_list, commands.plan_commands(units, change.engine_was, reload=True, restart=restart))
             if self._first_service:
                 keepalived = service.read_units(run_list)["keepalived"]
                 service.carry_out(run_list, commands.restored(keepalived, *change.keepalived_was))
@@ -136,7 +136,7 @@ class Director:
         """Whether the controller has confirmed the change."""
         return os.path.exists(CONFIRM)
 
-    def say(self, state: str, reasons: Tuple[str, ...]) -> None:
+    def publish_state(self, state: str, reasons: Tuple[str, ...]) -> None:
         """Write the state of the change. If it is confirmed, also save the configuration."""
         if state == watch.CONFIRMED:
             alarm(0)
@@ -260,7 +260,7 @@ def begin(change: Change, expected: Expected, interfaces: Tuple[str, ...], times
         director = Director(change, expected, interfaces)
         before = baseline(director)
         director.arm()
-        director.say(watch.WATCHING, ())  # replaces the state of an earlier change
+        director.publish_state(watch.WATCHING, ())  # replaces the state of an earlier change
         tell("")
         watch.guard(director, before, expected, times)
 

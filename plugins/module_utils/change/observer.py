@@ -30,7 +30,7 @@ from .judge import NOBODY, SELF, Expected, View
 IP_VS = "/proc/net/ip_vs"
 ASK = 0.4
 """The time in seconds between two ARP requests for an address."""
-PROBE_PATIENCE = 0.8
+PROBE_TIMEOUT = 0.8
 _PROPERTIES = "Id,ActiveState,SubState,MainPID,NRestarts"
 
 
@@ -144,10 +144,10 @@ class Probe:
         self._began, self._socket = time.monotonic(), sock
 
     def answered(self, now: float) -> bool:
-        """Whether the connection was accepted. Waits for the rest of PROBE_PATIENCE if necessary."""
+        """Whether the connection was accepted. Waits for the rest of PROBE_TIMEOUT if necessary."""
         if self._socket is None:
             return False
-        left = max(0.0, self._began + PROBE_PATIENCE - now)
+        left = max(0.0, self._began + PROBE_TIMEOUT - now)
         poll = select.poll()
         poll.register(self._socket.fileno(), select.POLLOUT)
         good = bool(poll.poll(int(left * 1000))) and not self._socket.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
@@ -239,7 +239,7 @@ def connections() -> Dict[str, Tuple[int, int]]:
 __all__ = ["Observer", "connections", "own_addresses", "run", "saved_table", "text_of"]
 
 
-class Present:
+class DirectorState:
     """The current state of the director, and the commands that would change it to the new one."""
 
     def __init__(self, run: Any, path: str, *, systemd: bool = True) -> None:
@@ -255,11 +255,11 @@ class Present:
         """Whether the file differs from the one with this digest."""
         return self.before is None or configuration.digest(self.before) != digest
 
-    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> Tuple[commands.Order, ...]:
+    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> Tuple[commands.Command, ...]:
         """The arguments for systemctl that apply the file with this digest."""
         units = dict(self.units)
         if check_mode and not units[engine].exists:
             # In a normal run, an earlier task would have installed the engine.
             units[engine] = commands.Unit("loaded", "inactive", "disabled")
         fresh = self.differs(digest) or self.stale
-        return commands.orders(units, engine, fresh, restart or self.outdated)
+        return commands.plan_commands(units, engine, fresh, restart or self.outdated)

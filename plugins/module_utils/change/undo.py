@@ -27,7 +27,7 @@ OLD = f"{FOLDER}/old.conf"
 UNITS = "/etc/systemd/system"
 UNIT = "lvs-take-back.service"
 WAITER = "lvs-guard.service"
-PATIENCE = 60.0
+TIMEOUT = 60.0
 """The time in seconds to wait until the old engine runs again."""
 REASON = "its guard, or the director, ended before it was confirmed"
 _UNIT = f"""\
@@ -129,7 +129,7 @@ def take_back() -> None:
     status, _out, error = run(["systemctl", "start", UNIT])
     if status or armed():
         raise UndoError(f"{UNIT} did not take back the change that nobody confirmed: {error.strip()}")
-    ends = time.monotonic() + PATIENCE
+    ends = time.monotonic() + TIMEOUT
     while time.monotonic() < ends:
         jobs = run(["systemctl", "list-jobs"])[1]
         if not any(name in jobs for name in ENGINES.values()):

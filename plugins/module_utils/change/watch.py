@@ -44,7 +44,7 @@ class World(Protocol):
     def confirmed(self) -> bool:
         """Whether the controller has confirmed the change."""
 
-    def say(self, state: str, reasons: Tuple[str, ...]) -> None:
+    def publish_state(self, state: str, reasons: Tuple[str, ...]) -> None:
         """Publish the state of the change."""
 
 
@@ -57,7 +57,7 @@ class Times:
     confirm: float
 
 
-class Worse(Exception):  # noqa: N818 - not an error of the program
+class Regression(Exception):  # noqa: N818 - not an error of the program
     """The director serves worse than before, so the change has to be reverted. It has the reasons."""
 
     def __init__(self, *reasons: str) -> None:
@@ -71,22 +71,22 @@ def guard(world: World, before: View, expected: Expected, times: Times) -> str:
     Returns the final state, CONFIRMED or BACK.
     """
     try:
-        world.say(WATCHING, ())
+        world.publish_state(WATCHING, ())
         try:
             world.apply()
         except ApplyError as error:
-            raise Worse(str(error)) from error
+            raise Regression(str(error)) from error
         _watch(world, before, expected, times)
-    except Worse as worse:
+    except Regression as worse:
         reasons = worse.reasons
     except Exception as error:  # noqa: BLE001
         # An error of the guard itself. The change is no longer watched, so it must be reverted.
         reasons = (f"the guard failed: {type(error).__name__}: {error}",)
     else:
-        world.say(CONFIRMED, ())
+        world.publish_state(CONFIRMED, ())
         return CONFIRMED
     wrong = world.take_back()
-    world.say(BACK, (*reasons, *(f"taking it back: {text}" for text in wrong)))
+    world.publish_state(BACK, (*reasons, *(f"taking it back: {text}" for text in wrong)))
     return BACK
 
 
@@ -101,14 +101,14 @@ def _watch(world: World, before: View, expected: Expected, times: Times) -> None
         since = _complaint_starts(since, found, now)
         _check_patience(found, since, now, over=now >= ends)
         if found and not good and now >= ends + LATE:
-            raise Worse(*(f"{complaint.text}, on and off" for complaint in found))
+            raise Regression(*(f"{complaint.text}, on and off" for complaint in found))
         if not found and now >= ends and not good:
             good = now
-            world.say(GOOD, ())
+            world.publish_state(GOOD, ())
         if good and world.confirmed():
             return
         if good and now >= good + times.confirm:
-            raise Worse(f"the change was not confirmed within {times.confirm:g} s: whoever made it is gone")
+            raise Regression(f"the change was not confirmed within {times.confirm:g} s: whoever made it is gone")
         after = world.look(LOOK)
 
 
@@ -125,4 +125,4 @@ def _check_patience(found: Tuple[Complaint, ...], since: Dict[str, float], now: 
         if (over if complaint.patience == FOREVER else now - since[complaint.code] >= complaint.patience)
     ]
     if lost:
-        raise Worse(*lost)
+        raise Regression(*lost)

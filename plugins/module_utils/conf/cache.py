@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 
 from . import model
 from .model.spec import BLOCK, Spec, spec
-from .reader.blocks import Known, Reader, made
+from .reader.blocks import Known, Reader, build
 from .result import Reading, in_order
 from .rules import run
 from .rules.context import Part, RuleContext, moved
@@ -44,7 +44,7 @@ _TOGETHER = 15
 _LONGEST_TEXT = 32 << 20
 
 
-class NotPieced(Exception):  # noqa: N818 - the text is read as a whole instead
+class NotCacheable(Exception):  # noqa: N818 - the text is read as a whole instead
     """The text cannot be parsed in pieces."""
 
 
@@ -76,7 +76,7 @@ class Cache:
             return None
         try:
             return _Pieces(self._pieces, self._known, file, self).read(text, exists)
-        except NotPieced:
+        except NotCacheable:
             return None
 
     def keep(self, pieces: dict[tuple[type, str], Piece]) -> None:
@@ -105,7 +105,7 @@ class _Pieces:
                 piece = self._piece(whole, part, lines)
                 self._servers(piece, lines)
                 _merge(whole, values, piece.values)
-        document: model.Document = made(model.Document, {name: _tuple(value) for name, value in values.items()})
+        document: model.Document = build(model.Document, {name: _tuple(value) for name, value in values.items()})
         self.parts[id(document)] = [
             Part(("", 1, piece.nodes), whole, piece.places, lines) for piece, lines in self.placed if piece.of is whole
         ] or [Part(("", 1, []), whole, Positions(), 0)]
@@ -128,16 +128,16 @@ class _Pieces:
 
     def _read(self, of: Spec, text: str, *, whole: bool = True) -> Piece:
         if _REACHES.search(text):
-            raise NotPieced
+            raise NotCacheable
         places = Positions()
         builder = Builder(places)
         Expander(builder, places, None, None, None).file(self.file, text)
         reader = Reader(places, self.known, whole=whole)
         if builder.open or builder.broken is not None:
-            raise NotPieced
+            raise NotCacheable
         values = reader.block(of, builder.top)
         if reader.broken:
-            raise NotPieced
+            raise NotCacheable
         _self_contained(places.findings)
         return Piece(values, places.findings, builder.top, places, reader.written, of, reader.kept, {})
 
@@ -165,7 +165,7 @@ class _Pieces:
         entry = whole.words.get(words[0]) if words and "\n" not in head.strip() else None
         body = rest[: rest.rfind("\n") + 1] if rest.endswith("\n}") else ""
         if entry is None or entry.mode != BLOCK or not entry.many or not body or "#" in head or "!" in head:
-            raise NotPieced
+            raise NotCacheable
         indent = body[: len(body) - len(body.lstrip(" \t"))]
         of = spec(entry.kind.block)
         first = lines + opening + 1
@@ -178,17 +178,17 @@ class _Pieces:
         opened = self._read(whole, f"{head.rstrip()} {{\n}}", whole=False)
         block = (opened.values.get(entry.attribute) or (None,))[0]
         if block is None:
-            raise NotPieced
+            raise NotCacheable
         given = {name: value for name, value in vars(block).items() if value != ()}
-        built = made(entry.kind.block, {**given, **{name: _tuple(value) for name, value in inner.items()}})
+        built = build(entry.kind.block, {**given, **{name: _tuple(value) for name, value in inner.items()}})
         node: Node = (head.strip(), 1, [])
         parts = [Part(node, of, opened.places, lines + opening)]
         parts += [Part((head.strip(), 1, piece.nodes), of, piece.places, at) for piece, at in pieces]
         self.parts[id(built)] = parts
         if opened.findings:
-            raise NotPieced
+            raise NotCacheable
         if any(keyword.attribute not in inner for keyword in of.required):
-            raise NotPieced
+            raise NotCacheable
         if isinstance(built, model.VirtualServer):
             self._large_server(built, pieces)
         values.setdefault(entry.attribute, []).append(built)
@@ -221,7 +221,7 @@ def _self_contained(findings: list[Finding], left_out: Collection[Left] = ()) ->
     """The findings, if none of them mentions a line number or excludes a part of the document. Otherwise raises
     NotPieced, because such a finding would be wrong after the piece has moved."""
     if left_out or any(_NAMES_LINE.search(f"{found.message} {found.help}") for found in findings):
-        raise NotPieced
+        raise NotCacheable
     return findings
 
 
@@ -237,7 +237,7 @@ def _merge(of: Spec, values: dict[str, Any], more: dict[str, Any]) -> None:
         if name in of.grows:
             values.setdefault(name, []).extend(value)
         elif name in values:
-            raise NotPieced
+            raise NotCacheable
         else:
             values[name] = value
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from .findings import ERROR, Finding
 from .kinds.fields import Declared
 from .model.spec import spec
-from .reader.blocks import made
+from .reader.blocks import build
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
@@ -29,7 +29,7 @@ _T = TypeVar("_T", bound=Declared)
 def without(document: _T, left_out: Collection[Left]) -> _T:
     """The document without these parts. Unchanged parts are the same objects as before."""
     kept = _block(document, left_out)
-    return made(document.__class__, {}) if kept is None else kept  # type: ignore[no-any-return]
+    return build(document.__class__, {}) if kept is None else kept  # type: ignore[no-any-return]
 
 
 def _block(block: Any, left_out: Collection[Left]) -> Any:
@@ -44,7 +44,7 @@ def _block(block: Any, left_out: Collection[Left]) -> Any:
     if all(values.get(name) is value for name, value in vars(block).items()):
         return block
     lacks = any(keyword.attribute not in values for keyword in spec(block.__class__).required)
-    return None if lacks else made(block.__class__, values)
+    return None if lacks else build(block.__class__, values)
 
 
 def _value(block: Any, name: str, value: Any, left_out: Collection[Left]) -> Any:

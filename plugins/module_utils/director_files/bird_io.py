@@ -55,7 +55,7 @@ def hidden(text: str) -> str:
 
 def write(run: Run, where: str, text: str) -> None:
     """Test the file with BIRD, and replace the present one. Raises BirdError if BIRD refuses it."""
-    before = original_state.look(where)
+    before = original_state.read_file_state(where)
     staged = file_io.stage(where, text.encode())
     if before.data is not None:
         os.chown(staged, before.uid, before.gid)

@@ -41,7 +41,7 @@ class File(NamedTuple):
         return None if self.content is None else self.content.encode("latin-1")
 
 
-def look(path: str) -> File:
+def read_file_state(path: str) -> File:
     """The current state of a file."""
     data, folder = file_io.content(path), os.path.isdir(os.path.dirname(path))
     content = None if data is None else data.decode("latin-1")

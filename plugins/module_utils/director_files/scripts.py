@@ -38,7 +38,7 @@ class Script(NamedTuple):
     @property
     def settled(self) -> bool:
         """Whether the host already has the script with this content, mode and owner."""
-        now = original_state.look(self.path)
+        now = original_state.read_file_state(self.path)
         return (now.data, now.mode, now.uid, now.gid, now.link) == (self.data, self.mode, self.uid, self.gid, None)
 
 
@@ -49,7 +49,7 @@ def write(scripts: Sequence[Script]) -> None:
     staged = file_io.stage(LIST, json.dumps(paths).encode())
     os.replace(staged, LIST)
     for script in scripts:
-        original_state.remember(script.path, original_state.look(script.path))
+        original_state.remember(script.path, original_state.read_file_state(script.path))
         staged = file_io.stage(script.path, script.data)
         os.chown(staged, script.uid, script.gid)
         os.chmod(staged, script.mode)

@@ -33,7 +33,7 @@ class Watch(NamedTuple):
     reverse: bool
 
 
-class PoolEntry(NamedTuple):
+class ConfiguredServer(NamedTuple):
     """One real_server of one virtual_server."""
 
     place: Place
@@ -41,7 +41,7 @@ class PoolEntry(NamedTuple):
     watches: Tuple[Watch, ...] = ()
 
 
-def pool_entries(document: model.Document) -> Iterator[PoolEntry]:
+def pool_entries(document: model.Document) -> Iterator[ConfiguredServer]:
     """All real servers of the configuration, in order."""
     from ..conf import model  # noqa: PLC0415 - takes half a second, and only hosts with keepalived need it
     from ..conf.model import effective  # noqa: PLC0415 - takes half a second, and only hosts with keepalived need it
@@ -57,7 +57,7 @@ def pool_entries(document: model.Document) -> Iterator[PoolEntry]:
                     watches.append(Watch(path, factor.weight, factor.reverse))
             destination = _endpoint(server.address, effective.real_server_port(block, server))
             place = (_service(block, effective.protocol(block)), destination)
-            yield PoolEntry(place, effective.weight(block, server), tuple(watches))
+            yield ConfiguredServer(place, effective.weight(block, server), tuple(watches))
 
 
 def followed(document: model.Document) -> Set[str]:
@@ -68,7 +68,7 @@ def followed(document: model.Document) -> Set[str]:
     return {path for name, path in paths.items() if name in names}
 
 
-def numbers(found: Sequence[PoolEntry], others: Set[str], asked: Asked) -> Dict[str, int]:
+def numbers(found: Sequence[ConfiguredServer], others: Set[str], asked: Asked) -> Dict[str, int]:
     """The number to write to each file so that only this server is taken out. others: files that must not be
     written."""
     mine = [entry for entry in found if asked.means(entry.place[1], entry.place[0])]
@@ -83,7 +83,7 @@ def numbers(found: Sequence[PoolEntry], others: Set[str], asked: Asked) -> Dict[
 
 
 def doubts(
-    found: Sequence[PoolEntry], files: Set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
+    found: Sequence[ConfiguredServer], files: Set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
 ) -> Iterator[str]:
     """Warnings about services in which keepalived may send new connections to this server again.
 

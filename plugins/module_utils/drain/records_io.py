@@ -65,7 +65,7 @@ def hold(texts: Mapping[str, str], servers: List[str]) -> None:
         _write_in_place(path, says)
 
 
-def let_go(asked: Asked) -> None:
+def release_drain(asked: Asked) -> None:
     """Restore the previous contents of the files for this server, except those that another program has changed
     since."""
     known = held()

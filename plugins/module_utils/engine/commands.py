@@ -30,23 +30,23 @@ class Unit(NamedTuple):
         return self.active in ("inactive", "failed") and self.enabled != "enabled"
 
 
-Order = Tuple[str, ...]
+Command = Tuple[str, ...]
 
 
 class UnitError(Exception):
     """The unit of the engine cannot be used. The message says why."""
 
 
-def orders(units: Mapping[str, Unit], engine: Optional[str], reload: bool, restart: bool) -> Tuple[Order, ...]:
+def plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: bool, restart: bool) -> Tuple[Command, ...]:
     """The arguments for systemctl, in order, so that only `engine` runs. None stops all engines. Raises UnitError.
 
     A running engine gets a new configuration by a reload and not by a restart, because a restart gives up the virtual
     addresses. `restart` is for a new version of the program.
     """
-    return tuple(_orders(units, engine, reload, restart))
+    return tuple(_plan_commands(units, engine, reload, restart))
 
 
-def _orders(units: Mapping[str, Unit], engine: Optional[str], reload: bool, restart: bool) -> Iterator[Order]:
+def _plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: bool, restart: bool) -> Iterator[Command]:
     for name, unit in units.items():
         if name != engine and unit.exists and not unit.rests:
             yield ("disable", "--now", ENGINES[name])
@@ -65,7 +65,7 @@ def _orders(units: Mapping[str, Unit], engine: Optional[str], reload: bool, rest
         yield ("reload", ENGINES[engine])
 
 
-def restored(unit: Unit, enabled: bool, ran: bool) -> Tuple[Order, ...]:
+def restored(unit: Unit, enabled: bool, ran: bool) -> Tuple[Command, ...]:
     """The arguments for systemctl that enable and start keepalived again, if it was enabled and running before."""
     if not unit.exists:
         return ()

@@ -13,15 +13,15 @@ import time
 from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
 
 from . import layout
-from .commands import ENGINES, Order, Unit
+from .commands import ENGINES, Command, Unit
 
 Run = Callable[[List[str]], Tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 CONTROL = "/run/lvs-agent/control.sock"
 _PATIENCE = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
-_RELOAD_AGENT: Order = ("reload", ENGINES["agent"])
-_RESTART_AGENT: Order = ("restart", ENGINES["agent"])
+_RELOAD_AGENT: Command = ("reload", ENGINES["agent"])
+_RESTART_AGENT: Command = ("restart", ENGINES["agent"])
 _PROPERTIES = ("Id", "LoadState", "ActiveState", "UnitFileState")
 
 
@@ -118,7 +118,7 @@ def _ready(status: Dict[str, Any]) -> bool:
     return all(process.get("ready") for process in status.get("processes", {}).values())
 
 
-def carry_out(run: Run, orders: Sequence[Order]) -> None:
+def carry_out(run: Run, orders: Sequence[Command]) -> None:
     """Run the commands in order. Raises ServiceError at the first one that fails."""
     for order in orders:
         if order == _RELOAD_AGENT:

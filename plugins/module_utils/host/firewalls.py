@@ -33,7 +33,7 @@ def value(run: Run, setting: Setting) -> Value:
     return "present" if f"ufw allow {setting.name}" in out.splitlines() else None
 
 
-def orders(setting: Setting, value: Value) -> List[List[str]]:
+def plan_commands(setting: Setting, value: Value) -> List[List[str]]:
     """The commands that set a table, rule or unit, or remove it (value None)."""
     if setting.kind is Kind.TABLE:
         family, table, file = setting.name.split()

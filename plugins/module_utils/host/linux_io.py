@@ -157,7 +157,7 @@ def _batches(steps: Iterable[Step]) -> Iterable[List[Step]]:
 def _apply(run: Run, step: Step) -> None:
     kind, name, value = step.setting.kind, step.setting.name, step.value
     if kind in _BY_PROGRAM:
-        for words in firewalls.orders(step.setting, value):
+        for words in firewalls.plan_commands(step.setting, value):
             _run_checked(run, words)
         return
     try:

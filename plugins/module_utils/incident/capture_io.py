@@ -25,7 +25,7 @@ MEBIBYTES = 8
 """The default size of a capture."""
 KEPT = 16
 """The largest size in MiB of the captures on a host that are read together."""
-PATIENCE = 10.0
+PROGRAM_TIMEOUT = 10.0
 """The longest time in seconds until tcpdump listens, or has ended."""
 
 
@@ -141,11 +141,13 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
     with program:
         loop.watch(output, READ, ready)
         loop.watch(errors, READ, told)
-        loop.at(socket_io.now() + PATIENCE, lambda _now: None if b"listening on" in said else loop.stop("silent"))
+        loop.at(
+            socket_io.now() + PROGRAM_TIMEOUT, lambda _now: None if b"listening on" in said else loop.stop("silent")
+        )
         loop.run()
         program.send_signal(signal.SIGINT)
         try:
-            rest, last = program.communicate(timeout=PATIENCE)
+            rest, last = program.communicate(timeout=PROGRAM_TIMEOUT)
         except subprocess.TimeoutExpired:
             program.kill()
             rest, last = program.communicate()

@@ -40,7 +40,7 @@ _TELLING = re.compile(
 )
 
 
-def telling(entry: Mapping[str, Any]) -> bool:
+def is_relevant(entry: Mapping[str, Any]) -> bool:
     """Whether a message of the kernel is about a network link, or about a problem that blocks the director."""
     loud = entry["text"].startswith("IPVS: ") and entry["level"] <= 4  # it greets at each start
     return loud or bool(_TELLING.search(entry["text"]))

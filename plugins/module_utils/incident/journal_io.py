@@ -16,7 +16,7 @@ from . import journal
 
 LINES, MEBIBYTES = 100_000, 256
 """The default limits for reading the journal."""
-PATIENCE = 60.0
+READ_TIMEOUT = 60.0
 """The time limit in seconds for one call of journalctl."""
 STARTS = 5
 """Starts of the host in one window that are told."""
@@ -46,7 +46,7 @@ def read(
     words += [word for match in matches for word in ("+", match)][1:]
     found: List[Dict[str, Any]] = []
     over = error_text = ""
-    ends = time.monotonic() + PATIENCE
+    ends = time.monotonic() + READ_TIMEOUT
     try:
         program = subprocess.Popen(  # pylint: disable=ansible-bad-function
             words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE
@@ -54,7 +54,7 @@ def read(
     except OSError as error:
         raise JournalError(f"journalctl: {error.strerror}") from error
     with program:
-        silent = threading.Timer(2 * PATIENCE, program.kill)
+        silent = threading.Timer(2 * READ_TIMEOUT, program.kill)
         silent.daemon = True
         silent.start()
         for line in program.stdout or ():
@@ -85,7 +85,7 @@ def _limit_reached(bounds: Bounds, one_more: bool, late: bool) -> str:
         return "as there are more than are read"
     if bounds.octets < 0:
         return "as they are longer than what is read"
-    return f"as reading took more than {PATIENCE:g} s" if late else ""
+    return f"as reading took more than {READ_TIMEOUT:g} s" if late else ""
 
 
 def _clock(at: float) -> str:

@@ -39,7 +39,7 @@ FIRST = 0.25
 """Seconds that the first sample of the processors covers."""
 COMMAND_LIMIT = 2.0
 """Seconds that a command may take."""
-PATIENCE = 0.1
+REQUEST_TIMEOUT = 0.1
 """Seconds in which a client may ask for something else than the line."""
 CLIENT_LIMIT = 5.0
 """Seconds after which a client is left, whatever it does."""
@@ -401,7 +401,7 @@ class Server:
 
     async def _answer(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
-            asked = await asyncio.wait_for(reader.readline(), PATIENCE)
+            asked = await asyncio.wait_for(reader.readline(), REQUEST_TIMEOUT)
         except (asyncio.TimeoutError, ValueError):  # nothing, or more than a line: not HTTP
             asked = b""
         busy = self._meter.busy

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .events import Happening
+from .events import Event
 from .packets import Advert, Holder, Session, Sync
 from .times import clock
 
@@ -40,7 +40,7 @@ class Capture(t.NamedTuple):
     begin: float
     end: float
     spells: list[Spell]
-    happened: list[Happening]
+    happened: list[Event]
 
 
 class Names:
@@ -86,11 +86,11 @@ def capture(host: str, read: Read, names: Names) -> Capture:
     return Capture(host, read.begin, read.end, spells, sorted(happened, key=lambda one: one.at))
 
 
-def _event(host: str, at: float, text: str) -> Happening:
-    return Happening(at, host, KIND, text, {})
+def _event(host: str, at: float, text: str) -> Event:
+    return Event(at, host, KIND, text, {})
 
 
-def _adverts(host: str, read: Read, names: Names) -> tuple[list[Spell], list[Happening]]:
+def _adverts(host: str, read: Read, names: Names) -> tuple[list[Spell], list[Event]]:
     by_sender: dict[tuple[str, int, int], list[Advert]] = {}
     for one in read.packets:
         if isinstance(one, Advert):
@@ -124,7 +124,7 @@ def _begun(sender: str, router: str, one: Advert, before: Advert | None) -> str:
     return f"adverts of {sender} for {router}: {about}"
 
 
-def _holders(host: str, found: list[Holder], names: Names) -> list[Happening]:
+def _holders(host: str, found: list[Holder], names: Names) -> list[Event]:
     """The changes of the MAC address that each virtual address has."""
     held: dict[str, str] = {}
     happened = []
@@ -137,7 +137,7 @@ def _holders(host: str, found: list[Holder], names: Names) -> list[Happening]:
     return happened
 
 
-def _syncs(host: str, found: list[Sync], names: Names) -> list[Happening]:
+def _syncs(host: str, found: list[Sync], names: Names) -> list[Event]:
     """One event for each master daemon."""
     by_sender: dict[tuple[str, int], list[Sync]] = {}
     for one in found:
@@ -153,7 +153,7 @@ def _syncs(host: str, found: list[Sync], names: Names) -> list[Happening]:
     ]
 
 
-def _sessions(host: str, found: list[Session], names: Names) -> list[Happening]:
+def _sessions(host: str, found: list[Session], names: Names) -> list[Event]:
     """The changes of each BFD session."""
     states: dict[tuple[str, str], str] = {}
     happened = []

@@ -24,7 +24,7 @@ def name(host: str, at: float) -> str:
     return f"{re.sub('[^A-Za-z0-9._-]', '_', host)}-{time.strftime('%Y%m%dT%H%M%S', time.localtime(at))}.pcap"
 
 
-def found(place: pathlib.Path, since: float) -> list[CaptureFile]:
+def list_captures(place: pathlib.Path, since: float) -> list[CaptureFile]:
     """A capture file, or all in a folder that were written since then."""
     if not place.is_dir():
         return [_read(place)]

@@ -17,7 +17,7 @@ from .times import clock, lasted
 
 if TYPE_CHECKING:
     from .event_index import Past
-    from .events import Happening
+    from .events import Event
 
 NEAR = 3.0
 """The time in seconds within which a log line about a link or a script explains a later event."""
@@ -191,7 +191,7 @@ def _outranks(mine: holders.Member, other: holders.Member | None) -> bool:
     return mine.preempt and mine.priority > other.priority
 
 
-def _blocked_timer(host: str, move: holders.Move, past: Past) -> Happening | None:
+def _blocked_timer(host: str, move: holders.Move, past: Past) -> Event | None:
     """The log line of a master that was blocked at that time, which it writes when it continues."""
     member = past.routers.of(move.router).get(host)
     found = past.last(host, "timer-late", member.instance, at=move.at + 60.0, within=62.0) if member else None
@@ -203,7 +203,7 @@ def _listed(names: tuple[str, ...]) -> str:
     return " and ".join(names)
 
 
-def of_server(one: Happening, past: Past) -> str:
+def of_server(one: Event, past: Past) -> str:
     """The reason why a real server went down or came back."""
     service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
     found = past.last(one.host, "check", service, server, at=one.at + 0.01, within=5.0)

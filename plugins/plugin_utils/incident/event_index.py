@@ -13,7 +13,7 @@ from . import holders
 if t.TYPE_CHECKING:
     from .capture_events import Capture
     from .clocks import Clock
-    from .events import Happening, Log
+    from .events import Event, Log
 
 _SUBJECTS: t.Mapping[str, tuple[str, ...]] = {
     "check": ("virtual_server", "real_server"),
@@ -48,7 +48,7 @@ class Past:
         self.clocks, self.captures = clocks, captures
         sources = [*(log.happened for log in logs.values()), *(one.happened for one in captures)]
         self.happened = sorted((one for source in sources for one in source), key=lambda one: one.at)
-        self.crashed: dict[holders.Span, Happening] = {}
+        self.crashed: dict[holders.Span, Event] = {}
         """The spans that ended as their host went down, each with the host's next start."""
         self.spans = self._spans([span for log in logs.values() for span in holders.spans(log, routers)])
         self.known: dict[str, float] = {}
@@ -57,7 +57,7 @@ class Past:
         for host, log in ({} if missing else logs).items():
             for router, at in holders.known(host, log, routers).items():
                 self.known[router] = max(at, self.known.get(router, at))
-        self._by: dict[tuple[str, ...], tuple[list[float], list[Happening]]] = {}
+        self._by: dict[tuple[str, ...], tuple[list[float], list[Event]]] = {}
         for one in self.happened:
             subject = _SUBJECTS.get(one.kind)
             if subject is not None:
@@ -92,13 +92,13 @@ class Past:
             spans.append(proved)
         return spans
 
-    def last(self, host: str, kind: str, *subject: str, at: float, within: float) -> Happening | None:
+    def last(self, host: str, kind: str, *subject: str, at: float, within: float) -> Event | None:
         """The last event of this kind and subject, at most `within` seconds before `at`."""
         times, found = self._by.get((host, kind, *subject), ([], []))
         place = bisect.bisect_right(times, at) - 1
         return found[place] if place >= 0 and at - times[place] <= within else None
 
-    def between(self, host: str, kind: str, begin: float, end: float) -> list[Happening]:
+    def between(self, host: str, kind: str, begin: float, end: float) -> list[Event]:
         """All events of a kind without a subject on a host, between two times."""
         times, found = self._by.get((host, kind), ([], []))
         return found[bisect.bisect_left(times, begin) : bisect.bisect_right(times, end)]

@@ -21,7 +21,7 @@ WARNING = 4
 """The syslog level up to which unknown lines are shown."""
 
 
-class Happening(t.NamedTuple):
+class Event(t.NamedTuple):
     """One event. at: seconds since 1970 by the controller's clock. text: the original log line."""
 
     at: float
@@ -35,8 +35,8 @@ class Happening(t.NamedTuple):
 class Log(t.NamedTuple):
     """The events of one host in order. before: the states of its virtual routers before that time."""
 
-    happened: list[Happening]
-    before: list[Happening]
+    happened: list[Event]
+    before: list[Event]
 
 
 _LINES: tuple[tuple[str, re.Pattern[str]], ...] = (
@@ -60,33 +60,33 @@ def of_host(host: str, log: t.Mapping[str, t.Any], clock: Clock) -> Log:
     date = Dates(log["now"], clock)
     by_boot: dict[str, Translator] = collections.defaultdict(Translator)  # no state outlives the host's end
     before = [one for entry in log["before"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
-    found: list[Happening] = []
+    found: list[Event] = []
     for start in log["starts"]:  # starts and clocks are added first: what has the same time came after them
         last = start["last"]
         fields = {"last": date(last) if last else None, "stopped": bool(last and last.get("stopped"))}
         at = date({"at": start["at"], "mono": 0.0, "boot": start["boot"]})
-        found.append(Happening(at, host, "start", "", fields, WARNING))
+        found.append(Event(at, host, "start", "", fields, WARNING))
     found += [
-        Happening(date(one.after), host, "clock", "", {"seconds": one.seconds, "since": date(one.before)}, WARNING)
+        Event(date(one.after), host, "clock", "", {"seconds": one.seconds, "since": date(one.before)}, WARNING)
         for one in steps(log["entries"])
     ]
     found += [one for entry in log["entries"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
-    found += [Happening(date(each), host, "kernel", each["text"], {}, each["level"]) for each in log["kernel"]]
-    found += [Happening(date.plain(row["at"]), host, "change", "", row) for row in log["changes"]]
+    found += [Event(date(each), host, "kernel", each["text"], {}, each["level"]) for each in log["kernel"]]
+    found += [Event(date.plain(row["at"]), host, "change", "", row) for row in log["changes"]]
     return Log(sorted(found, key=lambda one: one.at), [one for one in before if one.kind == "vrrp-state"])
 
 
-def _of_entry(host: str, at: float, entry: t.Mapping[str, t.Any], translate: Translator) -> list[Happening]:
+def _of_entry(host: str, at: float, entry: t.Mapping[str, t.Any], translate: Translator) -> list[Event]:
     text, level = entry["text"], entry["level"]
     if "event" in entry:
         fields = {name: plain(name, value) for name, value in entry["fields"].items()}
-        return [Happening(at, host, entry["event"], text, fields, level)]
+        return [Event(at, host, entry["event"], text, fields, level)]
     if entry["by"] == "systemd":
-        return [Happening(at, host, "unit", text, {}, level)]
+        return [Event(at, host, "unit", text, {}, level)]
     if entry["by"].startswith("Keepalived"):
-        return [Happening(at, host, kind, text, fields, level) for kind, fields in translate(text, at)]
+        return [Event(at, host, kind, text, fields, level) for kind, fields in translate(text, at)]
     for kind, pattern in _LINES:
         match = pattern.match(text)
         if match:
-            return [Happening(at, host, kind, text, match.groupdict(), level)]
-    return [Happening(at, host, "line", text, {}, level)]
+            return [Event(at, host, kind, text, match.groupdict(), level)]
+    return [Event(at, host, "line", text, {}, level)]

@@ -12,7 +12,7 @@ import math
 import typing as t
 
 if t.TYPE_CHECKING:
-    from .events import Happening, Log
+    from .events import Event, Log
 
 
 class Member(t.NamedTuple):
@@ -107,7 +107,7 @@ class Routers:
         return next((one.addresses for one in self._members.values() if one.router == router and one.addresses), ())
 
 
-def move(one: Happening, routers: Routers) -> Move:
+def move(one: Event, routers: Routers) -> Move:
     """The change of state in an event of the kind vrrp-state."""
     said = one.fields
     router = routers.member(one.host, said.get("vrrp_instance", "")).router

@@ -174,7 +174,7 @@ def _span(span: holders.Span, past: Past) -> dict[str, t.Any]:
     return {**span._asdict(), "addresses": list(past.routers.addresses(span.router))}
 
 
-def _outages(happened: t.Iterable[events.Happening]) -> list[dict[str, t.Any]]:
+def _outages(happened: t.Iterable[events.Event]) -> list[dict[str, t.Any]]:
     """The times in which each director had a server of a service down. end: None if that lasted until the end."""
     out: dict[tuple[str, str, str], dict[str, t.Any]] = {}
     found: list[dict[str, t.Any]] = []

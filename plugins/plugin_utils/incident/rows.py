@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import explain
 
 from . import causes, holders
-from .events import WARNING, Happening
+from .events import WARNING, Event
 from .times import clock, lasted
 
 if t.TYPE_CHECKING:
@@ -44,7 +44,7 @@ _ROUTINE = ("check", "check-failed-once", "script", "vrrp-group", "server-weight
 
 def rows(past: Past) -> tuple[list[dict[str, t.Any]], dict[str, int]]:
     """The rows in order, and the number of events without a row as {"routine": ..., "less important": ...}."""
-    subjects: dict[tuple[str, ...], list[Happening]] = {}
+    subjects: dict[tuple[str, ...], list[Event]] = {}
     routine = 0
     for one in past.happened:
         rank = None if _told_before(one, past) else _rank(one)
@@ -52,7 +52,7 @@ def rows(past: Past) -> tuple[list[dict[str, t.Any]], dict[str, int]]:
             routine += 1
             continue
         subjects.setdefault((str(rank), one.host, *_subject(one)), []).append(one)
-    chosen: list[tuple[int, float, Happening, list[Happening]]] = []
+    chosen: list[tuple[int, float, Event, list[Event]]] = []
     for (rank_text, *_subject_of), group in subjects.items():
         rank = int(rank_text)
         if len(group) > _REPEATED[rank]:
@@ -65,25 +65,25 @@ def rows(past: Past) -> tuple[list[dict[str, t.Any]], dict[str, int]]:
     return made, {"routine": routine, "less important": sum(1 + len(more) for *_ignored, more in rest)}
 
 
-def _told_before(one: Happening, past: Past) -> bool:
+def _told_before(one: Event, past: Past) -> bool:
     """Whether this is the mistake for which a file was refused. The row of the refusal has it."""
     refused = past.last(one.host, "reload-refused", at=one.at, within=causes.NEAR) if one.kind == "line" else None
     return refused is not None and _mistake(refused, past) is one
 
 
-def _mistake(refused: Happening, past: Past) -> Happening | None:
+def _mistake(refused: Event, past: Past) -> Event | None:
     """The first mistake that is named after a refusal."""
     lines = past.between(refused.host, "line", refused.at, refused.at + causes.NEAR)
     return next((one for one in lines if "error[" in one.text), None)
 
 
-def _rank(one: Happening) -> int | None:
+def _rank(one: Event) -> int | None:
     if one.kind in _RANK:
         return _RANK[one.kind]
     return 3 if one.level <= WARNING and one.kind not in _ROUTINE else None
 
 
-def _subject(one: Happening) -> tuple[str, ...]:
+def _subject(one: Event) -> tuple[str, ...]:
     """The subject of an event. Events with the same subject count as repetitions."""
     said = one.fields
     if one.kind in _SERVER:
@@ -99,7 +99,7 @@ def _subject(one: Happening) -> tuple[str, ...]:
     return one.kind, one.text
 
 
-def _row(one: Happening, more: list[Happening], past: Past) -> dict[str, t.Any]:
+def _row(one: Event, more: list[Event], past: Past) -> dict[str, t.Any]:
     what, cause = _description(one, past)
     if more and one.kind in _SERVER:
         outs = sum(each.kind == "server-down" for each in (one, *more))
@@ -127,7 +127,7 @@ def _shortened(text: str) -> str:
     return text if len(text) <= LONGEST else text[: LONGEST - 1] + "…"
 
 
-def _description(one: Happening, past: Past) -> tuple[str, str]:
+def _description(one: Event, past: Past) -> tuple[str, str]:
     """(the event, its cause) as texts."""
     if one.kind == "vrrp-state":
         return _state(one, past)
@@ -158,7 +158,7 @@ def _description(one: Happening, past: Past) -> tuple[str, str]:
     return one.text, known.text if known else ""
 
 
-def _state(one: Happening, past: Past) -> tuple[str, str]:
+def _state(one: Event, past: Past) -> tuple[str, str]:
     moved = holders.move(one, past.routers)
     instance = one.fields.get("vrrp_instance", "")
     addresses = past.routers.addresses(moved.router)

@@ -156,7 +156,7 @@ def test_what_the_old_file_had_goes_with_a_restart_under_a_new_file(cluster) -> 
     assert wait(lambda: len(d1.ipvs()) == 3, 60) is not None
     # The parent records a service after the kernel has it. One that is not recorded counts as somebody else's.
     record = handover_file.path_of(d1.socket)
-    assert wait(lambda: len(json.loads(handover_file.told("checker", record)["services"])) == 3, 15) is not None
+    assert wait(lambda: len(json.loads(handover_file.last_report("checker", record)["services"])) == 3, 15) is not None
     d1.write(after=LOADED)
     watch = Watch(cluster)
     d1.killed()

@@ -131,7 +131,9 @@ def test_timeouts_of_a_killed_agent_are_put_back(directors) -> None:
 
     def recorded() -> bool:
         """The parent records the original values a moment after the kernel has the new ones."""
-        return bool(handover_file.told("checker", handover_file.path_of(f"{ours.folder}/control.sock")).get("timeouts"))
+        return bool(
+            handover_file.last_report("checker", handover_file.path_of(f"{ours.folder}/control.sock")).get("timeouts")
+        )
 
     assert wait(lambda: timeouts(ours) == "30 100 200" and recorded(), 10, 0.1) is not None
     killed = ours.checker()

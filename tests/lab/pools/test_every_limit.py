@@ -291,7 +291,7 @@ PARENT = {
     Row("control socket", "invalid requests"): chatter,
     Row("control socket", "unread answers of all connections"): unread,
     Row("metrics", "connections"): scrapes,
-    Row("metrics", "duration of a connection"): partial(idle, http_io.PATIENCE, b"GET", metrics=True),
+    Row("metrics", "duration of a connection"): partial(idle, http_io.CONNECTION_TIMEOUT, b"GET", metrics=True),
     Row("metrics", "a request"): scrape,
     Row("metrics", "queries of the agent's status at one time"): scrapes_at_once,
 }

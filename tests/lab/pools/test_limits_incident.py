@@ -170,7 +170,7 @@ def test_a_large_capture_on_the_controller(tmp_path, times):
     path.write_bytes(pcap([MACS + b"\x88\xb5" + bytes(2018)] * (64 * MIB // 2048)).data)
     os.truncate(path, 64 * MIB * times)
     with trying(Row("incident", "captures read on the controller"), times):
-        made, text = told(captures_io.found(tmp_path, 0))
+        made, text = told(captures_io.list_captures(tmp_path, 0))
     path.unlink()
     assert ("messages" in made["captures"][0]) is (times == 1)
     assert ("could not be read: it is larger than 64 MiB" in text) is (times > 1)

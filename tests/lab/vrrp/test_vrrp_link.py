@@ -202,7 +202,7 @@ def test_a_macvlan_is_made_as_iproute2_shows_it_and_removed_again(index, netlink
         links: state.Links = {}
         for message in monitor.dump():
             links = state.apply(links, message)
-        assert state.stands(links, ours)
+        assert state.is_device_present(links, ours)
         indexes = {each.name: each.index for each in links.values()}
         assert netlink.apply(netlink_io.batch([up, address], indexes)) == ()
         links = heard(monitor, links)

@@ -48,8 +48,8 @@ def changed(at: int, value: int) -> bytes:
         pytest.param(changed(2, 0), id="multiplier 0"),
         pytest.param(changed(1, 0xC0 | 0x01), id="multipoint"),
         pytest.param(changed(1, 0xC0 | 0x04), id="authentication, and we have none"),
-        pytest.param(replace(GOOD, mine=0).encode(), id="no discriminator"),
-        pytest.param(replace(GOOD, yours=0).encode(), id="up, yet it does not know us"),
+        pytest.param(replace(GOOD, my_discriminator=0).encode(), id="no discriminator"),
+        pytest.param(replace(GOOD, your_discriminator=0).encode(), id="up, yet it does not know us"),
         pytest.param(b"", id="nothing"),
     ],
 )
@@ -146,7 +146,7 @@ def test_silence_is_noticed_after_the_neighbour_s_multiplier() -> None:
     assert (who, state) == ("a", State.DOWN)
     assert at - heard_last == pytest.approx(3 * 0.1, abs=0.001), "three times the slower of what a hears and b says"
     assert link.sessions["a"].diagnostic == session.EXPIRED
-    assert link.sessions["a"].yours == 0
+    assert link.sessions["a"].your_discriminator == 0
     link.alive.add("b")
     link.run(8)
     assert link.sessions["a"].up
@@ -186,7 +186,7 @@ def test_a_packet_for_another_session_changes_nothing() -> None:
     link = Link()
     link.run(3)
     before = link.sessions["a"]
-    stray = replace(decode(link.sent[-1][2].encode()) or GOOD, yours=99, state=State.DOWN)
+    stray = replace(decode(link.sent[-1][2].encode()) or GOOD, your_discriminator=99, state=State.DOWN)
     assert session.heard(before, stray, 3.0) == (before, ())
 
 

@@ -58,7 +58,7 @@ class Fake:
     def confirmed(self) -> bool:
         return self.time >= self.confirms
 
-    def say(self, state: str, reasons: tuple[str, ...]) -> None:
+    def publish_state(self, state: str, reasons: tuple[str, ...]) -> None:
         self.said.append((state, reasons))
 
 

@@ -146,7 +146,7 @@ def accepted(document: model.Document) -> str:
         found = _read("\n".join(lines))
         wrong = [one.line for one in found.errors]
         if not wrong:
-            undone = any(one.level == "error" for one in load.undone(found.served, "made.conf"))
+            undone = any(one.level == "error" for one in load.unsupported(found.served, "made.conf"))
             wrong = [number for number, line in enumerate(lines, 1) if line in _OFTEN_UNDONE] if undone else []
             if undone and not wrong:
                 return ""

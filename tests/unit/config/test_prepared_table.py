@@ -88,7 +88,7 @@ def test_the_same_start_sends_the_table(place):
     assert prepared_table_io.send(words(place.path))
     (batch,) = place.kernel.batches
     assert len(list(genl.messages(batch))) == 2  # one service, one real server
-    told = handover_file.told("checker", handover_file.path_of(str(place.path / "control.sock")))
+    told = handover_file.last_report("checker", handover_file.path_of(str(place.path / "control.sock")))
     assert told == {"services": '[[2, 6, "192.0.2.1", 80, 0]]', "prepared": "yes"}
 
 

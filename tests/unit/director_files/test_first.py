@@ -51,7 +51,7 @@ def seen(folder):
 def test_it_is_put_back(etc, kind):
     path = made(etc, kind)
     before = seen(etc.parent)
-    was = original_state.look(str(path))
+    was = original_state.read_file_state(str(path))
     assert original_state.remember(str(path), was)
     assert not original_state.remember(str(path), original_state.File("another", folder=True)), "the first one stays"
     record = next((etc.parent / "lib" / "before").iterdir())
@@ -68,7 +68,7 @@ def test_it_is_put_back(etc, kind):
 
 def test_a_folder_with_somebody_else_s_files_stays(etc):
     path = made(etc, "nothing at all")
-    original_state.remember(str(path), original_state.look(str(path)))
+    original_state.remember(str(path), original_state.read_file_state(str(path)))
     etc.mkdir()
     (etc / "other").write_text("")
     original_state.put_back(str(path))

@@ -43,7 +43,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("time to prove the key", [int(stream_io.PROVE)]),
         ("a message, and the first message", [session.LONGEST, session.LONGEST_UNPROVED]),
         ("connections", [http_io.CLIENTS]),
-        ("duration of a connection", [http_io.PATIENCE]),
+        ("duration of a connection", [http_io.CONNECTION_TIMEOUT]),
         ("requests at one time", [load.MOST_CLIENTS, load.MOST_OF_ONE]),
         ("time for a request", [load.CLIENT_LIMIT]),
         ("time for a `command`", [load.COMMAND_LIMIT]),

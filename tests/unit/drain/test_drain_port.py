@@ -30,9 +30,9 @@ def test_what_the_file_said(file, said, since, end):
         assert file.read_text() == number
     if since is not None:
         file.write_text(since)
-    records_io.let_go(TWO)
+    records_io.release_drain(TWO)
     assert records_io.held()[str(file)] == records_io.Held(["10.0.0.1:80"], "-4\n", said)
-    records_io.let_go(ONE)
+    records_io.release_drain(ONE)
     assert (file.read_text() if file.exists() else None) == end
     assert said is None or file.stat().st_mode & 0o777 == 0o604
     assert records_io.held() == {}

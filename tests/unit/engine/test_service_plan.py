@@ -5,7 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.engine.commands import Unit, UnitError, orders, restored
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.commands import (
+    Unit,
+    UnitError,
+    plan_commands,
+    restored,
+)
 
 MISSING = Unit("not-found", "inactive", "")
 NEW = Unit("loaded", "inactive", "disabled")
@@ -37,13 +42,13 @@ A, K = "lvs-agent.service", "keepalived.service"
     ],
 )
 def test_orders(agent, keepalived, engine, reload, restart, expected):
-    assert orders({"agent": agent, "keepalived": keepalived}, engine, reload, restart) == tuple(expected)
+    assert plan_commands({"agent": agent, "keepalived": keepalived}, engine, reload, restart) == tuple(expected)
 
 
 @pytest.mark.parametrize("unit", [MISSING, Unit("masked", "inactive", "masked")])
 def test_an_engine_that_cannot_start_is_said(unit):
     with pytest.raises(UnitError, match=unit.load):
-        orders({"agent": RUNS, "keepalived": unit}, "keepalived", False, False)
+        plan_commands({"agent": RUNS, "keepalived": unit}, "keepalived", False, False)
 
 
 @pytest.mark.parametrize(

@@ -104,7 +104,7 @@ def test_firewalld_has_the_rules_in_the_zone_of_the_interface(interface, zone):
     assert name == f"{zone}{rule}"
     where = [f"--{zone.strip()}"] if zone else []
     for value, order in (("present", "add"), (None, "remove")):
-        assert firewalls.orders(Setting(Kind.RICH_RULE, name), value) == [
+        assert firewalls.plan_commands(Setting(Kind.RICH_RULE, name), value) == [
             ["firewall-cmd", *where, f"--{order}-rich-rule={rule}"],
             ["firewall-cmd", "--permanent", *where, f"--{order}-rich-rule={rule}"],
         ]
@@ -148,19 +148,22 @@ def test_a_rule_is_read_set_and_taken_away():
     table = Setting(Kind.TABLE, "inet lvs_director /f")
     assert firewalls.value(answering()[0], table) is None
     assert firewalls.value(answering(nft="table inet x {\n\tchain digest_12ab {\n")[0], table) == "12ab"
-    assert firewalls.orders(table, "12ab") == [["nft", "-f", "/f"]]
-    assert firewalls.orders(table, None) == [["nft", "delete", "table", "inet", "lvs_director"]]
+    assert firewalls.plan_commands(table, "12ab") == [["nft", "-f", "/f"]]
+    assert firewalls.plan_commands(table, None) == [["nft", "delete", "table", "inet", "lvs_director"]]
     rule = Setting(Kind.UFW_RULE, "in on eth0 from 192.0.2.2 proto vrrp")
     assert firewalls.value(answering(ufw="ufw allow in on eth0 from 192.0.2.2 proto vrrp\n")[0], rule) == "present"
-    assert firewalls.orders(rule, None) == [["ufw", "delete", "allow", *rule.name.split()]]
+    assert firewalls.plan_commands(rule, None) == [["ufw", "delete", "allow", *rule.name.split()]]
     unit = Setting(Kind.UNIT, "lvs-firewall.service")
     assert firewalls.value(answering()[0], unit) is None
     assert firewalls.value(answering(systemctl="")[0], unit) == "active"
-    assert firewalls.orders(unit, "active") == [["systemctl", "daemon-reload"], ["systemctl", "restart", unit.name]]
-    assert firewalls.orders(unit, None) == [["systemctl", "stop", unit.name]]
+    assert firewalls.plan_commands(unit, "active") == [
+        ["systemctl", "daemon-reload"],
+        ["systemctl", "restart", unit.name],
+    ]
+    assert firewalls.plan_commands(unit, None) == [["systemctl", "stop", unit.name]]
     rich = Setting(Kind.RICH_RULE, "rule accept")
     assert firewalls.value(answering(firewall_cmd="yes")[0], rich) == "present"
-    assert firewalls.orders(rich, "present") == [
+    assert firewalls.plan_commands(rich, "present") == [
         ["firewall-cmd", "--add-rich-rule=rule accept"],
         ["firewall-cmd", "--permanent", "--add-rich-rule=rule accept"],
     ]

@@ -90,7 +90,7 @@ def test_what_is_no_entry(text):
     ],
 )
 def test_telling_lines_of_the_kernel(text, expected):
-    assert journal.telling({"text": text}) is expected
+    assert journal.is_relevant({"text": text}) is expected
 
 
 def test_the_journal_is_read(journalctl):
@@ -190,7 +190,7 @@ def test_a_router_that_only_the_confirmed_file_has_is_known(tmp_path, monkeypatc
     ],
 )
 def test_what_the_kernel_tells(text, level, telling):
-    assert journal.telling({"text": text, "level": level}) is telling
+    assert journal.is_relevant({"text": text, "level": level}) is telling
 
 
 def test_what_changed(tmp_path, monkeypatch):

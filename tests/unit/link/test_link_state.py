@@ -10,7 +10,7 @@ from typing import Optional
 import pytest
 
 from lvs_agent.link import state
-from lvs_agent.link.state import AddressGone, AddressSeen, Held, Interface, LinkGone, LinkSeen, RouteGone
+from lvs_agent.link.state import AddressGone, AddressSeen, Interface, KernelAddress, LinkGone, LinkSeen, RouteGone
 
 MAC = b"\x02\0\0\0\0\x0a"
 UP, NO_CARRIER, DOWN = 0x11043, 0x1003, 0x1002  # as the kernel says them for a veth
@@ -20,8 +20,8 @@ def ip(text: str) -> bytes:
     return ipaddress.ip_address(text).packed
 
 
-def held(text: str, prefixlen: int = 24, flags: int = 0x80) -> Held:
-    return Held(ip(text), prefixlen, 0, flags)
+def held(text: str, prefixlen: int = 24, flags: int = 0x80) -> KernelAddress:
+    return KernelAddress(ip(text), prefixlen, 0, flags)
 
 
 ETH0 = Interface(2, "eth0", UP, MAC, 1500, (held("192.0.2.1"), held("192.0.2.2", flags=0x81)))

@@ -74,7 +74,7 @@ def test_another_program_or_setting_starts_it_anew(other):
     _first, record, facts = run(Record(), {}, want())
     changed, record, facts = run(record, facts, other)
     assert changed.steps[-1] == (UNIT, "active", "active")
-    assert ["systemctl", "restart", service.UNIT] in firewalls.orders(UNIT, "active")
+    assert ["systemctl", "restart", service.UNIT] in firewalls.plan_commands(UNIT, "active")
     assert "host" not in [diff["after_header"] for diff in show.diffs(changed)]
     assert run(record, facts, other)[0].steps == ()
 

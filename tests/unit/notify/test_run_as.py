@@ -62,7 +62,7 @@ misc_path "/bin/true"
     ],
 )
 def test_the_file_asks_for_all_groups_of_all_scripts(word, user, group) -> None:
-    document = runnable.here(read(FILE.format(word, user), "f").document, lambda *_: None)
+    document = runnable.without_unrunnable_scripts(read(FILE.format(word, user), "f").document, lambda *_: None)
     (key,) = plan(document, document.global_defs.script_user).checks
     assert (key.check.user, key.check.group) == ("nobody", group)
     (server,) = document.virtual_servers[0].real_servers

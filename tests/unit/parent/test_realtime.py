@@ -46,7 +46,7 @@ def in_a_child(*steps: plan_process.Process) -> list:
     if pid == 0:
         before = plan_process.Process()
         for step in steps:
-            realtime.as_said(step, before)
+            realtime.apply_configured(step, before)
             os.write(writer, f"{json.dumps(state())}\n".encode())
             before = step
         os._exit(0)

@@ -20,7 +20,7 @@ from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 from lvs_agent.loop import Loop
-from lvs_agent.peers.takeover_filter import Quiet
+from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import exchange, samples, transfer_io
 from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.status import report
@@ -89,7 +89,12 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
             one = Directors(loop, told.append)
             kernels[id(one.exchange)] = kernel = Kernel(lines, loses if number else 0)
             plan = Plan(
-                (("127.0.0.1", ports[1 - number]),), ports[number], keys[number], "same", checked=False, quiet=Quiet()
+                (("127.0.0.1", ports[1 - number]),),
+                ports[number],
+                keys[number],
+                "same",
+                checked=False,
+                quiet=TakeoverFilter(),
             )
             made.append((one, told, kernel, plan))
         return (loop, *made)
@@ -182,7 +187,7 @@ def test_a_table_that_is_slow_to_read_is_sampled_seldom() -> None:
         now += 30
         return io.StringIO(HEAD)
 
-    missing = samples.Missing(SimpleNamespace(now=lambda: now, wake=lambda _key, _when, call: call(now)), slow)
+    missing = samples.SyncSampler(SimpleNamespace(now=lambda: now, wake=lambda _key, _when, call: call(now)), slow)
     while now < 1800:
         missing.look([[6, "10.0.0.1", 1, "10.0.0.100", 80]])
         now += samples.EVERY
@@ -193,7 +198,7 @@ def test_the_answers_of_two_directors_are_compared_at_the_same_time(monkeypatch:
     with contextlib.closing(Loop()) as loop, Kernel([]) as kernel:
         sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         monkeypatch.setattr(transfer_io, "_to_ourselves", lambda _daemon: (sock, kernel.sock.getsockname()))
-        taker = transfer_io.Taker(loop, None, lambda: io.StringIO(HEAD))
+        taker = transfer_io.ConnectionReceiver(loop, None, lambda: io.StringIO(HEAD))
         done = []
         taker.take(b"queued")
         for name in ("d2", "d3"):

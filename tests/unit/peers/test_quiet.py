@@ -8,10 +8,10 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
 from lvs_agent.peers import takeover_filter_io
-from lvs_agent.peers.takeover_filter import Quiet
+from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.plan import peers
 
-QUIET = Quiet(("192.0.2.1", "fd00::1"), (("10.0.0.2", 80),))
+QUIET = TakeoverFilter(("192.0.2.1", "fd00::1"), (("10.0.0.2", 80),))
 
 
 def test_nft() -> None:
@@ -31,7 +31,7 @@ def test_iptables() -> None:
         "-I POSTROUTING -j LVS-AGENT-RETURN",
         "COMMIT",
     ]
-    assert Quiet(("192.0.2.1",)).iptables(wide=True) == ""
+    assert TakeoverFilter(("192.0.2.1",)).iptables(wide=True) == ""
 
 
 TEXT = """
@@ -57,7 +57,7 @@ virtual_server 192.0.2.2 80 {
 @pytest.mark.parametrize(("method", "servers"), [("NAT", (("10.0.0.2", 80),)), ("DR", ())])
 def test_of_a_file(method: str, servers: tuple[tuple[str, int], ...]) -> None:
     plan = peers.plan(read(TEXT % method, "x").document)
-    assert plan.quiet == Quiet(("192.0.2.1", "192.0.2.2"), servers)
+    assert plan.quiet == TakeoverFilter(("192.0.2.1", "192.0.2.2"), servers)
     assert (plan.peers, plan.port, len(plan.key)) == ((("10.0.0.9", 9651),), 9651, 32)
 
 
@@ -74,7 +74,7 @@ def test_rules_of_a_program_that_took_too_long_are_removed(monkeypatch: pytest.M
     results = {"nft": False, "iptables-restore": None, "iptables-legacy-restore": True}
     monkeypatch.setattr(takeover_filter_io, "_run", lambda words, _text="": ran.append(words[0]) or results[words[0]])
     rules = takeover_filter_io.Rules()
-    rules.set(Quiet(("192.0.2.80",)))
+    rules.set(TakeoverFilter(("192.0.2.80",)))
     ran.clear()
     rules.remove()
     assert ran == ["iptables-restore", "iptables-legacy-restore"]

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.peers.returning import LOOK, SILENCE, Peer, Said, said, waits, wanted
+from lvs_agent.peers.returning import LOOK, SILENCE, Peer, PeerState, parse_state, takeover_blockers, wanted
 
-HERE = Said(settled=True, services="s", syncid=7, returning=True)
-SERVES = Said(master=True, settled=True, services="s", syncid=7)
+HERE = PeerState(settled=True, services="s", syncid=7, returning=True)
+SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
 
 
 @pytest.mark.parametrize(
@@ -23,37 +23,42 @@ SERVES = Said(master=True, settled=True, services="s", syncid=7)
         (HERE, Peer(SERVES, 1.0), 1.0, ("the connections of d2",)),
         (HERE, Peer(SERVES, 1.0, given=True), 1.0, ()),
         (HERE, Peer(SERVES, 1.0, refused="no table"), 1.0, ()),
-        (Said(services="s", syncid=7), Peer(SERVES, 1.0, given=True), 1.0, ("the first results of all checks",)),
+        (PeerState(services="s", syncid=7), Peer(SERVES, 1.0, given=True), 1.0, ("the first results of all checks",)),
         (
-            Said(settled=True, services="x"),
+            PeerState(settled=True, services="x"),
             Peer(SERVES, 1.0, given=True),
             1.0,
             ("the same virtual services as d2 has",),
         ),
-        (Said(settled=True, services="s"), Peer(SERVES, 1.0), 1.0, ()),  # no sync daemon here: nothing could arrive
+        (
+            PeerState(settled=True, services="s"),
+            Peer(SERVES, 1.0),
+            1.0,
+            (),
+        ),  # no sync daemon here: nothing could arrive
         # nobody serves
-        (HERE, Peer(Said(services="s"), 1.0), 1.0, ("d2 to become MASTER, or this one",)),
-        (HERE, Peer(Said(services="s", returning=True), 1.0), 1.0, ()),
-        (Said(master=True), Peer(Said(services="s"), 1.0), 1.0, ()),
+        (HERE, Peer(PeerState(services="s"), 1.0), 1.0, ("d2 to become MASTER, or this one",)),
+        (HERE, Peer(PeerState(services="s", returning=True), 1.0), 1.0, ()),
+        (PeerState(master=True), Peer(PeerState(services="s"), 1.0), 1.0, ()),
     ],
 )
-def test_waits(here: Said, peer: Peer, now: float, expected: tuple[str, ...]) -> None:
-    assert waits(here, {"d2": peer}, 0.0, now) == expected
+def test_waits(here: PeerState, peer: Peer, now: float, expected: tuple[str, ...]) -> None:
+    assert takeover_blockers(here, {"d2": peer}, 0.0, now) == expected
     assert wanted(here, peer, now) is any("the connections" in each for each in expected) or not here.settled
 
 
 def test_of_several_each_is_waited_for() -> None:
     peers = {"d2": Peer(SERVES, 1.0, given=True), "d3": Peer(SERVES, 1.0), "d4": Peer()}
-    assert waits(HERE, peers, 0.0, 1.0) == ("the connections of d3", "a word of d4")
+    assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "a word of d4")
 
 
 def test_a_sync_daemon_that_does_not_run_yet() -> None:
-    here = Said(settled=True, services="s", syncid=-1)
-    assert waits(here, {"d2": Peer(SERVES, 1.0)}, 0.0, 1.0, syncs=True) == ("the sync daemon of this host",)
+    here = PeerState(settled=True, services="s", syncid=-1)
+    assert takeover_blockers(here, {"d2": Peer(SERVES, 1.0)}, 0.0, 1.0, syncs=True) == ("the sync daemon of this host",)
 
 
 def test_what_was_said_comes_back() -> None:
-    assert said(SERVES.told()) == SERVES
-    assert said({"master": True, "a newer word": 3}) == Said(master=True)
+    assert parse_state(SERVES.told()) == SERVES
+    assert parse_state({"master": True, "a newer word": 3}) == PeerState(master=True)
     with pytest.raises(ValueError, match="master of another type"):
-        said({"master": 1})
+        parse_state({"master": 1})

@@ -13,7 +13,7 @@ from lvs_agent.loop import Loop
 from lvs_agent.peers_process import sharing
 from lvs_agent.peers_process.sharing import Sharing
 from lvs_agent.plan import shares as plan_shares
-from lvs_agent.shares.agreement import CELLS, Stand
+from lvs_agent.shares.agreement import CELLS, ShareState
 
 VIP = "10.0.0.100"
 FILE = """global_defs {
@@ -73,7 +73,7 @@ def director(monkeypatch: pytest.MonkeyPatch) -> Iterator[Sharing]:
 
 
 def tell(director: Sharing, weight: int, view: str = "", *, master: bool = False) -> None:
-    director.hear("127.0.0.2", {"name": "127.0.0.2", "shares": {VIP: Stand(weight, view, master=master).told()}})
+    director.hear("127.0.0.2", {"name": "127.0.0.2", "shares": {VIP: ShareState(weight, view, master=master).told()}})
 
 
 def test_alone_it_serves_all_as_master(director: Sharing) -> None:

@@ -41,7 +41,7 @@ def test_the_local_time_counts_without_a_z() -> None:
     assert parent.due(local, NOW) == (NOW + 5, True)
 
 
-def planned(words: str, before: str = "") -> parent.Life:
+def planned(words: str, before: str = "") -> parent.ParentSettings:
     reading = conf.read(f"{before}\nglobal_defs {{\n{words}\n}}\n", "x")
     assert not reading.errors
     return parent.plan(reading.document)
@@ -73,7 +73,7 @@ def test_a_script_is_ended_after_its_time_with_what_it_started(tmp_path, caplog)
 def test_a_reload_at_its_time_and_a_file_that_is_taken_back(tmp_path) -> None:
     path, loop, reloads = tmp_path / "at", Loop(), []
     table = settings_io.Timetable(loop, lambda: reloads.append(1))
-    table.configure(parent.Life(timetable=str(path)))
+    table.configure(parent.ParentSettings(timetable=str(path)))
     path.write_text(time.strftime("%Y-%m-%d %H:%M:%S\n", time.localtime(time.time() + 3600)))
     loop.turn(1.5)
     assert not reloads
@@ -86,7 +86,7 @@ def test_a_reload_at_its_time_and_a_file_that_is_taken_back(tmp_path) -> None:
 
 
 def test_the_marker_is_there_while_the_file_is_read(tmp_path) -> None:
-    said = parent.Life(reload_file=str(tmp_path / "reload"), report=str(tmp_path / "report"))
+    said = parent.ParentSettings(reload_file=str(tmp_path / "reload"), report=str(tmp_path / "report"))
     with settings_io.reading(said):
         assert os.path.exists(said.reload_file)
     assert not os.path.exists(said.reload_file)

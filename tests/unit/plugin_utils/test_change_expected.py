@@ -150,7 +150,7 @@ def test_a_served_address_that_no_instance_has_any_more_is_watched():
 
 def test_connections_that_a_removed_server_still_has():
     gone = guard.kernel_diff(document(), document(TEXT.replace("192.0.2.11", "192.0.2.13")), SAVED, COUNTS)
-    (said,) = guard.cut(gone)
+    (said,) = guard.cut_connection_warnings(gone)
     assert said.startswith("192.0.2.11:80 leaves 192.0.2.80:80 with 12 active connections")
     assert "-e drain_server=192.0.2.11" in said
-    assert guard.cut([line.replace("12 active", "0 active") for line in gone]) == []
+    assert guard.cut_connection_warnings([line.replace("12 active", "0 active") for line in gone]) == []

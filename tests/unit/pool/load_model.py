@@ -13,7 +13,7 @@ import sys
 ROOT = pathlib.Path(__file__).parents[3]
 sys.path.insert(0, str(ROOT / "agent"))
 
-from lvs_agent.pool.weights import Following, Load, answered  # noqa: E402
+from lvs_agent.pool.weights import Load, LoadSettings, answered  # noqa: E402
 
 PICTURE = ROOT / "docs" / "_static" / "load.svg"
 INTERVAL = 2  # s
@@ -42,7 +42,7 @@ def shares(speeds, load, delay, lasting, following, answers):
 
 def slow_server(damping, answers=100):
     """The share of a server with a third of the others' speed, at half of the load that all can take."""
-    return [row[-1] for row in shares((3, 3, 1), 3.5, 2, 0.5, Following(damping=damping), answers)]
+    return [row[-1] for row in shares((3, 3, 1), 3.5, 2, 0.5, LoadSettings(damping=damping), answers)]
 
 
 def drawn(lines, title, end, *, low=False):

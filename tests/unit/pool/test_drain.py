@@ -16,7 +16,7 @@ from lvs_agent.checker_process.drains import Drains
 from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
 from lvs_agent.pool import drain, state
-from lvs_agent.pool.drain import Drain, PoolEntry
+from lvs_agent.pool.drain import Drain, DrainCandidate
 
 ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
 
@@ -53,9 +53,9 @@ def test_a_broken_journal_is_said(rows) -> None:
 
 
 SEATS = (
-    PoolEntry("VS", "192.0.2.1", 80, takes=True),
-    PoolEntry("VS", "192.0.2.2", 80, takes=True),
-    PoolEntry("W", "192.0.2.1", 81, takes=True),
+    DrainCandidate("VS", "192.0.2.1", 80, takes=True),
+    DrainCandidate("VS", "192.0.2.2", 80, takes=True),
+    DrainCandidate("W", "192.0.2.1", 81, takes=True),
 )
 
 
@@ -74,12 +74,15 @@ def test_floor(new, floor, said) -> None:
 
 
 def test_who_takes_nothing_may_always_be_drained() -> None:
-    pool_entries = (PoolEntry("VS", "192.0.2.1", 80, takes=False), PoolEntry("VS", "192.0.2.2", 80, takes=False))
+    pool_entries = (
+        DrainCandidate("VS", "192.0.2.1", 80, takes=False),
+        DrainCandidate("VS", "192.0.2.2", 80, takes=False),
+    )
     assert drain.refusal(pool_entries, ONE, 1) == ""
 
 
 def test_under_dh_it_is_said_first_that_clients_would_be_refused() -> None:
-    pool_entries = tuple(PoolEntry("VS", f"192.0.2.{number}", 80, takes=True, bound=True) for number in (1, 2, 3))
+    pool_entries = tuple(DrainCandidate("VS", f"192.0.2.{number}", 80, takes=True, bound=True) for number in (1, 2, 3))
     assert "dh gives the clients of this server no other one" in drain.refusal(pool_entries, ONE, 1)
     assert drain.refusal(pool_entries, ONE, 0) == ""
 

@@ -10,7 +10,7 @@ import sys
 import load_model
 import pytest
 
-from lvs_agent.pool.weights import Applied, Following, Load, answered, silent
+from lvs_agent.pool.weights import Load, LoadEffect, LoadSettings, answered, silent
 
 
 def follow(following, load, share, times, **words):
@@ -20,30 +20,30 @@ def follow(following, load, share, times, **words):
 
 
 def test_each_answer_goes_a_part_of_the_way():
-    following = Following(damping=50, step=100, threshold=1)
+    following = LoadSettings(damping=50, step=100, threshold=1)
     assert [follow(following, Load(), 20, times).applied for times in (1, 2, 3, 20)] == [60, 40, 30, 20]
 
 
 def test_no_answer_moves_more_than_a_step():
-    assert follow(Following(damping=0, step=10), Load(), 0, 1).applied == 90
+    assert follow(LoadSettings(damping=0, step=10), Load(), 0, 1).applied == 90
 
 
 @pytest.mark.parametrize("share", [0, -50, 5, 10**9])
 def test_the_limits_hold_whatever_is_said(share):
     load = Load()
     for _time in range(200):
-        load = follow(Following(floor=10), load, share, 1)
+        load = follow(LoadSettings(floor=10), load, share, 1)
         assert 10 <= load.applied <= 100
 
 
 def test_small_changes_are_not_made():
-    following = Following(damping=0, step=100, threshold=5)
+    following = LoadSettings(damping=0, step=100, threshold=5)
     load = follow(following, Load(), 50, 1)
     assert [follow(following, load, share, 1).applied for share in (46, 45, 55, 61, 62)] == [50, 45, 50, 50, 62]
 
 
 def test_a_silent_agent_holds_and_then_the_files_weight_comes_back():
-    following = Following(hold=10, step=10, damping=0)
+    following = LoadSettings(hold=10, step=10, damping=0)
     load = follow(following, Load(), 50, 5, drain=True, most=9)
     assert silent(following, load, load.heard + 9.9) == load
     later = silent(following, load, load.heard + 10)
@@ -56,18 +56,18 @@ def test_a_silent_agent_holds_and_then_the_files_weight_comes_back():
 @pytest.mark.parametrize(
     ("applied", "configured", "weight"),
     [
-        (Applied(), 100, 100),
-        (Applied(50), 100, 50),
-        (Applied(10), 1, 1),
-        (Applied(50), 0, 0),
-        (Applied(50, drain=True), 100, 0),
+        (LoadEffect(), 100, 100),
+        (LoadEffect(50), 100, 50),
+        (LoadEffect(10), 1, 1),
+        (LoadEffect(50), 0, 0),
+        (LoadEffect(50, drain=True), 100, 0),
     ],
 )
 def test_the_weight_in_the_table(applied, configured, weight):
     assert applied.weight(configured) == weight
 
 
-SETTLED, STEADY = 200, Following().threshold
+SETTLED, STEADY = 200, LoadSettings().threshold
 """Answers until the shares stand, and the percent by which they may still move."""
 
 
@@ -77,7 +77,7 @@ def simulated(seed, answers=250):
     speeds = [chance.choice((1, 1, 2, 3)) * chance.uniform(0.5, 1.5) for _server in range(chance.randint(2, 12))]
     load = chance.uniform(0.05, 1.2) * sum(speeds)
     delay, lasting = chance.randint(0, 3), chance.uniform(0, 0.8)
-    return load_model.shares(speeds, load, delay, lasting, Following(), answers)
+    return load_model.shares(speeds, load, delay, lasting, LoadSettings(), answers)
 
 
 def restless(seeds):
@@ -96,7 +96,7 @@ def test_the_manuals_picture_is_of_this_code():
     assert load_model.PICTURE.read_text() == load_model.picture()
     settled = {damping: load_model.slow_server(damping)[50:] for damping in (0, 90)}
     assert max(settled[0]) - min(settled[0]) > 15
-    assert max(settled[90]) - min(settled[90]) <= Following().threshold
+    assert max(settled[90]) - min(settled[90]) <= LoadSettings().threshold
 
 
 if __name__ == "__main__":  # python tests/unit/pool/test_load.py 10000

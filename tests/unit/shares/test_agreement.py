@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lvs_agent.shares.agreement import CELLS, Share, Stand, decide, stand
+from lvs_agent.shares.agreement import CELLS, Share, ShareState, decide, parse_state
 
 NAMES = ("a", "b", "c")
 PATIENCE = 5.0
@@ -23,11 +23,11 @@ class Directors:
         self.shares = {name: Share() for name in NAMES}
         self.weights = dict.fromkeys(NAMES, 1)
         self.master: Optional[str] = "a"
-        self.heard: dict[str, dict[str, Stand]] = {name: {} for name in NAMES}
+        self.heard: dict[str, dict[str, ShareState]] = {name: {} for name in NAMES}
         self.now = 0.0
 
     def look(self, name: str) -> None:
-        own = Stand(self.weights[name], master=name == self.master)
+        own = ShareState(self.weights[name], master=name == self.master)
         self.shares[name] = decide(self.shares[name], name, own, self.heard[name], self.now, PATIENCE)
 
     def tell(self, teller: str, hearer: str) -> None:
@@ -116,9 +116,9 @@ def test_never_two_for_one_client(news: list[tuple[str, str, int]]) -> None:
 )
 def test_a_stand_of_another_form_is_refused(told: object) -> None:
     with pytest.raises(ValueError, match="share"):
-        stand(told)
+        parse_state(told)
 
 
 def test_a_stand_is_read_as_it_was_told() -> None:
-    assert stand(Stand(3, "x", master=True).told()) == Stand(3, "x", master=True)
-    assert stand({"weight": 2, "of a newer version": 1}) == Stand(2)
+    assert parse_state(ShareState(3, "x", master=True).told()) == ShareState(3, "x", master=True)
+    assert parse_state({"weight": 2, "of a newer version": 1}) == ShareState(2)

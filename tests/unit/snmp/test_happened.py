@@ -16,7 +16,7 @@ from lvs_agent.plan.monitoring import SnmpSettings, snmp_settings
 from lvs_agent.pool import state as pool_state
 from lvs_agent.snmp.agentx import Kind
 from lvs_agent.snmp_process import notifications
-from lvs_agent.snmp_process.snapshot import KEEPALIVED, Link, World
+from lvs_agent.snmp_process.snapshot import KEEPALIVED, Link, Snapshot
 from lvs_agent.vrrp.packet import Discard
 from lvs_agent.vrrp_process.reasons import PERIOD, Reasons
 
@@ -63,7 +63,7 @@ DOCUMENT = read(FILE, "k.conf").document
 SERVICES = checks.plan(DOCUMENT).services
 (SERVICE,) = SERVICES.values()
 ONE, TWO, THREE = SERVICE.real_servers
-WORLD = World(DOCUMENT, {}, {"eth0": Link(4, b"")}, SERVICES)
+WORLD = Snapshot(DOCUMENT, {}, {"eth0": Link(4, b"")}, SERVICES)
 ALL = SnmpSettings(vrrp=True, checker=True, rfcv2=True, rfcv3=True, traps=True)
 
 

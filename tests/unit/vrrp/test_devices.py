@@ -9,7 +9,7 @@ from typing import Dict, List
 
 import pytest
 
-from lvs_agent.link.state import Address, Device, Held, Interface, Links, Raised, stands
+from lvs_agent.link.state import Address, Device, Interface, KernelAddress, Links, Raised, is_device_present
 from lvs_agent.vrrp import packet
 from lvs_agent.vrrp_process.instance import VirtualRouter
 
@@ -175,7 +175,7 @@ LINKS: Links = {
     ],
 )
 def test_whether_it_is_there_as_it_has_to_be(device: Device, there: bool) -> None:
-    assert stands(LINKS, device) is there
+    assert is_device_present(LINKS, device) is there
 
 
 # Made by scapy 2.8.0: Ether / IP or IPv6 / VRRPv3 with the same addresses, identification 0.
@@ -202,7 +202,14 @@ def seen(*interfaces: tuple) -> Links:
     """(name, up, MAC, kind, addresses) of each; the first one is number 1, and what the others stand on."""
     return {
         number: Interface(
-            number, name, 0x1043 if up else 0x1002, mac, 1500, tuple(Held(ip(a), 32, 0, 0) for a in held), kind, 1
+            number,
+            name,
+            0x1043 if up else 0x1002,
+            mac,
+            1500,
+            tuple(KernelAddress(ip(a), 32, 0, 0) for a in held),
+            kind,
+            1,
         )
         for number, (name, up, mac, kind, held) in enumerate(interfaces, 1)
     }

@@ -18,9 +18,9 @@ from lvs_agent.link.state import Address, Hop, Interface, Route, Rule
 from lvs_agent.plan import process as plan_process
 from lvs_agent.plan.bfd import BfdPeer
 from lvs_agent.vrrp.pacing import Pace, Pacer
-from lvs_agent.vrrp.process import Pattern, Quorum, Standing, judged
+from lvs_agent.vrrp.process import Pattern, ProcessState, Quorum, judged
 from lvs_agent.vrrp.track import Tracked
-from lvs_agent.vrrp_process.interface import look
+from lvs_agent.vrrp_process.interface import read_place
 
 from .test_plan_vrrp import one, planned, said
 from .vectors import ip
@@ -68,10 +68,10 @@ PLACES: List[Tuple[str, str, str]] = [
 
 @pytest.mark.parametrize(("lines", "before", "fault"), PLACES)
 def test_faults_of_the_place(lines: str, before: str, fault: str) -> None:
-    from lvs_agent.link.state import Held
+    from lvs_agent.link.state import KernelAddress
 
-    links = {1: Interface(1, "eth0", 0x41, bytes(6), 1500, (Held(ip("10.0.0.1"), 24, 0, 0),))}
-    assert look(one(lines, before=before), links).faults == ((fault,) if fault else ())
+    links = {1: Interface(1, "eth0", 0x41, bytes(6), 1500, (KernelAddress(ip("10.0.0.1"), 24, 0, 0),))}
+    assert read_place(one(lines, before=before), links).faults == ((fault,) if fault else ())
 
 
 def test_delays_and_settings() -> None:
@@ -308,7 +308,7 @@ def test_which_process_counts(pattern: Pattern, name: str, line: tuple, fits: bo
 
 def test_a_process_counts_after_its_delays() -> None:
     quorum = Quorum(1, 2, fork_delay=1.0, terminate_delay=2.0)
-    standing = Standing()
+    standing = ProcessState()
     seen = []
     for now, count in [(0, 1), (1, 0), (2, 1), (3, 0), (5, 0), (6, 3), (7, 2), (8, 2), (9, 3), (11, 3)]:
         standing = judged(standing, quorum, count, now)

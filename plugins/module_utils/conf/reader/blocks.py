@@ -18,7 +18,7 @@ from ..findings import ERROR, NOTE, TOLERATED, WARNING, InvalidValue, SuspectVal
 from ..kinds.items import MemberLines
 from ..model.spec import GONE, LINE, LISTED, MEMBERS, NAMES, Entry, Spec, home, homes, spec
 from ..syntax.words import split
-from .recovery import on_its_own_line, sets, taken, tried
+from .recovery import mentions_keyword, on_its_own_line, recovered_value, sets
 
 if TYPE_CHECKING:
     from ..syntax.positions import Positions
@@ -54,7 +54,7 @@ class Reader:
         """The whole file."""
         whole = spec(model.Document)
         values = self.block(whole, nodes)
-        document: model.Document = made(model.Document, values)
+        document: model.Document = build(model.Document, values)
         self.written[id(document)] = (("", 1, nodes), whole)
         return document
 
@@ -118,7 +118,7 @@ class Reader:
             self._bad(on_its_own_line(odd, words, of), node, words[0], entry)
         except InvalidValue as bad:
             self._bad(bad, node, words[0], entry)
-            clean, value = False, None if kind.raw else taken(kind, words[1:], bad, 1)
+            clean, value = False, None if kind.raw else recovered_value(kind, words[1:], bad, 1)
         if value is None:
             return None
         hit = (entry.attribute, value, entry)
@@ -202,7 +202,7 @@ class Reader:
             self._find(WARNING, "duplicate-block", f"a second {words[0]} block", node, 0, "make one block of them")
             merged = {**vars(values[attribute]), **vars(built)}
             self.kept.append(values[attribute])
-            values[attribute] = made(type(built), merged)
+            values[attribute] = build(type(built), merged)
             self.written[id(values[attribute])] = self.written[id(built)]
         else:
             values[attribute] = built
@@ -217,14 +217,14 @@ class Reader:
             return None
         self._body(entry, node, head)
         inner = spec(kind.block)
-        built = made(kind.block, head)
+        built = build(kind.block, head)
         self.kept.append(built)
         self.written[id(built)] = (node, inner)
         if not (inner.required and self.whole):
             return built
         lacking = [keyword for keyword in inner.required if head.get(keyword.attribute) is None]
         for keyword in lacking:
-            if keyword.attribute not in head and not self.broken and not tried(inner, node, keyword):
+            if keyword.attribute not in head and not self.broken and not mentions_keyword(inner, node, keyword):
                 title = " ".join(words)
                 help_text = f"write {keyword.word} {keyword.kind.shape}".rstrip() + f": {keyword.help}"
                 self._find(
@@ -263,7 +263,7 @@ class Reader:
             return dict(odd.value)  # type: ignore[call-overload, no-any-return]
         except InvalidValue as bad:
             self._bad(bad, node, words[0], entry)
-            return taken(entry.kind, words[1:], bad, 1)  # type: ignore[no-any-return]
+            return recovered_value(entry.kind, words[1:], bad, 1)  # type: ignore[no-any-return]
 
     def _items(self, entry: Entry, kind: Any, children: list[Node]) -> list[Any]:
         items = []
@@ -278,7 +278,7 @@ class Reader:
                 self._bad(odd, node, "", entry)
             except InvalidValue as bad:
                 self._bad(bad, node, "", entry)
-                value = taken(kind, split(node[0]), bad, 0)
+                value = recovered_value(kind, split(node[0]), bad, 0)
                 if value is not None:
                     items.append(value)
         return items
@@ -392,7 +392,7 @@ class Reader:
         self.places.find(level, code, message, node[1], text=node[0], word=word, help_text=help_text)
 
 
-def made(block: type, values: dict[str, Any]) -> Any:
+def build(block: type, values: dict[str, Any]) -> Any:
     """A frozen dataclass with these attributes. The others are the class's own defaults."""
     built: Any = object.__new__(block)
     built.__dict__.update(values)

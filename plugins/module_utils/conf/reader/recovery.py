@@ -35,7 +35,7 @@ def on_its_own_line(odd: SuspectValue, words: list[str], of: Spec) -> SuspectVal
     return told
 
 
-def tried(of: Spec, node: Node, keyword: Any) -> bool:
+def mentions_keyword(of: Spec, node: Node, keyword: Any) -> bool:
     """Whether the block contains this keyword in some form: with an invalid value, or mistyped. For a required inner
     block, also whether its keywords are directly in the outer block."""
     children = node[2] or ()
@@ -43,10 +43,10 @@ def tried(of: Spec, node: Node, keyword: Any) -> bool:
         inside = spec(keyword.kind.block).words
         if any(child[0] and (word := split(child[0])[0]) in inside and word not in of.words for child in children):
             return True
-    return about(of, children, keyword.attribute)
+    return any_line_sets(of, children, keyword.attribute)
 
 
-def about(of: Spec, nodes: Iterable[Node], attribute: str) -> bool:
+def any_line_sets(of: Spec, nodes: Iterable[Node], attribute: str) -> bool:
     """Whether one of these lines sets the keyword. Only the first unknown words are compared with it."""
     left = _MOST
     for node in nodes:
@@ -72,7 +72,7 @@ def sets(of: Spec, text: str, attribute: str, *, mistyped: bool = True) -> bool:
     return entry is not None and entry.attribute == attribute
 
 
-def taken(kind: Kind, words: Sequence[str], bad: InvalidValue, first: int) -> Any:
+def recovered_value(kind: Kind, words: Sequence[str], bad: InvalidValue, first: int) -> Any:
     """The value that keepalived uses for a line with a mistake. None if it ignores the whole line.
 
     keepalived ignores unknown options, uses the last of two equal options, and ignores an invalid prefix length. first:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 from .. import model
 from ..findings import ERROR, TOLERATED, WARNING, Finding
 from ..model.spec import LISTED, NAMES
-from ..reader.recovery import about
+from ..reader.recovery import any_line_sets
 from ..syntax.words import split
 
 if TYPE_CHECKING:
@@ -141,7 +141,7 @@ class RuleContext:
         """
         for part in self._written(id(block)):
             written = (child for child in part.node[2] or () if child[2] != [] or not filled)
-            if about(part.of, written, attribute):
+            if any_line_sets(part.of, written, attribute):
                 return False
         return True
 
