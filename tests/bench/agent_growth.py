@@ -29,10 +29,11 @@ from stage import Director, Timing, Witness
 
 TIMING = Timing(3, 0.1)
 LOAD = """import gc, sys, time
-from lvs_agent import plan_checks, reading
+from lvs_agent.config import load
+from lvs_agent.plan import checks
 gc.disable()
 begun = time.perf_counter()
-plan_checks.plan(reading.load(sys.argv[1]).document)
+checks.plan(load.load(sys.argv[1]).document)
 print(time.perf_counter() - begun)"""
 
 

@@ -34,7 +34,6 @@ INSTALLED = "/run/agent/lvs-agent"
 FLOORS = {
     "Python starts and ends": "pass",
     "Python starts and imports the file's parser": "sys.path.insert(0, '/run/agent'); "
-    "from lvs_agent import lazy_dataclasses; lazy_dataclasses.install(); "
     "import ansible_collections.lvs.cluster.plugins.module_utils.conf",
 }
 """What no start of the agent can be faster than: with a prepared table, and with a new file."""

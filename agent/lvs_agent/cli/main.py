@@ -176,9 +176,5 @@ def _dispatch(arguments: Optional[List[str]]) -> int:
     else:
         print(f"lvs-agent: no command {words[0]!r}; there are: {', '.join(COMMANDS)}", file=sys.stderr)
         return 2
-    if arguments is None and COMMANDS[name].module not in ("cli.run", "cli.operate"):
-        from .. import lazy_dataclasses  # noqa: PLC0415 - requests to the agent use no dataclass; `run` does it itself
-
-        lazy_dataclasses.install()
     with escaped():
         return COMMANDS[name].load(name)(rest)

@@ -61,11 +61,7 @@ def run(arguments: List[str]) -> int:
 
 def _serve(options: SimpleNamespace) -> int:
     """Run the agent."""
-    from .. import lazy_dataclasses  # noqa: PLC0415 - not needed above
-
-    lazy_dataclasses.install()
-
-    from ..control import logs, unix  # noqa: PLC0415
+    from ..control import logs, unix  # noqa: PLC0415 - not needed above
     from ..ipc import handover_file  # noqa: PLC0415
     from ..parent.start import REFUSED, UNREADABLE, serve  # noqa: PLC0415
 

@@ -11,11 +11,15 @@ from __future__ import annotations
 
 import re
 import subprocess
+import sys
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain, model, read, write
+
+sys.path.append(str(Path(__file__).parents[2] / "unit"))
+from conf.examples import expand_placeholders
 
 pytestmark = pytest.mark.netns(limit=300)
 
@@ -34,7 +38,7 @@ OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-tr
 # mistakes in lines that it does not see
 OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-with-nat", "shared-without-link"}
 EXAMPLES = [
-    (f"{code}.{kind}", explain.full(getattr(one, kind)))
+    (f"{code}.{kind}", expand_placeholders(getattr(one, kind)))
     for code in explain.codes()
     if (one := explain.explain(code)) is not None and not code.startswith(NOT_FILES)
     for kind in ("good", "bad")

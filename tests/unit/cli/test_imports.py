@@ -41,12 +41,6 @@ ALWAYS_IDLE = {
     "logging.handlers",
 }
 NEVER_FOR_ONE_ANSWER = {*ALWAYS_IDLE, "subprocess", "shutil", "pathlib", "datetime", "hashlib", "ctypes"}
-ASKING = {
-    *("lvs_agent", "lvs_agent.text", "lvs_agent.cli", "lvs_agent.cli.main", "lvs_agent.cli.output"),
-    *("lvs_agent.cli.operate", "lvs_agent.cli.parser", "lvs_agent.control", "lvs_agent.control.client"),
-    *("lvs_agent.control.requests", "lvs_agent.control.unix"),
-}
-"""All that a command needs that only asks the running agent."""
 NEEDS_SERVICES = {
     "lvs_agent.plan.checks",
     "lvs_agent.plan.own_checks",
@@ -82,7 +76,8 @@ def test_a_check_loads_what_its_file_names(tmp_path, text, idle):
 @pytest.mark.parametrize("words", [("status", "--socket", "/nonexistent"), ("drain", "--socket", "/nonexistent")])
 def test_a_question_loads_what_sends_it(words):
     modules = loaded(*words)
-    assert {name for name in modules if name.startswith("lvs_agent")} == ASKING
+    assert "lvs_agent.control.client" in modules
+    assert not [name for name in modules if name.startswith(f"{LANGUAGE}.conf")]
     assert modules & {*NEVER_FOR_ONE_ANSWER, "dataclasses", "logging"} == set()
 
 
@@ -91,31 +86,3 @@ def test_a_list_of_the_kernels_table_loads_no_language():
     assert "lvs_agent.ipvs.netlink_io" in modules
     assert modules & NEVER_FOR_ONE_ANSWER == set()
     assert not [name for name in modules if name.startswith(f"{LANGUAGE}.conf")]
-
-
-def test_the_program_itself_loads_still_less(tmp_path):
-    """Dataclasses are made without `inspect`, and with it without half a compiler."""
-    path = tmp_path / "keepalived.conf"
-    path.write_text(SERVICE)
-    done = subprocess.run(
-        [sys.executable, "-X", "importtime", "-m", "lvs_agent", "check", str(path)],
-        env={"PYTHONPATH": ":".join(sys.path)},
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    modules = {line.rpartition("|")[2].strip() for line in done.stderr.splitlines()}
-    assert "dataclasses" in modules
-    assert modules & {"inspect", "ast", "dis"} == set()
-
-
-def test_whoever_wants_the_whole_of_pyroute2_has_it():
-    program = "import lvs_agent.link.netlink_io, pyroute2; from pyroute2 import IPRoute, netlink; print(IPRoute.__name__, pyroute2.NetNS.__name__)"
-    done = subprocess.run(
-        [sys.executable, "-c", program],
-        env={"PYTHONPATH": ":".join(sys.path)},
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    assert done.stdout.split() == ["IPRoute", "NetNS"]

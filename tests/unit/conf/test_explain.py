@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, e
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import convert, description
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
 
+from .examples import expand_placeholders
 from .rule_codes import FOLDER
 from .test_cluster import FACTS, directors
 
@@ -76,8 +77,8 @@ def test_the_bad_example_is_bad_and_the_good_one_is_good(code: str) -> None:
     explanation = explain.explain(code)
     assert explanation is not None
     assert len(explanation.text) > 20
-    assert code in codes_of(explain.full(explanation.bad))
-    assert code not in codes_of(explain.full(explanation.good))
+    assert code in codes_of(expand_placeholders(explanation.bad))
+    assert code not in codes_of(expand_placeholders(explanation.good))
 
 
 def test_what_is_printed() -> None:

@@ -13,15 +13,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Optional
 
-# placeholders for parts of examples that are too long or not printable
-_FULL = {
-    "<NUL>": "\0",
-    "<LONG>": "x" * 1100,
-    "<HUGE>": "#" * (33 << 20),
-    "<DEEP>": "a {\n" * 40 + "}\n" * 40,
-    "<MANY>": "\n".join(f"10.0.{number // 200}.{number % 200 + 1}" for number in range(260)),
-}
-
 
 @dataclass(frozen=True)
 class Explanation:
@@ -46,13 +37,6 @@ def codes() -> tuple[str, ...]:
 def explain(code: str) -> Optional[Explanation]:
     """The explanation of a code, or None if the code is unknown."""
     return _all().get(code)
-
-
-def full(example: str) -> str:
-    """The full text of an example, with placeholders such as <NUL> and <LONG> replaced."""
-    for word, meant in _FULL.items():
-        example = example.replace(word, meant)
-    return example
 
 
 def _all() -> dict[str, Explanation]:
