@@ -25,7 +25,7 @@ SHARED = ("text.py",) + tuple(
     for name in ("findings", "frames", "listener", "local_findings", "loop", "observe", "socket_io")
 )
 """Shared files besides the configuration language: the handling of text, and the observation of the network segment."""
-WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl")
+WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl", "voluptuous-0.16.0-py3-none-any.whl")
 _UNUSED = ("fixtures/", "tests/", "io/")
 """Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""
 _DATE = (1980, 1, 1, 0, 0, 0)
@@ -98,7 +98,7 @@ def _library(wheel: pathlib.Path) -> dict[str, bytes]:
             folder, _slash, rest = name.partition("/")
             if folder == package and name.endswith(".py") and not rest.startswith(_UNUSED):
                 files[name] = opened.read(name)
-            elif rest.rpartition("/")[2].startswith("LICENSE"):
+            elif rest.rpartition("/")[2].startswith(("LICENSE", "COPYING")):
                 files[f"{package}/{rest.rpartition('/')[2]}"] = opened.read(name)
     return files
 
