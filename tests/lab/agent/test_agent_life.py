@@ -106,7 +106,7 @@ def test_a_killed_child_is_back_and_nobody_else_holds_the_vip(cluster, name: str
     assert pid > 0
     table = d1.ipvs()
     os.kill(pid, signal.SIGKILL)
-    back = wait(lambda: d1.child(name) not in (0, pid), 5)
+    back = wait(lambda: d1.child(name) not in (None, pid), 5)
     assert back is not None
     assert wait(lambda: f"{name} child died (killed by SIGKILL); starting it again at once" in d1.log(), 10) is not None
     seen = []
@@ -144,7 +144,7 @@ def test_a_killed_parent_without_a_successor_leaves_nothing_behind(cluster) -> N
     assert wait(lambda: not d1.has(VIP), 12) is not None
     assert wait(lambda: d1.ipvs() == {}, 3) is not None, "another process, which comes after the one with priority"
     assert wait(lambda: d2.has(VIP), 6) is not None
-    assert wait(lambda: d1.child("vrrp") == 0, 5) is not None
+    assert wait(lambda: d1.child("vrrp") is None, 5) is not None
     d1.programs.remove(d1.program)
 
 

@@ -129,7 +129,7 @@ def test_no_request_fails(cluster, way: str) -> None:
     new = (way not in ("reloaded", "vrrp killed"), way not in ("reloaded", "checker killed"))
 
     def replaced() -> tuple:
-        return tuple(d1.child(name) not in (0, pid) for name, pid in zip(("checker", "vrrp"), children))
+        return tuple(d1.child(name) not in (None, pid) for name, pid in zip(("checker", "vrrp"), children))
 
     becomes(replaced, new, 60)
     assert wait(d1.serves, 60, 0.1) is not None

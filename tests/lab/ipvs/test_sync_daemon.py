@@ -89,7 +89,7 @@ def test_a_new_checker_leaves_the_daemon_of_a_master_alone(cluster) -> None:
     before, said, killed = daemons(d1), len(d1.log()), d1.child("checker")
     assert killed  # 0 would be the tests' own process group
     os.kill(killed, signal.SIGKILL)
-    assert wait(lambda: d1.child("checker") not in (0, killed) and d1.serves(), 20, 0.3) is not None
+    assert wait(lambda: d1.child("checker") not in (None, killed) and d1.serves(), 20, 0.3) is not None
     assert daemons(d1) == before
     assert "sync daemon" not in d1.log()[said:]
 

@@ -101,7 +101,8 @@ class Director(Host):
         except OSError:
             return False
 
-    def child(self, name: str) -> int:
+    def child(self, name: str) -> int | None:
+        """The process id of a child; never 0, with which os.kill signals the tests themselves."""
         for entry in Path("/proc").glob("[0-9]*"):
             try:
                 ours = f"PPid:\t{self.program.pid}\n" in (entry / "status").read_text()
@@ -109,7 +110,7 @@ class Director(Host):
                     return int(entry.name)
             except OSError:
                 continue
-        return 0
+        return None
 
 
 class Cluster:

@@ -52,9 +52,9 @@ class Speaker(Host):
         """Of our agent's VRRP child."""
         return json.loads(self.run(*self.agent("status", "--json")))["vrrp"]
 
-    def child(self) -> int:
-        """The process id of our agent's VRRP child, 0 while there is none that answers."""
+    def child(self) -> int | None:
+        """The process id of our agent's VRRP child, None while there is none that answers."""
         try:
-            return self.status()["process"]["pid"]
+            return self.status()["process"]["pid"] or None
         except (RuntimeError, KeyError, TypeError):
-            return 0
+            return None

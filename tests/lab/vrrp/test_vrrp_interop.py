@@ -276,7 +276,7 @@ def test_a_killed_child_is_back_and_nobody_else_took_over(segment: Segment) -> N
     before = ours.child()
     assert before
     os.kill(before, signal.SIGKILL)
-    assert wait(lambda: ours.child() not in (0, before), 2) is not None
+    assert wait(lambda: ours.child() not in (None, before), 2) is not None
     time.sleep(4)
     assert segment.master_is(ours, theirs)
     assert {i["state"] for i in ours.status()["instances"].values()} == {"MASTER"}

@@ -188,7 +188,7 @@ def test_a_killed_child_is_back_with_its_macvlans(segment: Segment) -> None:
     settle(segment, ours, theirs, 20, "election")
     before = ours.child()
     os.kill(before, signal.SIGKILL)
-    assert wait(lambda: ours.child() not in (0, before), 2) is not None
+    assert wait(lambda: ours.child() not in (None, before), 2) is not None
     time.sleep(2)
     assert segment.master_is(ours, theirs)
     assert {i["reason"] for i in ours.status()["instances"].values()} == {"resumed"}
