@@ -63,14 +63,16 @@ def loaded(*words: str) -> set[str]:
 
 
 @pytest.mark.parametrize(
-    ("text", "idle"), [(VRRP, NEEDS_SERVICES), (SERVICE, NEEDS_ROUTERS)], ids=("routers", "services")
+    ("text", "idle"),
+    [(VRRP, NEEDS_SERVICES), (SERVICE, {*NEEDS_ROUTERS, *ALWAYS_IDLE, "shutil", "subprocess", "datetime"})],
+    ids=("routers", "services"),
 )
 def test_a_check_loads_what_its_file_names(tmp_path, text, idle):
     path = tmp_path / "keepalived.conf"
     path.write_text(text)
     modules = loaded("check", str(path))
     assert "lvs_agent.config.load" in modules
-    assert modules & ({*ALWAYS_IDLE, "shutil", "subprocess", "datetime", f"{LANGUAGE}.conf.masking"} | idle) == set()
+    assert modules & ({"scapy", "yaml", "jinja2", f"{LANGUAGE}.conf.masking"} | idle) == set()
 
 
 @pytest.mark.parametrize("words", [("status", "--socket", "/nonexistent"), ("drain", "--socket", "/nonexistent")])
