@@ -6,24 +6,33 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/run-tests tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 
-.PHONY: demo test unit lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo test test-all unit lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
-demo: setup            # the classic LVS-DR example on lab hosts, with figures
-	@python tests/lab/demo.py
+help:                  # this list
+	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
+
+demo:                  # the classic LVS-DR example on lab hosts, with figures
+	@tools/setup demo
+	@.venv-demo/bin/python tests/lab/demo.py
 
 test: setup            # all but the long tests below; the last line is `N passed, 0 failed, 0 skipped`
 	@tools/run-tests
+
+test-all: setup        # make test and every long part (hours)
+	@tools/setup chromium ldirectord cloudinit qemu frr promtool trixie
+	@tools/run-tests --all
+	@python -m pytest -q tests/lab/monitoring tests/lab/interop
 
 unit:                  # the pure tests, in seconds
 	@tools/setup venv venv39
 	@tools/run-tests unit unit39
 
-lint: mypy
+lint: mypy             # ruff, ansible-lint and the types
 	ruff check . $(SCRIPTS)
 	ruff format --check . $(SCRIPTS)
 	python conftest.py && ansible-lint
 
-mypy:
+mypy:                  # the types, strictly
 	@tools/setup venv
 	MYPYPATH=agent:.ansible/collections mypy --strict $(PACKAGES)
 
@@ -84,13 +93,13 @@ docs:                  # the documentation site, in build/docs; warnings are err
 	@tools/setup venv
 	@tools/docs
 
-setup:
+setup:                 # packages, Python environments and disk images for the tests
 	@tools/setup
 
 lab-up: setup          # the demo's hosts to play with: d1 d2 r1 r2
 	@python tests/lab/hosts/lab up
 
-lab-down:
+lab-down:              # end the hosts of lab-up
 	@python tests/lab/hosts/lab down
 
 lab-shell:             # make lab-shell HOST=d1
@@ -102,6 +111,6 @@ build/lvs-agent:       # the runnable agent of this checkout
 	@printf '#!/bin/sh\nPYTHONPATH=%s exec %s -m lvs_agent "$$@"\n' \
 	  "$(CURDIR)/agent:$$(python conftest.py)" "$(CURDIR)/.venv/bin/python" > $@ && chmod 755 $@
 
-clean:
+clean:                 # remove what was built in the checkout
 	-@python3 tests/lab/hosts/lab down 2>/dev/null
 	rm -rf build .cache .ansible .mypy_cache .ruff_cache .hypothesis

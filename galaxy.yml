@@ -32,8 +32,7 @@ build_ignore:
   - "*.mypy_cache"
   - .pytest_cache
   - .ruff_cache
-  - .venv
-  - .venv39
+  - ".venv*"
   - ansible.cfg
   - build
   - conftest.py

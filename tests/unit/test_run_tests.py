@@ -1,0 +1,66 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""tools/run-tests, in a checkout of a few tests: what makes a run green, and what it counts."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+TOOLS = Path(__file__).parents[2] / "tools"
+FAILS_ONCE = """
+import os
+def test_it():
+    again = os.path.exists("ran")
+    open("ran", "w").close()
+    assert again, "the first failure"
+"""
+
+
+def run_tests(folder, file, text):
+    (folder / "tools").mkdir()
+    for name in ("run-tests", "results.py"):
+        shutil.copy(TOOLS / name, folder / "tools")
+    for environment in (".venv", ".venv39"):
+        python = folder / environment / "bin" / "python"
+        python.parent.mkdir(parents=True)
+        python.write_text(f'#!/bin/sh\nPYTEST_DISABLE_PLUGIN_AUTOLOAD=1 exec {sys.executable} "$@"\n')
+        python.chmod(0o755)
+    (folder / "pytest.ini").touch()
+    good = "def test_good(): pass\n"
+    files = {"unit/test_a.py": good, "scenarios/test_b.py": good, "lab/test_c.py": good, file: text}
+    for name, content in files.items():
+        (folder / "tests" / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / "tests" / name).write_text(content)
+    command = [sys.executable, "tools/run-tests", "unit", "unit39", "lab"]
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+
+
+def test_a_lab_test_that_passes_alone_is_green_and_named(tmp_path):
+    done = run_tests(tmp_path, "lab/test_d.py", FAILS_ONCE)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "the first failure" in done.stdout.partition("=== flaky: tests.lab.test_d::test_it")[2]
+    assert done.stdout.splitlines()[-3:] == [
+        "of these, also run on Python 3.9: 2",
+        "flaky, to be fixed: tests.lab.test_d::test_it",
+        "4 passed, 0 failed, 0 skipped",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "last"),
+    [
+        ("unit/test_d.py", FAILS_ONCE, "3 passed, 1 failed, 0 skipped"),
+        ("lab/test_d.py", "def test_it(): assert False", "3 passed, 1 failed, 0 skipped"),
+        ("lab/test_d.py", "import pytest\ndef test_it(): pytest.skip()", "3 passed, 0 failed, 1 skipped"),
+        ("lab/test_d.py", "import os\ndef test_it(): os._exit(0)", "2 passed, 1 failed, 0 skipped"),
+    ],
+    ids=["a pure test gets no second try", "fails twice", "skipped", "pytest dies"],
+)
+def test_what_is_red(tmp_path, file, text, last):
+    done = run_tests(tmp_path, file, text)
+    assert (done.returncode, done.stdout.splitlines()[-1]) == (1, last)
