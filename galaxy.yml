@@ -27,7 +27,10 @@ build_ignore:
   - .ansible-lint
   - .cache
   - .ci
+  - .git
+  - .github
   - .gitignore
+  - .pre-commit-hooks.yaml
   - .hypothesis
   - "*.mypy_cache"
   - .pytest_cache

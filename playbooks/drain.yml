@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 [-e drain_deadline=300] [-e drain_floor=2]
+# ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 [-e drain_wait=300] [-e drain_floor=2]
 # ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 -e drain_state=maintenance
 # ansible-playbook lvs.cluster.drain -e drain_server=192.0.2.11 -e drain_state=serving
 # Removes a real server from the services of all directors at once and waits until its connections have ended; with
@@ -24,7 +24,7 @@
       lvs.cluster.real_server_state: &drain_asked
         server: "{{ [drain_addresses] | flatten }}"
         state: "{{ drain_state | default('drained') }}"
-        deadline: "{{ drain_deadline | default(60) }}"
+        deadline: "{{ drain_wait | default(drain_deadline | default(60)) }}"
         floor: "{{ drain_floor | default(1) }}"
       check_mode: true
       register: drain_seen

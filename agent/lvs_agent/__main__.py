@@ -11,6 +11,9 @@ import sys
 
 def main() -> int:
     """Run the command line. A start of the agent first sends its prepared table, before it imports the rest."""
+    shared = os.path.join(os.path.dirname(__file__), "shared")  # only the Python package has it: see pyproject.toml
+    if os.path.isdir(shared):
+        sys.path.insert(0, shared)
     serves = sys.argv[1:2] == ["run"]
     if serves:
         from .config.prepared_table_io import send  # noqa: PLC0415 - see there

@@ -101,7 +101,7 @@ def _address(text: str) -> str:
 def _parser() -> argparse.ArgumentParser:
     p = argparse.ArgumentParser(prog="lvs-agent genhash", description="The MD5 digest of a page, for HTTP_GET.")
     p.add_argument("-s", "--server", type=_address, required=True, help="address of the server")
-    p.add_argument("-p", "--port", type=int, required=True)
+    p.add_argument("-p", "--port", type=int, required=True, help="port of the server")
     p.add_argument("-u", "--url", required=True, help="path, with its query")
     p.add_argument("-S", "--use-ssl", action="store_true", help="ask over TLS")
     p.add_argument("-I", "--use-sni", action="store_true", help="name the virtual host in TLS")

@@ -40,7 +40,7 @@ def check(arguments: List[str], complaint: int = OK) -> int:
     skips, with --as-start.
     """
     p = parser("check", "Check configuration files; change nothing.")
-    p.add_argument("file", nargs="+")
+    p.add_argument("file", nargs="+", help="a keepalived.conf")
     p.add_argument("--strict", action="store_true", help="warnings give exit status 1")
     p.add_argument(
         "--as-start",

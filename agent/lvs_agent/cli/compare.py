@@ -16,8 +16,8 @@ from .operate import asking, served_file
 def diff(arguments: List[str]) -> int:
     """Show what loading FILE would change in the kernel's IPVS table now."""
     p = asking("diff", "What loading FILE would change in the kernel's IPVS table now.")
-    p.add_argument("file")
-    p.add_argument("--format", choices=("text", "json"), default="text")
+    p.add_argument("file", help="a keepalived.conf")
+    p.add_argument("--format", choices=("text", "json"), default="text", help="of the output (default: text)")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
     config = read(options.file, options.config_id)

@@ -152,21 +152,25 @@ def _one(options: argparse.Namespace) -> Optional[ServiceKey]:
 
 def main(arguments: List[str]) -> int:
     """Run the command; exit status 0, 2 if something was refused, 3 if the table cannot be read."""
-    p = parser("ipvs", "The kernel's IPVS table, as ipvsadm shows it.")
-    p.add_argument("action", choices=tuple(_ACTIONS), nargs="?", default="list")
-    p.add_argument("file", nargs="?", default="-", help="restore: what to read; standard input without it")
-    p.add_argument("--json", action="store_true", help="for programs (list, stats, rate, conns, save)")
+    p = parser("ipvs", "Show or load the kernel's IPVS table, in ipvsadm's formats.")
+    p.add_argument("action", choices=tuple(_ACTIONS), nargs="?", default="list", help="what to do (default: list)")
+    p.add_argument("file", nargs="?", default="-", help="restore: the file to read (default: standard input)")
+    p.add_argument("--json", action="store_true", help="print JSON (list, stats, rate, conns, save)")
     p.add_argument("--exact", action="store_true", help="whole numbers (stats, rate)")
     p.add_argument("--clear", action="store_true", help="restore: remove what the text does not name")
     for view in (*_VIEWS, "timeout", "daemon"):
-        p.add_argument(f"--{view}", action="store_const", const=view, dest="view", help="list: as ipvsadm's")
-    one = p.add_argument_group("one service", "list, stats, rate and zero: this one alone, as ipvsadm writes it")
+        p.add_argument(
+            f"--{view}", action="store_const", const=view, dest="view", help=f"list: as `ipvsadm -L --{view}`"
+        )
+    one = p.add_argument_group("one service", "list, stats, rate and zero: only this service")
     for names in (("-t", "--tcp-service"), ("-u", "--udp-service"), ("--sctp-service",), ("-f", "--fwmark-service")):
-        one.add_argument(*names, dest=names[0], metavar="MARK" if "-f" in names else "ADDRESS:PORT")
+        one.add_argument(
+            *names, dest=names[0], metavar="MARK" if "-f" in names else "ADDRESS:PORT", help="select this service"
+        )
     one.add_argument("-6", "--ipv6", dest="-6", action="store_const", const="", help="the mark is of an IPv6 service")
     options = p.parse_args(arguments)
     if options.view and options.action != "list":
-        p.error(f"--{options.view} is of list")
+        p.error(f"--{options.view} works only with list")
     try:
         options.key = _one(options)
     except ValueError as error:

@@ -20,8 +20,8 @@ from .parser import parser
 
 def explain(arguments: List[str]) -> int:
     """Print the explanation of one code, or the list of all; status 2 for an unknown code."""
-    p = parser("explain", "What a finding's code means.")
-    p.add_argument("code", nargs="?", help="the word in the brackets of a finding; none lists them all")
+    p = parser("explain", "Explain a finding, with a wrong and a right example.")
+    p.add_argument("code", nargs="?", help="the word in the brackets of a finding (default: list all)")
     code = p.parse_args(arguments).code
     if code is None:
         print("\n".join(catalogue.codes()))
@@ -37,27 +37,33 @@ def explain(arguments: List[str]) -> int:
 
 
 def fmt(arguments: List[str]) -> int:
-    """Print the file in its canonical layout, or replace it (-w); with --check status 1 if it would change."""
-    p = parser("fmt", "FILE in its canonical layout; comments stay.")
-    p.add_argument("file")
-    p.add_argument("-w", "--write", action="store_true", help="replace the file, in one step")
-    p.add_argument("--check", action="store_true", help="print nothing; status 1 when the layout is another one")
-    p.add_argument("-i", "--config-id", metavar="ID", help="as for check; the lines of all ids are laid out alike")
+    """Print files in the canonical layout, or replace them (-w); with --check status 1 if one would change."""
+    p = parser("fmt", "Print files with uniform indentation; comments are kept.")
+    p.add_argument("file", nargs="+", help="a keepalived.conf")
+    p.add_argument("-w", "--write", action="store_true", help="replace the file, atomically")
+    p.add_argument("--check", action="store_true", help="print nothing; exit status 1 if a file would change")
+    p.add_argument("-i", "--config-id", metavar="ID", help="has no effect: the lines of all ids are formatted")
     options = p.parse_args(arguments)
+    return max(_format_file(path, check=options.check, in_place=options.write) for path in options.file)
+
+
+def _format_file(path: str, *, check: bool, in_place: bool) -> int:
     try:
-        text = files_io.read_text(options.file)
-        laid = formatter.fmt(text, options.file)
-        if options.check:
-            return 0 if laid == text else 1
-        if not options.write:
-            data(laid)
-        elif laid != text:
-            _replace(options.file, laid)
+        text = files_io.read_text(path)
+        formatted = formatter.fmt(text, path)
+        if check:
+            return 0 if formatted == text else 1
+        if not in_place:
+            data(formatted)
+        elif formatted != text:
+            _replace(path, formatted)
     except formatter.CannotFormat as error:
-        print(f"lvs-agent: {options.file}: left as it is: {error}", file=sys.stderr)
+        print(f"lvs-agent: {path}: left as it is: {error}", file=sys.stderr)
         return 2
+    except BrokenPipeError:  # of the output, not of the file
+        raise
     except OSError as error:
-        print(f"lvs-agent: {options.file}: {error.strerror}", file=sys.stderr)
+        print(f"lvs-agent: {path}: {error.strerror}", file=sys.stderr)
         return 3
     return 0
 
@@ -81,10 +87,10 @@ def _replace(path: str, text: str) -> None:
 
 def dump(arguments: List[str]) -> int:
     """Convert a file to JSON or back; findings go to stderr. Status 2 with errors, 3 if it cannot be read."""
-    p = parser("dump", "FILE as it was understood.")
-    p.add_argument("file", help="a keepalived.conf, or a .json that was dumped before")
-    p.add_argument("--format", choices=("json", "conf"), default="json", help="json (default), or keepalived.conf anew")
-    p.add_argument("--mask", action="store_true", help="give no passwords and keys out")
+    p = parser("dump", "Print a file as the agent reads it.")
+    p.add_argument("file", help="a keepalived.conf, or a .json from this command")
+    p.add_argument("--format", choices=("json", "conf"), default="json", help="of the output (default: json)")
+    p.add_argument("--mask", action="store_true", help="hide passwords and keys")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
     try:

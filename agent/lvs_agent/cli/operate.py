@@ -20,14 +20,14 @@ from .parser import parser
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
 _T = TypeVar("_T")
-DRAIN_TIMEOUT = 1800.0
+SWITCH_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
 
 
 def asking(name: str, text: str) -> argparse.ArgumentParser:
     """Make the parser for a command that sends requests to the agent."""
     p = parser(name, text)
-    p.add_argument("--socket", default=unix.PATH, metavar="PATH", help=f"control socket ({unix.PATH})")
+    p.add_argument("--socket", default=unix.PATH, metavar="PATH", help=f"control socket (default: {unix.PATH})")
     return p
 
 
@@ -66,15 +66,15 @@ def _answer_of(
 
 def status(arguments: List[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
-    p = asking("status", "What the running agent does.")
-    p.add_argument("--json", action="store_true", help="the whole document, with --watch one a line")
+    p = asking("status", "Show the running agent's problems, virtual routers and servers.")
+    p.add_argument("--json", action="store_true", help="print JSON; with --watch, one document on each line")
     p.add_argument(
         "--watch",
         nargs="?",
         type=_period,
         const=2.0,
         metavar="SECONDS",
-        help="again every so many seconds (2), until it is interrupted",
+        help="repeat until interrupted (default: every 2 seconds)",
     )
     options = p.parse_args(arguments)
     if options.watch is not None:
@@ -144,7 +144,7 @@ def reload(kind: str, arguments: List[str]) -> int:
     text, done = {
         "reload": ("Read the file again; a file with errors changes nothing.", "reloaded"),
         "restart": (
-            "Run the program that lies on disk now; what is served goes on. A file with errors changes nothing.",
+            "Run the installed version of the agent without interrupting service. A file with errors changes nothing.",
             "restarting",
         ),
     }[kind]
@@ -160,18 +160,23 @@ def reload(kind: str, arguments: List[str]) -> int:
 def mastership(kind: str, arguments: List[str]) -> int:
     """Run takeover or standby, and wait for the switch; exit status 2 if it was refused or no other took over."""
     text = {
-        "takeover": "Become MASTER here, before the present one lets go; it steps down for priority 254.",
-        "standby": "Let another director become MASTER, and let go only when it is.",
+        "takeover": "Make this director MASTER without a gap, by advertising priority 254.",
+        "standby": "Hand the addresses to another director; they are released only once it is MASTER.",
     }[kind]
-    p = asking(kind, f"{text} Afterwards the file's priorities count again.")
-    p.add_argument("name", nargs="*", help="a vrrp_instance or vrrp_sync_group (all); a group moves together")
-    p.add_argument("--for", dest="seconds", type=float, default=requests.USUAL, metavar="SECONDS")
+    p = asking(kind, f"{text} When the time is over, the file's priorities apply again.")
+    p.add_argument("name", nargs="*", help="a vrrp_instance or vrrp_sync_group (default: all); a group moves together")
     p.add_argument(
-        "--end", action="store_true", help="the request is over: back to what the file says, before its time"
+        "--for",
+        dest="seconds",
+        type=float,
+        default=requests.USUAL,
+        metavar="SECONDS",
+        help="how long the request lasts (default: %(default)g)",
     )
+    p.add_argument("--end", action="store_true", help="cancel the request now")
     options = p.parse_args(arguments)
     request = {"command": "end" if options.end else kind, "names": options.name, "seconds": options.seconds}
-    answer = ask(request, options.socket, DRAIN_TIMEOUT)
+    answer = ask(request, options.socket, SWITCH_TIMEOUT)
     if answer is None:
         return UNREADABLE
     for name, state in answer.get("instances", {}).items():
@@ -182,17 +187,34 @@ def mastership(kind: str, arguments: List[str]) -> int:
 def drain(kind: str, arguments: List[str]) -> int:
     """Run drain or undrain; exit status 2 if it was refused, 1 if connections remained after --wait."""
     text = {
-        "drain": "Give a server no new connections; those that it has go on. Without SERVER: who is drained, and left.",
-        "undrain": "Give a server connections again.",
+        "drain": "Send a server no new connections; existing ones continue. Without SERVER, list drained servers.",
+        "undrain": "Send a drained server new connections again.",
     }[kind]
     p = asking(kind, f"{text} For this director only: the playbook lvs.cluster.drain asks all of them.")
     p.add_argument("server", nargs="?" if kind == "drain" else None, help="ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT")
     if kind == "drain":
         p.add_argument(
-            "--deadline", type=float, metavar="SECONDS", help="what is left then is cut off (never without it)"
+            "--cut-after",
+            "--deadline",
+            dest="deadline",
+            type=float,
+            metavar="SECONDS",
+            help="cut the connections that remain after this time (default: never)",
         )
-        p.add_argument("--floor", type=int, default=1, metavar="N", help="servers that every virtual_server keeps (1)")
-        p.add_argument("--wait", type=float, default=0.0, metavar="SECONDS", help="for its connections to end, at most")
+        p.add_argument(
+            "--floor",
+            type=int,
+            default=1,
+            metavar="N",
+            help="refuse if a virtual_server would keep fewer servers (default: 1)",
+        )
+        p.add_argument(
+            "--wait",
+            type=float,
+            default=0.0,
+            metavar="SECONDS",
+            help="wait this long at most for its connections to end; cuts nothing (default: 0)",
+        )
     options = p.parse_args(arguments)
     request: Dict[str, Any] = {"command": "drains"}
     if options.server is not None:
@@ -222,12 +244,18 @@ QUIET = 1.0
 def announcement(kind: str, arguments: List[str]) -> int:
     """Run withdraw or announce; exit status 2 if it was refused, 1 if packets still came after --wait."""
     text = {
-        "withdraw": "Tell the routers to use other directors for all addresses. What still comes is served.",
+        "withdraw": "Tell the routers to use other directors for all addresses. Packets that arrive are still served.",
         "announce": "Tell the routers to use this director again, for every address that it can serve.",
     }[kind]
-    p = asking(kind, f"{text} It lasts over restarts.")
+    p = asking(kind, f"{text} This persists across restarts.")
     if kind == "withdraw":
-        p.add_argument("--wait", type=float, default=0.0, metavar="SECONDS", help="until no packet comes, at most")
+        p.add_argument(
+            "--wait",
+            type=float,
+            default=0.0,
+            metavar="SECONDS",
+            help="wait this long at most until no more packets arrive (default: 0)",
+        )
     options = p.parse_args(arguments)
     answer = ask({"command": kind}, options.socket)
     if answer is None:

@@ -28,8 +28,8 @@ def main(arguments: List[str]) -> int:
         "their own.",
         epilog="exit status: 0 all fail as they should, 1 some stay green, 2 the file has errors, 3 it cannot be read",
     )
-    p.add_argument("file")
-    p.add_argument("--format", choices=("text", "json"), default="text")
+    p.add_argument("file", help="a keepalived.conf")
+    p.add_argument("--format", choices=("text", "json"), default="text", help="of the output (default: text)")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (the short host name)")
     options = p.parse_args(arguments)
     try:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 def main(arguments: List[str]) -> int:
     """Run `lvs-agent release`."""
     p = asking("release", "Take FILE's virtual addresses off this host, where no process of the agent serves them.")
-    p.add_argument("file")
+    p.add_argument("file", help="a keepalived.conf")
     options = p.parse_args(arguments)
     config = read(options.file)
     if config is None or config.document is None:

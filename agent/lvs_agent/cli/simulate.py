@@ -79,7 +79,7 @@ def _parser() -> argparse.ArgumentParser:
         "are drained, fail, are added or change their weight, for each scheduler of the kernel. Only FILE is read.",
         epilog="exit status: 0 done, 2 an error in the file or in an option, 3 the file cannot be read",
     )
-    p.add_argument("file")
+    p.add_argument("file", help="a keepalived.conf")
     p.add_argument(
         "--event", action="append", default=[], metavar="EVENT", help=f"{FORMS}; repeat it for several, in their order"
     )

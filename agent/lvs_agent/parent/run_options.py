@@ -48,23 +48,23 @@ OPTIONS = (
     Option("I", "dont-release-ipvs", "dont_release_ipvs", "", "keep the IPVS table when stopping"),
     Option("R", "dont-respawn", "dont_respawn", "", "stop when a child dies instead of starting it again"),
     Option("n", "dont-fork", "dont_fork", "", "stay in the foreground"),
-    Option("d", "dump-conf", "dump_conf", "", "log the configuration as it was understood"),
+    Option("d", "dump-conf", "dump_conf", "", "log the configuration as the agent reads it"),
     Option("p", "pid", "pid", "FILE", "pid file of the parent"),
     Option("r", "vrrp_pid", "vrrp_pid", "FILE", "pid file of the VRRP child"),
     Option("c", "checkers_pid", "checkers_pid", "FILE", "pid file of the checker child"),
-    Option("b", "bfd_pid", "bfd_pid", "FILE", "pid file of the BFD child, where it is one of its own"),
-    Option("u", "umask", "umask", "MASK", "umask of files it makes: 022, 18 or 0x12"),
+    Option("b", "bfd_pid", "bfd_pid", "FILE", "pid file of the BFD child, if BFD runs in its own process"),
+    Option("u", "umask", "umask", "MASK", "umask of the files it creates: 022, 18 or 0x12"),
     Option("i", "config-id", "config_id", "ID", "the id of @ID lines (the short host name)"),
     Option("s", "namespace", "namespace", "NAME", "run in this network namespace"),
-    Option("t", "config-test", "config_test", "[FILE]", "check the configuration and leave; findings go to FILE"),
-    Option("", "signum", "signum", "NAME", f"print the number of a signal and leave: {', '.join(SIGNALS)}"),
+    Option("t", "config-test", "config_test", "[FILE]", "check the configuration and exit; findings go to FILE"),
+    Option("", "signum", "signum", "NAME", f"print the number of a signal and exit: {', '.join(SIGNALS)}"),
     Option("x", "snmp", "snmp", "", "answer SNMP, all tables, whatever the file says"),
     Option("A", "snmp-agent-socket", "snmp_agent_socket", "SOCKET", "where snmpd listens for subagents"),
     Option("", "ignore-sigint", "ignore_sigint", "", "do not stop at SIGINT"),
-    Option("T", "genhash", "genhash", "", "the options behind it are those of lvs-agent genhash"),
+    Option("T", "genhash", "genhash", "", "the options after it are those of lvs-agent genhash"),
     Option("", "socket", "socket", "PATH", "control socket (/run/lvs-agent/control.sock)"),
-    Option("v", "version", "version", "", "print the version and leave"),
-    Option("h", "help", "help", "", "print this and leave"),
+    Option("v", "version", "version", "", "print the version and exit"),
+    Option("h", "help", "help", "", "print this and exit"),
     Option("", "flush-log-file", ""),  # every line is written at once
     Option("a", "address-monitoring", ""),
     Option("X", "release-vips", ""),
@@ -192,4 +192,4 @@ def usage() -> str:
             value = f"[={option.value[1:]}" if option.value[:1] == "[" else f"={option.value}" if option.value else ""
             lines.append(f"  {short}--{option.long + value:<26} {option.help}")
     ignored = " ".join(f"--{option.long}" for option in OPTIONS if not option.help)
-    return "\n".join([*lines, "", f"Taken and without a meaning here: {ignored}"])
+    return "\n".join([*lines, "", f"Accepted for compatibility with keepalived, and ignored: {ignored}"])

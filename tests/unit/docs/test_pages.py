@@ -48,7 +48,7 @@ def test_plays_and_modules_that_are_typed_are_there(line):
 
 @pytest.mark.parametrize("line", [line for line in TYPED if line.startswith("lvs-agent ")])
 def test_commands_of_the_agent_are_there(line):
-    assert line.split()[1].rstrip(",") in bridge.agent("cli.main").COMMANDS
+    assert line.split()[1].rstrip(",") in bridge.agent("cli.commands").COMMANDS
 
 
 def test_there_is_something_to_read():

@@ -1,0 +1,88 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`lvs-agent man` and `completion`: a man page and shell completion, made from the commands' own help."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import re
+from typing import Callable
+
+from .. import __version__
+from .commands import COMMANDS
+from .parser import parser
+
+_OPTIONS_OF_A_LINE = re.compile(r"^  (-\S.*?)(?:  |$)", re.MULTILINE)
+_OPTION = re.compile(r"(?:^|, )(--?\w[\w-]*)")
+_ACTIONS = re.compile(r"^  \{([\w,]+)\}", re.MULTILINE)
+_FILES = {
+    "/etc/keepalived/keepalived.conf": "the configuration, in keepalived's format",
+    "/run/lvs-agent/control.sock": "the socket through which commands reach the running agent",
+}
+
+
+def command_help(name: str) -> str:
+    """What `lvs-agent NAME --help` prints."""
+    with contextlib.redirect_stdout(io.StringIO()) as output, contextlib.suppress(SystemExit):
+        COMMANDS[name].load(name)(["--help"])
+    return output.getvalue()
+
+
+def command_words(name: str) -> list[str]:
+    """The options and actions of a command."""
+    text = command_help(name)
+    options = [option for line in _OPTIONS_OF_A_LINE.findall(text) for option in _OPTION.findall(line)]
+    return sorted({*options, *(action for choice in _ACTIONS.findall(text) for action in choice.split(","))})
+
+
+def man(arguments: list[str]) -> int:
+    """Print the man page in roff."""
+    parser("man", "Print the man page. To read it: lvs-agent man | man -l -").parse_args(arguments)
+    lines = [f'.TH LVS-AGENT 8 "" "lvs-agent {__version__}"', ".SH NAME"]
+    lines += [r"lvs-agent \- VRRP and health checks for Linux Virtual Server", ".SH SYNOPSIS"]
+    lines += [".B lvs-agent", ".I COMMAND", ".RI [ OPTION ...]", ".SH COMMANDS"]
+    for name, command in COMMANDS.items():
+        lines += [f".SS {name}", _escape_roff(command.text[0].upper() + command.text[1:])]
+        if name != "keepalived":  # it has the options of `run`
+            lines += [".PP", ".nf", _escape_roff(command_help(name).strip()), ".fi"]
+    lines.append(".SH FILES")
+    for path, purpose in _FILES.items():
+        lines += [".TP", _escape_roff(path), purpose]
+    print(*lines, ".SH SEE ALSO", ".BR keepalived.conf (5),", ".BR ipvsadm (8)", sep="\n")
+    return 0
+
+
+def _escape_roff(text: str) -> str:
+    return re.sub(r"^(?=[.'])", r"\\&", text.replace("\\", r"\e").replace("-", r"\-"), flags=re.MULTILINE)
+
+
+def _bash_completion() -> str:
+    cases = "".join(f'      {name}) words="{" ".join(command_words(name))}" ;;\n' for name in COMMANDS)
+    return f"""\
+_lvs_agent() {{
+  local words="{" ".join(COMMANDS)}"
+  if [ "$COMP_CWORD" -gt 1 ]; then
+    case ${{COMP_WORDS[1]}} in
+{cases}      *) words= ;;
+    esac
+    [ -n "${{COMP_WORDS[COMP_CWORD]}}" ] || words=
+  fi
+  COMPREPLY=($(compgen -W "$words" -- "${{COMP_WORDS[COMP_CWORD]}}"))
+}}
+complete -o default -F _lvs_agent lvs-agent"""
+
+
+def _zsh_completion() -> str:
+    return f"autoload -U +X bashcompinit && bashcompinit\n{_bash_completion()}"
+
+
+_SHELLS: dict[str, Callable[[], str]] = {"bash": _bash_completion, "zsh": _zsh_completion}
+
+
+def completion(arguments: list[str]) -> int:
+    """Print the script that completes commands and options in a shell."""
+    p = parser("completion", 'Print a script for shell completion. To use it: eval "$(lvs-agent completion bash)"')
+    p.add_argument("shell", choices=tuple(_SHELLS), help="the shell to complete in")
+    print(_SHELLS[p.parse_args(arguments).shell]())
+    return 0
