@@ -19,6 +19,7 @@ from ..plan.parent import VRRP_PARTS
 from ..text import octets
 from . import prepared_table
 from . import trial_plans as planning
+from .peer_key import check_key_file
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -109,7 +110,7 @@ def _load(path: str, config_id: Optional[str], cache: Optional[Cache], planner: 
         raise Unreadable(f"{path}: {error.strerror}") from error
     findings, document = list(reading.findings), reading.served
     if not _wrong(findings):
-        findings += unsupported(document, path)
+        findings += unsupported(document, path) + check_key_file(document, path, text)
         findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
     if not _wrong(findings):
         try:

@@ -69,18 +69,17 @@ def takeover_blockers(
     pings: it is not decided yet whether another director reaches more ping nodes.
     """
     found = []
-    serving = False
+    serving = any(is_alive(peer, now) and peer.said.master for peer in peers.values())
     for name, peer in peers.items():
         if not is_alive(peer, now):
             if now - since < LOOK:
                 found.append(f"a word of {name}")
         elif peer.said.master:
-            serving = True
             if peer.said.services != here.services:
                 found.append(f"the same virtual services as {name} has")
             elif not peer.given and not peer.refused and here.syncid >= 0:
                 found.append(f"the connections of {name}")
-        elif not here.master and not peer.said.returning:
+        elif not (serving or here.master or peer.said.returning):
             found.append(f"{name} to become MASTER, or this one")
     if serving and pings:
         found.append("the answers of the ping nodes")

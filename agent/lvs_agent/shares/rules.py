@@ -61,14 +61,14 @@ class Rules:
         own, arp = f"netdev {self.table}", f"arp {self.table}"
         hook = f'type filter hook ingress device "{self.interface}" priority 0'
         answers = f'oifname "{self.interface}" arp saddr ip {{ {", ".join(self.addresses)} }}'
-        chain = f"add rule {own} in"
+        chain = f"add rule {own} clients"
         return "\n".join(
             (
                 self.removal(),
                 f"add table {own}",
                 f"add set {own} cells {{ type mark; }}",
                 f"add set {own} served {{ type ipv4_addr; flags timeout; }}",
-                f"add chain {own} in {{ {hook}; policy accept; }}",
+                f"add chain {own} clients {{ {hook}; policy accept; }}",
                 f"{chain} ether daddr != {self.mac} accept",
                 f"{chain} meta pkttype set host",
                 f"{chain} ether type != ip accept",
@@ -78,8 +78,8 @@ class Rules:
                 f"{chain} meta mark @cells meta mark set 0 accept",
                 f"{chain} drop",
                 f"add table {arp}",
-                f"add chain {arp} out {{ type filter hook output priority 0; policy accept; }}",
-                f"add rule {arp} out {answers} arp saddr ether set {self.mac}",
+                f"add chain {arp} replies {{ type filter hook output priority 0; policy accept; }}",
+                f"add rule {arp} replies {answers} arp saddr ether set {self.mac}",
             )
         )
 

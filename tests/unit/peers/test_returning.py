@@ -52,6 +52,11 @@ def test_of_several_each_is_waited_for() -> None:
     assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "a word of d4")
 
 
+def test_an_idle_third_director_is_not_waited_for() -> None:
+    peers = {"d3": Peer(PeerState(services="s"), 1.0), "d2": Peer(SERVES, 1.0, given=True)}
+    assert takeover_blockers(HERE, peers, 0.0, 1.0) == ()
+
+
 def test_a_sync_daemon_that_does_not_run_yet() -> None:
     here = PeerState(settled=True, services="s", syncid=-1)
     assert takeover_blockers(here, {"d2": Peer(SERVES, 1.0)}, 0.0, 1.0, syncs=True) == ("the sync daemon of this host",)

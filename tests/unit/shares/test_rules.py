@@ -21,6 +21,12 @@ def test_only_our_own_tables_are_touched() -> None:
     assert all("lvs_agent_share_0a000064" in line for line in text.splitlines())
 
 
+def test_no_chain_has_a_name_that_older_nft_reserves() -> None:
+    """nft before 0.9.9 refuses `in` and `out`. Chains of those names go with their tables, which are deleted first."""
+    assert re.findall(r"add chain \w+ \w+ (\w+)", RULES.commands()) == ["clients", "replies"]
+    assert RULES.commands().startswith(RULES.removal())
+
+
 def test_new_rules_accept_nobody() -> None:
     assert "element" not in RULES.commands()
     assert RULES.accept(()) == "flush set netdev lvs_agent_share_0a000064 cells"
