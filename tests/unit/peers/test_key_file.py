@@ -14,7 +14,7 @@ FILE = """global_defs {{
     @lvs_agent peer_key file:{key}
 }}
 vrrp_instance A {{
-    interface lo
+    interface eth0
     virtual_router_id 51
     virtual_ipaddress {{
         192.0.2.80/32
