@@ -11,10 +11,8 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive, bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, inventory, render
-
-bridge.preload()
 
 
 class ActionModule(ActionBase):

@@ -11,10 +11,8 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, inventory, render
 
-bridge.preload()
 PATH = "/etc/keepalived/keepalived.conf"
 
 

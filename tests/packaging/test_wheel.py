@@ -49,7 +49,8 @@ virtual_server 192.0.2.1 80 {
 }
 """
 NOT_LINUX = """\
-import fcntl, os, select, signal, socket, time
+import ctypes, fcntl, os, select, signal, socket, sys, time
+sys.platform = "darwin"
 for module, prefixes in {
     socket: ("AF_NETLINK", "AF_PACKET", "NETLINK_", "PACKET_", "SO_BINDTO", "SO_MARK", "SO_PEERCRED", "SO_PRIORITY",
              "SO_PASSCRED", "SOCK_CLOEXEC", "SOCK_NONBLOCK", "TCP_QUICKACK", "TCP_USER", "TCP_CORK", "MSG_MORE",
@@ -112,6 +113,14 @@ def test_commands_work_on_a_laptop(environment, command, output, path):
     assert "Traceback" not in done.stderr
     assert done.returncode in ((0, 1) if command.startswith("convert") else (0,)), done.stderr
     assert output in done.stdout
+
+
+def test_a_command_that_needs_linux_says_so(environment):
+    words = [environment / "venv" / "bin" / "lvs-agent", "run", "--version"]
+    done = subprocess.run(
+        words, cwd=environment, env={"PYTHONPATH": "not_linux"}, capture_output=True, text=True, check=False
+    )
+    assert (done.returncode, done.stderr.partition(";")[0]) == (2, "lvs-agent: run needs Linux")
 
 
 def test_ansible_in_the_same_environment_finds_no_part_of_a_collection(environment):

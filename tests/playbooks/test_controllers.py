@@ -40,17 +40,14 @@ for name in json.loads(sys.argv[1]):
         failed[name] = f"{type(error).__name__}: {error}"
 print(json.dumps(failed))
 """
-BY_NAME = ["plan.vrrp", "plan.checks", "checker_process.preview", "ipvs.restore"]
-"""What the controller asks the agent's own code for (agent_check.agent)."""
 
 
 def test_all_that_a_controller_imports():
     names = [
-        f"ansible_collections.lvs.cluster.plugins.{folder}.{path.stem}"
+        f"ansible_collections.lvs.cluster.{'.'.join(path.relative_to(ROOT).with_suffix('').parts)}"
         for folder in ("action", "plugin_utils")
-        for path in sorted((ROOT / "plugins" / folder).glob("*.py"))
+        for path in sorted((ROOT / "plugins" / folder).rglob("*.py"))
     ]
-    names += [f"lvs_agent.{name}" for name in BY_NAME]
     path = os.pathsep.join([str(ROOT / "agent"), str(ROOT / ".ansible/collections")])
     done = subprocess.run(
         [sys.executable, "-W", "ignore", "-c", WITHOUT, json.dumps(names)],

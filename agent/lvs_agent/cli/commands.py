@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import sys
 from functools import partial
 from typing import Callable, Dict, List
 
@@ -135,3 +136,11 @@ COMMANDS: Dict[str, Command] = {
     "man": Command("cli.manual", "man", "", "print the man page."),
     "completion": Command("cli.manual", "completion", "SHELL", "print a script for completion in bash or zsh."),
 }
+
+PORTABLE = ("check", "explain", "fmt", "dump", "convert", "simulate", "man", "completion")
+"""The commands that only read files. All others need Linux."""
+
+
+def is_available(name: str) -> bool:
+    """Whether a command can run on this system."""
+    return name in PORTABLE or sys.platform == "linux"

@@ -9,7 +9,7 @@ import sys
 from typing import List, Optional
 
 from .. import __version__
-from .commands import COMMANDS
+from .commands import COMMANDS, PORTABLE, is_available
 from .output import escaped
 
 
@@ -52,6 +52,9 @@ def _dispatch(arguments: Optional[List[str]]) -> int:
         name, rest = "run", words
     else:
         print(f"lvs-agent: no command {words[0]!r}; there are: {', '.join(COMMANDS)}", file=sys.stderr)
+        return 2
+    if not is_available(name):
+        print(f"lvs-agent: {name} needs Linux; this system can run {', '.join(PORTABLE)}", file=sys.stderr)
         return 2
     with escaped():
         return COMMANDS[name].load(name)(rest)

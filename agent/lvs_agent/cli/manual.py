@@ -10,7 +10,7 @@ import re
 from typing import Callable
 
 from .. import __version__
-from .commands import COMMANDS
+from .commands import COMMANDS, is_available
 from .parser import parser
 
 _OPTIONS_OF_A_LINE = re.compile(r"^  (-\S.*?)(?:  |$)", re.MULTILINE)
@@ -24,6 +24,8 @@ _FILES = {
 
 def command_help(name: str) -> str:
     """What `lvs-agent NAME --help` prints."""
+    if not is_available(name):
+        return "Needs Linux."
     with contextlib.redirect_stdout(io.StringIO()) as output, contextlib.suppress(SystemExit):
         COMMANDS[name].load(name)(["--help"])
     return output.getvalue()

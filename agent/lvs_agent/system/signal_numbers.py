@@ -6,15 +6,13 @@ from __future__ import annotations
 
 import signal
 
-_SIGRTMIN, _SIGRTMAX = getattr(signal, "SIGRTMIN", 34), getattr(signal, "SIGRTMAX", 64)
-"""Other systems lack real-time signals, and only print the help of `run`."""
 SIGNALS = {
     "STOP": signal.SIGTERM,
     "RELOAD": signal.SIGHUP,
     "DATA": signal.SIGUSR1,
     "STATS": signal.SIGUSR2,
-    "STATS_CLEAR": _SIGRTMAX - 1,
-    "JSON": _SIGRTMIN + 2,
+    "STATS_CLEAR": signal.SIGRTMAX - 1,
+    "JSON": signal.SIGRTMIN + 2,
 }
 DUMPS = ("DATA", "STATS", "STATS_CLEAR", "JSON")
 """The signals that request a status file."""
