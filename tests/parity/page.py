@@ -23,7 +23,7 @@ PREFACE = """<!-- Copyright (c) 2026, lvs.cluster authors; SPDX-License-Identifi
 keepalived and `lvs-agent` ran the same file and met the same events, at the same time, on hosts of their own. This page
 compares what an operator can see: VRRP states in their order, addresses, routes, rules, the kernel's IPVS table, calls of
 notify scripts with their arguments, mails, exit status, and who is served. `make parity` generates it;
-[tests/parity](https://github.com/lvs-cluster/lvs.cluster/blob/main/tests/parity/README.md) explains how to add a row.
+`tests/parity/README.md` explains how to add a row.
 
 | in the tables | means |
 |---|---|

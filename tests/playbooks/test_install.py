@@ -19,18 +19,16 @@ GALAXY = "namespace: lvs\nname: cluster\nversion: 1.0.0\nreadme: README.md\nauth
 
 @pytest.mark.parametrize("page", ["README.md", "docs/quickstart.md"])
 def test_from_a_checkout(tmp_path, page):
-    (command,) = re.findall(
-        r"^ansible-galaxy collection install lvs\.cluster\b.*", (ROOT / page).read_text(), re.MULTILINE
-    )
-    checkout, source, home = (tmp_path / name for name in ("checkout", "source", "home"))
-    for folder in (checkout, source, home):
+    (command,) = re.findall(r"^ansible-galaxy collection install \./ .*", (ROOT / page).read_text(), re.MULTILINE)
+    checkout, home = tmp_path / "checkout", tmp_path / "home"
+    for folder in (checkout, home):
         folder.mkdir()
     shutil.copy(ROOT / "ansible.cfg", checkout)
-    (source / "galaxy.yml").write_text(GALAXY)
-    (source / "README.md").touch()
+    (checkout / "galaxy.yml").write_text(GALAXY)
+    (checkout / "README.md").touch()
     environment = {"HOME": str(home), "PATH": f"{Path(sys.executable).parent}:{os.defpath}", "LC_ALL": "C.UTF-8"}
     done = subprocess.run(
-        ["sh", "-c", command.replace("lvs.cluster", f"--offline {source}")],
+        ["sh", "-c", command],
         cwd=checkout, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr

@@ -110,8 +110,8 @@ class User:
     def install(self, path, source):
         """The page's command that installs the collection, from where this test has it."""
         (command,) = [line for line in commands(path) if line.startswith("ansible-galaxy collection install")]
-        assert " lvs.cluster " in command
-        self.type(command.replace(" lvs.cluster ", f" {source} "))
+        assert " ./ " in command
+        self.type(command.replace(" ./ ", f" {source} "))
 
 
 def installed(cluster, home, inventory):

@@ -11,10 +11,9 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[3]
-HERE = "https://github.com/lvs-cluster/lvs.cluster/blob/main/"
 GENERATED = "docs/collection/index"
 """Made by `make docs` from the modules and roles."""
-PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md"), *(ROOT / "roles").glob("*/README.md")])
+PAGES = sorted([*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *(ROOT / "roles").glob("*/README.md")])
 
 
 def headings(path):
@@ -27,11 +26,10 @@ def broken(path):
     """The links of a page to places in this repository that are not there."""
     text = re.sub(r"```.*?```", "", path.read_text(), flags=re.DOTALL)
     for link in re.findall(r"\]\(([^)\s]+)\)", text) + re.findall(r"^\[[^\]]+\]: (\S+)", text, re.MULTILINE):
-        if "://" in link and not link.startswith(HERE):
+        if "://" in link:
             continue
-        name, _hash, heading = link.removeprefix(HERE).partition("#")
-        folder = ROOT if link.startswith(HERE) else path.parent
-        target = Path(os.path.normpath(folder / name)) if name else path
+        name, _hash, heading = link.partition("#")
+        target = Path(os.path.normpath(path.parent / name)) if name else path
         if target == ROOT / GENERATED:
             continue
         if not target.exists() or (heading and heading not in headings(target)):
@@ -45,5 +43,5 @@ def test_links_lead_somewhere(path):
 
 def test_a_broken_link_is_found(tmp_path):
     page = tmp_path / "page.md"
-    page.write_text(f"# One place\n[a](#one-place) [b](#another) [c](gone.md) [d]({HERE}README.md) [e]({HERE}no.md)\n")
-    assert list(broken(page)) == ["#another", "gone.md", f"{HERE}no.md"]
+    page.write_text("# One place\n[a](#one-place) [b](#another) [c](gone.md) [d](page.md)\n\n[e]: no.md\n")
+    assert list(broken(page)) == ["#another", "gone.md", "no.md"]

@@ -1,0 +1,83 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands of the README's first screen, as they stand, in a fresh clone on a fresh Debian 12 file system.
+
+The packages come from this machine's mirrors. `make test` is left to `.ci/run`.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import time
+from pathlib import Path
+
+import pages
+import pytest
+
+README = pages.ROOT / "README.md"
+ENTER = """set -e; root=$1; mount --bind "$root" "$root"; cd "$root"
+mount -t proc proc proc; mount --rbind /dev dev; mount --rbind /sys sys
+mkdir -p old; pivot_root . old; umount -l /old; cd /srv/checkout; exec bash -ec "$2"
+"""
+MIRROR_SETTINGS = ("/etc/resolv.conf", "/etc/hosts", "/etc/ssl/certs/ca-certificates.crt")
+
+
+@pytest.fixture(scope="module")
+def root(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("debian") / "root"
+    sources = next(
+        path for path in ("/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list") if os.path.exists(path)
+    )
+    dump = ["apt-config", "dump", "--format", '%f "%v";%n', "Acquire::http", "Acquire::https"]
+    proxies = folder.with_name("apt.conf")
+    proxies.write_bytes(subprocess.run(dump, capture_output=True, check=True).stdout)
+    build = ["mmdebstrap", "--quiet", "--variant=minbase", "--include=ca-certificates", f"--aptopt={proxies}"]
+    subprocess.run(["unshare", "--mount", "--propagation", "private", *build, "bookworm", folder, sources], check=True)
+    for path in MIRROR_SETTINGS:
+        shutil.copy(path, folder / path[1:])
+    subprocess.run(["git", "clone", "-q", pages.ROOT, folder / "srv" / "checkout"], check=True)
+    run(folder, "apt-get -q update; apt-get -q -y install --no-install-recommends make")
+    yield folder
+    shutil.rmtree(folder)
+
+
+def run(root, commands):
+    """Run commands in the clone; what they print."""
+    environment = {name: value for name, value in os.environ.items() if name.lower().endswith(("_proxy", "pip_cert"))}
+    environment.update(HOME="/root", PATH="/usr/sbin:/usr/bin", LANG="C.UTF-8")
+    private = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--propagation", "private"]
+    done = subprocess.run(
+        [*private, "sh", "-c", ENTER, "sh", root, commands],
+        env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+    )  # fmt: skip
+    assert done.returncode == 0, done.stdout
+    return done.stdout
+
+
+def packages(root):
+    return set(re.findall(r"^Package: (\S+)", Path(root, "var/lib/dpkg/status").read_text(), re.MULTILINE))
+
+
+def services(root):
+    return sorted(root.glob("etc/systemd/system/*.wants/*"))
+
+
+def test_the_demo_from_nothing(root):
+    (command,) = [line for line in pages.commands(README) if line.startswith("make demo")]
+    before, enabled, begin = packages(root), services(root), time.monotonic()
+    output = run(root, command)
+    print(f"{output}\n{time.monotonic() - begin:.0f} s, {len(packages(root) - before)} packages")
+    assert before <= packages(root)
+    assert services(root) == enabled
+
+
+def test_the_install_gives_the_collection_and_the_agent(root):
+    (block,) = [block.text for block in pages.blocks(README) if "ansible-galaxy" in block.text]
+    run(root, "apt-get -q -y install --no-install-recommends python3-venv")
+    use = "cd /; lvs-agent explain unknown-keyword; ansible-playbook --syntax-check -i localhost, lvs.cluster.site"
+    output = run(root, block + use)
+    assert "Wrong:" in output
+    assert "playbook: " in output
