@@ -9,7 +9,8 @@ inventory:
   global_defs.router_id        the host's name
   global_defs.peer             with a peer_key: the addresses of the other directors
   vrrp_instances[].priority    200 for the first director, 10 less for each further one
-  vrrp_instances[].state       MASTER for the first director, BACKUP for the others (for all, with nopreempt)
+  vrrp_instances[].state       MASTER for the first director, BACKUP for the others (for all, with nopreempt or
+                               preempt_delay)
   vrrp_instances[].unicast_src_ip, where there are unicast peers: the host's address
   virtual_servers[].real_servers[].port, for hosts: that of the virtual server, or the one port of its group
 
@@ -21,14 +22,17 @@ The description can also have these entries, for which keepalived has no keyword
                                    `group` or `host` instead of `address`. The host variable lvs_real_server sets
                                    further keywords for that host.
   virtual_servers[].TCP_CHECK, ... (or checks) the checks of each of its real servers that has none of its own
+  {by_director: {d1: ..., d2: ...}}   in place of any value or list item (conf/mapping/directors.py)
   announce                         the routers to which all directors announce the virtual addresses (announce.py)
 """
 
 from __future__ import annotations
 
+import ipaddress
 import typing as t
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, mapping, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
@@ -36,7 +40,6 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory impo
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-HIGHEST, STEP = 200, 10
 OWN = "lvs_real_server"
 CHECKS = ("checks", *(check.keyword for check in model.CHECKS))
 Block = t.Dict[str, t.Any]
@@ -59,8 +62,11 @@ def derive(description: t.Any, host: str, inventory: Inventory, path: str) -> De
     """The configuration of the director `host`. path: the name of the description in findings."""
     if not isinstance(description, dict):
         return Derived(description, [], {})
+    selected, findings, moved = directors.select(description, host, path)
     deriving = _Deriving(host, inventory)
-    return Derived(deriving.whole(description, path), deriving.findings, deriving.places)
+    config = deriving.whole(selected, path) if isinstance(selected, dict) else selected
+    places = {**moved, **{new: place(old, moved) for new, old in deriving.places.items()}}
+    return Derived(config, [*findings, *(placed(finding, moved) for finding in deriving.findings)], places)
 
 
 def placed(finding: mapping.PathFinding, places: t.Mapping[str, str]) -> mapping.PathFinding:
@@ -89,6 +95,9 @@ class _Deriving:
     def whole(self, description: Block, path: str) -> Block:
         config = dict(description)
         self.groups = _groups(description)
+        for word in ("vrrp_instance", "vrrp_instances", "virtual_server", "virtual_servers"):
+            if config.get(word) and isinstance(config[word], dict):
+                config[word] = [config[word]]
         if isinstance(config.setdefault("global_defs", {}), dict):
             config["global_defs"] = {"router_id": self.host, **self._with_peers(config["global_defs"], path)}
         if "announce" in config:
@@ -139,6 +148,8 @@ class _Deriving:
         return made
 
     def _router(self, router: Block, path: str) -> Block | None:
+        if "directors" in router and router["directors"] is None:
+            self._empty(f"{path}.directors")
         order = self._order(router.pop("directors", None), f"{path}.directors")
         if self.host not in order:
             return None
@@ -146,12 +157,13 @@ class _Deriving:
             group = self.inventory.directors_group
             message = f"{self.host} is not in the group {group}: its state and priority follow from the order there"
             self._wrong("unknown-director", message, f"name the directors' group in {DIRECTORS_GROUP}", path)
-        at = order.index(self.host)
-        waits = at or router.get("nopreempt")
-        router.setdefault("state", "BACKUP" if waits else "MASTER")
-        router.setdefault("priority", max(1, HIGHEST - STEP * at))
-        if router.get("unicast_peer") == "directors":
-            family = 6 if any(":" in str(one) for one in _as_list(router.get("virtual_ipaddress"))) else 4
+        for word, value in directors.router_defaults(router, order.index(self.host)).items():
+            if word in router and router[word] is None:
+                self._empty(f"{path}.{word}")
+            if router.get(word) is None:
+                router[word] = value
+        if habits.as_list(router.get("unicast_peer")) == ["directors"]:
+            family = _router_family(router)
             others = [self._address(one, family, f"{path}.unicast_peer") for one in order if one != self.host]
             router["unicast_peer"] = [one for one in others if one]
             mine = self._address(self.host, family, f"{path}.unicast_peer")
@@ -162,7 +174,7 @@ class _Deriving:
     def _order(self, said: t.Any, path: str) -> list[str]:
         if said is None:
             return self.order
-        names = [str(one) for one in _as_list(said)]
+        names = [str(one) for one in habits.as_list(said)]
         for name in names:
             if name not in self.order:
                 known = ", ".join(self.order)
@@ -170,6 +182,7 @@ class _Deriving:
         return [name for name in names if name in self.order]
 
     def _service(self, service: Block, path: str) -> Block:
+        service = dict(habits.with_port_apart(service))
         checks = {word: service.pop(word) for word in CHECKS if word in service}
         for word in ("real_server", "real_servers"):
             if word in service:
@@ -177,7 +190,7 @@ class _Deriving:
         return service
 
     def _real_servers(self, service: Block, said: t.Any, path: str, checks: Block) -> t.Any:
-        alone = isinstance(said, (str, dict))
+        alone = isinstance(said, (str, dict)) and habits.truth(said) is not False
         if not alone and not isinstance(said, (list, tuple)):
             return said
         found: list[t.Any] = []
@@ -197,7 +210,7 @@ class _Deriving:
         Each comes with the places of the values that are set in the host's own variables.
         """
         if isinstance(item, str):
-            item = {"group": item}
+            item = self._named_item(service, item)
         if not isinstance(item, dict) or not ("group" in item or "host" in item):
             return [(item, {})]
         rest = {word: value for word, value in item.items() if word not in ("group", "host")}
@@ -221,6 +234,17 @@ class _Deriving:
                 made.append(({"address": address, **ports, **more}, places))
         return made
 
+    def _named_item(self, service: Block, text: str) -> Block:
+        """The item for a text: a group or host of the inventory, or else an address, each with or without a port."""
+        if self.inventory.hosts(text) is not None:
+            return {"group": text}
+        name, port = habits.split_endpoint(text)
+        ports = {"port": int(port)} if port else {}
+        if self.inventory.hosts(name) is not None or not _is_address(name):
+            return {"group": name, **ports}
+        port_of_service = service.get("port") or self.groups.get(str(service.get("group")), {}).get("port")
+        return {"address": name, **(ports or ({"port": port_of_service} if port_of_service else {}))}
+
     def _host_keywords(self, host: str) -> Block:
         """The keywords that a host sets for itself in its variable lvs_real_server."""
         own = plain(self.inventory.variables(host).get(OWN)) or {}
@@ -236,6 +260,10 @@ class _Deriving:
             help_text = f"set lvs_address (or ansible_host) of {host} in the inventory"
             self._wrong("no-address", f"the address of {host} is not known", help_text, path)
         return address
+
+    def _empty(self, path: str) -> None:
+        empty = habits.empty_value(None)
+        self.findings.append(mapping.PathFinding(empty.level, empty.code, empty.message, empty.help, path))
 
     def _wrong(self, code: str, message: str, help_text: str, path: str) -> None:
         self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
@@ -258,5 +286,17 @@ def _family(service: Block) -> int:
     return 6 if ":" in str(service.get("address") or "") or service.get("ip_family") == "inet6" else 4
 
 
-def _as_list(item: t.Any) -> list[t.Any]:
-    return list(item) if isinstance(item, (list, tuple)) else [] if item is None else [item]
+def _router_family(router: Block) -> int:
+    """The address family of a virtual router, from its first address. A label can have a colon too."""
+    for item in habits.as_list(router.get("virtual_ipaddress")):
+        address = str(item.get("address") if isinstance(item, dict) else item).strip().partition(" ")[0]
+        return 6 if ":" in address else 4
+    return 4
+
+
+def _is_address(text: str) -> bool:
+    try:
+        ipaddress.ip_address(text)
+    except ValueError:
+        return False
+    return True

@@ -29,7 +29,7 @@ USED = {code for file in SOURCES for code in _CODE.findall(file.read_text())} - 
 
 
 def test_every_code_is_explained_and_none_is_invented() -> None:
-    assert set(explain.codes()) - OF_YAML == USED
+    assert set(explain.codes()) - OF_YAML == USED - OF_YAML
 
 
 class Made(Machine):

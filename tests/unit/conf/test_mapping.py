@@ -29,7 +29,7 @@ CLUSTER: dict[str, Any] = {
             "virtual_ipaddress": ["10.0.0.1/24 dev eth0", {"address": "10.0.0.2", "prefixlen": 24}],
             "track_script": ["chk"],
             "track_interface": [{"name": "eth1", "weight": -5}],
-            "authentication": {"auth_type": "PASS", "auth_pass": 1111},
+            "authentication": {"auth_type": "PASS", "auth_pass": "1111"},
         }
     ],
     "virtual_servers": [
@@ -151,7 +151,7 @@ ROUTER = "vrrp_instances[0]"
         (server(lvs_method={"method": "TUN", "tunnel_type": "gue"}),
          "virtual_servers[0].lvs_method.tunnel_type", "tunnel-port"),
         (server(lvs_sched="rr", lb_algo="rr"), "virtual_servers[0].lb_algo", "duplicate-keyword"),
-        (server(ops="sometimes"), "virtual_servers[0].ops", "extra-words"),
+        (server(ops="sometimes"), "virtual_servers[0].ops", "not-a-truth-value"),
         ({"vrrp_instances": [{"name": "V"}]}, f"{ROUTER}.virtual_router_id", "missing-keyword"),
         ({"vrrp_instances": [{"virtual_router_id": 1}]}, f"{ROUTER}.name", "missing-keyword"),
         (router(virtual_router_id=0), f"{ROUTER}.virtual_router_id", "out-of-range"),
@@ -209,7 +209,7 @@ def test_all_mistakes_at_once() -> None:
         (real(MISC_CHECK={"misc_path": "/bin/x 'a b'"}), real(MISC_CHECK={"misc_path": ["/bin/x", "a b"]})),
         (server(**{"sh-port": True, "ops": "True"}), server(sh_port=True, ops=True)),
         (server(persistence_timeout=True), server(persistence_timeout=360)),
-        (server(protocol="tcp", ops=False, quorum=None), server(protocol="TCP")),
+        (server(protocol="tcp", ops=False), server(protocol="TCP")),
         ({"virtual_server": [{"fwmark": 1}]}, server()),
         (router(preempt_delay=2, track_script=["a weight -3"]),
          router(preempt_delay="2", track_script=[{"name": "a", "weight": -3}])),

@@ -35,6 +35,23 @@ directors, or it has another lvs_cluster_name.
 +     directors: [d1, d2]
 +     virtual_ipaddress: [192.0.2.80/24]
 
+@ read-as-number
+YAML reads a value without quotes as a number if it looks like one, and that can change it: 01234567 becomes 342391,
+1.10 becomes 1.1, and 1_000 becomes 1000. The description cannot tell what was written. In a password, a name or a
+file mode each character counts, so put the value in quotes.
+- vrrp_instances:
+-   - name: VI_1
+-     interface: eth0
+-     virtual_router_id: 51
+-     authentication: {auth_type: PASS, auth_pass: 01234567}
+-     virtual_ipaddress: [192.0.2.80/24]
++ vrrp_instances:
++   - name: VI_1
++     interface: eth0
++     virtual_router_id: 51
++     authentication: {auth_type: PASS, auth_pass: "01234567"}
++     virtual_ipaddress: [192.0.2.80/24]
+
 @ no-address
 The inventory has no address of the service's family for a real server or director: neither lvs_address nor
 ansible_host is one. Set lvs_address there, or write the server with its address.

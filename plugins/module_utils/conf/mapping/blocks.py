@@ -16,11 +16,15 @@ from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
 from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Keyword, head_names
 from ..kinds.items import MemberLines
+from ..kinds.scalars import HexBytes, OnOff, OptionalWord
 from ..model.spec import GONE, Entry, homes, spec
 from ..syntax.words import quoted
+from . import habits
 from .values import InvalidPart, key_of, shape_of, text_of, unknown_key, value_of
 
 _MEMBERS = MemberLines()
+_TEXT_PARTS = ("name", "value", "label", "dev")
+_MAY_BE_EMPTY = (OptionalWord, HexBytes)
 
 
 @dataclass(frozen=True)
@@ -81,6 +85,8 @@ class MappingReader:
     def block(self, kind: Block, item: Any, path: str) -> Any:
         """The dataclass of a block. None if the values of its first line are wrong."""
         block = kind.block
+        if "address" in kind.head and isinstance(item, str):
+            item = {"address": item}
         if block is None or not isinstance(item, dict):
             self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a mapping of keywords"), path)
             return None
@@ -96,7 +102,7 @@ class MappingReader:
                 self._keyword(keys.known[name], name, part, join(path, name), values, said)
             else:
                 self._unknown(name, keys, join(path, name))
-        head = self._head(kind, heads, path)
+        head = self._head(kind, habits.with_port_apart(heads), path)
         for keyword in spec(block).required:
             if keyword.attribute not in said:
                 self._bad(
@@ -119,6 +125,7 @@ class MappingReader:
         found: dict[str, Any] = {}
         if "members" in names:
             found["members"] = self._items(_MEMBERS, heads.pop("members", None) or (), join(path, "members"))
+        empty = [name for name, item in heads.items() if item is None]
         heads = {name: item for name, item in heads.items() if item is not None}
         order: tuple[str, ...] = ("group", "fwmark", "name", "address")
         first = next((name for name in order if name in heads), None)
@@ -130,6 +137,14 @@ class MappingReader:
                 InvalidValue("it is missing", f"one of {', '.join(wanted)}", code="missing-keyword"),
                 join(path, wanted[0]),
             )
+            return None
+        for name in empty:
+            self._bad(habits.empty_value(None), join(path, name))
+        if first in ("group", "name") and habits.is_number(heads[first]):
+            self._bad(habits.number_for_text(), join(path, first))
+        if first == "address" and habits.split_endpoint(str(heads[first]))[1] is not None:
+            bad = InvalidValue("the address has another port", "keep one of them", code="duplicate-keyword")
+            self._bad(bad, join(path, "port"))
             return None
         for extra in set(heads) & {"group", "fwmark", "address"} - {first}:
             bad = InvalidValue(f"there is {first} already", "one of address, fwmark, group", code="duplicate-keyword")
@@ -164,7 +179,9 @@ class MappingReader:
             values[attribute] = (*values.get(attribute, ()), *made)
             said[attribute] = name
             return
-        if item is None:
+        if item is None and not keyword.required:
+            self._bad(habits.empty_value(keyword.kind, guard=keyword.guard), path)
+        if item is None or (habits.switch(keyword.kind, item) is False and not isinstance(keyword.kind, OnOff)):
             return
         if attribute in said and not isinstance(keyword.kind, Checks):
             again = InvalidValue(f"there is {said[attribute]} already", "keep one of them", code="duplicate-keyword")
@@ -217,6 +234,7 @@ class MappingReader:
         return tuple(value for value in values if value is not None)
 
     def _one(self, kind: Any, item: Any, path: str) -> Any:
+        self._report_habits(kind, item, path)
         try:
             value = value_of(kind, item)
             if self.longest and value is not None:
@@ -231,6 +249,19 @@ class MappingReader:
         except InvalidValue as bad:
             self._bad(bad, path)
             return None
+
+    def _report_habits(self, kind: Any, item: Any, path: str) -> None:
+        """Warn of a value that is valid, but may not be the one that was written or meant."""
+        if isinstance(item, dict):
+            for key, part in item.items():
+                if part is None:
+                    self._bad(habits.empty_value(None), join(path, str(key)))
+                elif key in _TEXT_PARTS and habits.is_number(part):
+                    self._bad(habits.number_for_text(), join(path, str(key)))
+        elif habits.has_number_for_text(kind, item):
+            self._bad(habits.number_for_text(), path)
+        elif habits.is_blank(item) and habits.stands_alone(kind) and not isinstance(kind, _MAY_BE_EMPTY):
+            self._bad(habits.blank_switch(), path)
 
     def _fits(self, text: str) -> None:
         """Raises InvalidValue if the value would make its line too long."""
@@ -258,15 +289,18 @@ class MappingReader:
 
     def _check(self, entry: Entry, item: Any, path: str) -> list[Any]:
         """The checks of one kind: a single one, one without options, or a list."""
+        switch = habits.truth(item)
+        if switch is False:
+            return []
         if isinstance(item, list):
             made = [self.block(entry.kind, one or {}, f"{path}[{number}]") for number, one in enumerate(item)]
         else:
-            made = [self.block(entry.kind, {} if item is None else item, path)]
+            made = [self.block(entry.kind, {} if item is None or switch else item, path)]
         return [one for one in made if one is not None]
 
     def _list(self, item: Any, path: str) -> list[Any]:
-        if isinstance(item, (list, tuple)):
-            return list(item)
+        if item != {}:
+            return habits.as_list(item)
         self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a list"), path)
         return []
 

@@ -24,10 +24,9 @@ from ..kinds.fields import Declared
 from ..kinds.lines import AddressesLine, ScriptLine
 from ..suggest import nearest
 from ..syntax.words import split, split_command
+from . import habits
 
 _NONE = type(None)
-_TRUE = ("true", "on", "yes")
-_FALSE = ("false", "off", "no")
 # kinds whose value is always a single word, whatever characters it contains
 _SINGLE = (
     scalars.Address,
@@ -55,6 +54,13 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
     """The value of an item. None means that the keyword is not set. Raises InvalidValue, SuspectValue and
     InvalidPart."""
     made = getattr(kind, "made", None)
+    switch = habits.switch(kind, item)
+    if switch is not None:
+        if not switch:
+            return False if isinstance(kind, scalars.OnOff) else None
+        return kind.read([""] if kind.raw else [])
+    if isinstance(kind, scalars.Flag) and not habits.is_blank(item):
+        raise InvalidValue(f"{shape_of(item)} is neither true nor false", "true or false", code="not-a-truth-value")
     if isinstance(item, dict):
         if made is None:
             raise InvalidValue("a mapping does not belong here", _wanted(kind))
@@ -65,8 +71,6 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
         return _writable(kind, _script(kind, item))
     if isinstance(kind, ExpressionWord) and isinstance(item, str):  # the expression itself, not as a file has it
         return _writable(kind, str(item))
-    if isinstance(kind, scalars.Flag) and (item is False or (isinstance(item, str) and item.lower() in _FALSE)):
-        return None
     if isinstance(kind, (scalars.Choice, scalars.Int)) and item == kind.bare and not isinstance(item, bool):
         return kind.bare
     words = _words(kind, item)
@@ -117,21 +121,17 @@ def _wanted(kind: scalars.Kind) -> str:
 def _words(kind: scalars.Kind, item: Any) -> list[str]:
     """The words that the file would have after the keyword."""
     if isinstance(item, bool):
-        bare = getattr(kind, "bare", None)
-        alone = isinstance(kind, (scalars.Flag, scalars.OnOff)) or (bare is not None and bare is not False)
-        alone = alone or (item and getattr(kind, "made", None) is not None and not kind.listed)
-        if not alone:
-            raise InvalidValue("a truth value does not belong here", "put the word in quotes, if a word is meant")
-        return [] if item else ["false"]
+        wanted = "write a number" if isinstance(kind, (scalars.Int, scalars.Seconds)) else _wanted(kind)
+        quotes = "put the word in quotes, if a word is meant" if isinstance(kind, scalars.Word) else ""
+        raise InvalidValue("a truth value does not belong here", quotes or wanted)
     if isinstance(item, (list, tuple)):
         if not (kind.names or isinstance(kind, _SEVERAL)):
             raise InvalidValue("a list does not belong here", _wanted(kind))
         return [_range(one) if isinstance(kind, scalars.StatusCodes) else text_of(one) for one in item]
     text = text_of(item)
-    if isinstance(kind, (scalars.Flag, scalars.OnOff)):
-        text = text.lower()
-        if isinstance(kind, scalars.Flag) and text in _TRUE:
-            return []
+    if isinstance(kind, habits.WITH_PORT) and text.strip():
+        host, port = habits.split_endpoint(text)
+        text = f"{host} {port or ''}"
     if not isinstance(kind, scalars.Word):
         text = text.strip()
     if not text:
@@ -148,6 +148,8 @@ def text_of(item: Any) -> str:
         return scalars.plain_number(item) if "e" in shown and math.isfinite(item) else shown
     if isinstance(item, int) and not isinstance(item, bool):
         return str(item)
+    if isinstance(item, bool):
+        raise InvalidValue("a truth value does not belong here", "put the word in quotes, if a word is meant")
     raise InvalidValue(f"{shape_of(item)} does not belong here", "a string or a number")
 
 
@@ -167,8 +169,6 @@ def _script(kind: ScriptLine, item: Any) -> Any:
     """A script from a list of arguments, or from a string as in the file. Without an owner it needs no quotes."""
     if isinstance(item, (list, tuple)):
         return _checked_script(model.Script(tuple(text_of(one) for one in item)))
-    if item is True and kind.bare:
-        return model.Script(())
     text = text_of(item).strip()
     if kind.owner or text.startswith(('"', "'")):
         return kind.read([text])
@@ -200,6 +200,8 @@ def _of_parts(kind: scalars.Kind, made: type, item: dict[Any, Any]) -> Any:
         # address and prefix length can be one word, as in the file
         address, _slash, length = str(item["address"]).partition("/")
         item = {**item, "address": address, "prefixlen": length}
+    if made in (model.AddressPort, model.GroupMember):
+        item = habits.with_port_apart(item)
     value, sure = _made(made, item)
     try:
         again, odd = _again(kind, value)
@@ -307,7 +309,7 @@ def _number(part: str, decimal: bool) -> Any:
 
 
 def _truth(part: Any) -> bool:
-    text = str(part).lower()
-    if text not in _TRUE + _FALSE:
+    found = habits.truth(part)
+    if found is None:
         raise InvalidValue(f"{part!r} is neither true nor false", "true or false", code="not-a-truth-value")
-    return text in _TRUE
+    return found

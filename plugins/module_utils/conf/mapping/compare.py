@@ -1,0 +1,83 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Compares the meaning of two documents. With it a conversion proves that its result says what its input said."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..model import effective
+from . import to_mapping
+from .blocks import join
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator
+
+    from ..model import Document
+
+DERIVED = ("priority", "state", "router_id", "unicast_src_ip", "unicast_peer")
+"""The keywords that the roles can derive from the inventory."""
+
+
+class Difference(NamedTuple):
+    """One value that differs. before and after are None for a missing keyword. Secrets are masked."""
+
+    steps: tuple[str | int, ...]
+    before: Any
+    after: Any
+
+    @property
+    def path(self) -> str:
+        """The place in the description, such as vrrp_instances[0].priority."""
+        path = ""
+        for step in self.steps:
+            path = f"{path}[{step}]" if isinstance(step, int) else join(path, step)
+        return path
+
+    def render(self) -> str:
+        """The difference in one line."""
+        return f"{self.path}: {_shown(self.before)} becomes {_shown(self.after)}"
+
+
+def meaning(document: Document, *, mask: bool = False) -> dict[str, Any]:
+    """The document as a mapping, in which each virtual router has its effective state and priority."""
+    found = to_mapping(document, mask=mask)
+    found.setdefault("global_defs", {})
+    for router, instance in zip(found.get("vrrp_instances", ()), document.vrrp_instances):
+        router.update(state=effective.state(instance), priority=effective.priority(instance))
+    return found
+
+
+def differences(before: Document, after: Document, ignore: Collection[str] = ()) -> list[Difference]:
+    """All values that differ, except those of the keywords in `ignore`."""
+    paths = [steps for steps in _paths(meaning(before), meaning(after), ()) if not set(steps) & set(ignore)]
+    if not paths:
+        return []
+    old, new = meaning(before, mask=True), meaning(after, mask=True)
+    return [Difference(steps, _value_at(old, steps), _value_at(new, steps)) for steps in paths]
+
+
+def _paths(before: Any, after: Any, steps: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
+    if before == after:
+        return
+    if isinstance(before, dict) and isinstance(after, dict):
+        for key in {**before, **after}:
+            yield from _paths(before.get(key), after.get(key), (*steps, key))
+    elif isinstance(before, list) and isinstance(after, list) and len(before) == len(after):
+        for number, (one, other) in enumerate(zip(before, after)):
+            yield from _paths(one, other, (*steps, number))
+    else:
+        yield steps
+
+
+def _value_at(value: Any, steps: tuple[str | int, ...]) -> Any:
+    for step in steps:
+        value = value.get(step) if isinstance(value, dict) else value[step]
+    return value
+
+
+def _shown(value: Any) -> str:
+    return "nothing" if value is None else value if isinstance(value, str) else json.dumps(value)[:200]

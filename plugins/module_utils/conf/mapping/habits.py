@@ -1,0 +1,124 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The habits of people who write YAML, by the kind of a keyword's value: truth values, empty values, one value for a
+list, ADDRESS:PORT, and texts that YAML has read as numbers."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import Any, Optional
+
+from ..findings import ERROR, WARNING, InvalidValue
+from ..kinds import scalars
+from ..kinds.blocks import Block, Checks
+from ..kinds.items import MemberLines
+from ..kinds.lines import AddressPortLine, HostPortLine, ScriptLine
+from ..kinds.vrrp_lines import PeerKeyLine
+
+TRUE = ("true", "on", "yes")
+FALSE = ("false", "off", "no")
+WITH_PORT = (AddressPortLine, HostPortLine, MemberLines)
+"""The kinds whose words are an address and a port."""
+_TEXTS = (scalars.Word, scalars.Words, scalars.HexBytes, PeerKeyLine)
+_ENDPOINT = re.compile(r"(?:\[([0-9A-Fa-f:.]+)\]|([^\s:\[\]]+))(?::([0-9]+))?|(\S+)\s+([0-9]+)")
+
+
+def truth(item: object) -> Optional[bool]:
+    """The truth value of true, "yes", "Off" and the like. None for anything else."""
+    if isinstance(item, str):
+        word = item.strip().lower()
+        return True if word in TRUE else False if word in FALSE else None
+    return item if isinstance(item, bool) else None
+
+
+@cache
+def stands_alone(kind: scalars.Kind) -> bool:
+    """Whether the keyword is valid without a value, so that true switches it on."""
+    if isinstance(kind, (Block, Checks)) or kind.listed or kind.names:
+        return False
+    try:
+        kind.read([""] if kind.raw else [])
+    except InvalidValue:
+        return False
+    return True
+
+
+def switch(kind: scalars.Kind, item: object) -> Optional[bool]:
+    """Whether the item switches the keyword on or off. None if the item is a value of the keyword."""
+    if stands_alone(kind):
+        if not isinstance(kind, (scalars.Int, scalars.HexBytes)) and not isinstance(item, float) and item in _DIGITS:
+            return str(item) in ("1", "True")
+        return truth(item)
+    if isinstance(kind, ScriptLine):  # "false" is a command
+        return False if item is False else None
+    optional = isinstance(kind, (Block, Checks, *WITH_PORT)) or kind.listed or kind.names
+    return False if optional and truth(item) is False else None
+
+
+_DIGITS = (0, 1, "0", "1")
+
+
+def is_blank(item: object) -> bool:
+    """Whether the item is a text without any word, as a template gives for a variable without a value."""
+    return isinstance(item, str) and not item.strip()
+
+
+def empty_value(kind: Optional[scalars.Kind], *, guard: bool = False) -> InvalidValue:
+    """The finding for a key without a value. It is an error if the keyword protects something."""
+    wanted = "true or false" if kind is not None and stands_alone(kind) else "its value"
+    found = InvalidValue("it has no value, so it is left out", f"write {wanted}, or remove the key", code="empty-value")
+    found.level = ERROR if guard else WARNING
+    return found
+
+
+def blank_switch() -> InvalidValue:
+    """The warning for an empty text that switches a keyword on."""
+    found = InvalidValue("an empty text switches it on", "write true or false", code="empty-value")
+    found.level = WARNING
+    return found
+
+
+def is_number(item: object) -> bool:
+    """Whether YAML has read the item as a number."""
+    return isinstance(item, (int, float)) and not isinstance(item, bool)
+
+
+def has_number_for_text(kind: scalars.Kind, item: object) -> bool:
+    """Whether a number stands where each character counts."""
+    items = item if isinstance(item, (list, tuple)) else [item]
+    return isinstance(kind, _TEXTS) and switch(kind, item) is None and any(map(is_number, items))
+
+
+def number_for_text() -> InvalidValue:
+    """The warning for such a number. It does not show the number, which may be a password."""
+    message = "YAML has read this as a number and may have changed it: it reads 051 as 41, and 1.10 as 1.1"
+    found = InvalidValue(message, "put it in quotes", code="read-as-number")
+    found.level = WARNING
+    return found
+
+
+def split_endpoint(text: str) -> tuple[str, Optional[str]]:
+    """(host, port or None) of HOST, HOST:PORT, [IPV6]:PORT or HOST PORT. Any other text is returned as the host."""
+    found = _ENDPOINT.fullmatch(text.strip())
+    return (found[1] or found[2] or found[4], found[3] or found[5]) if found else (text, None)
+
+
+def with_port_apart(block: dict[str, Any]) -> dict[str, Any]:
+    """The block with the port of its `address` as `port`. It is unchanged if it has another port already."""
+    address = block.get("address")
+    if not isinstance(address, str):
+        return block
+    host, port = split_endpoint(address)
+    if port is None:
+        return block if host == address else {**block, "address": host}
+    if block.get("port") is not None and str(block["port"]) != port:
+        return block
+    return {**block, "address": host, "port": int(port)}
+
+
+def as_list(item: Any) -> list[Any]:
+    """The items of a list. One value stands for a list of it."""
+    return list(item) if isinstance(item, (list, tuple)) else [] if item is None else [item]
