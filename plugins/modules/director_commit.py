@@ -181,7 +181,7 @@ def shown(data: bytes) -> str:
 def wanted(module: AnsibleModule, present: DirectorState) -> bytes:
     """The new file: the one from the action plugin, or one that was confirmed earlier and is saved on this director."""
     source = module.params["_source"]
-    found = (configuration.content(source), "") if source else director_io.last_good(present.before, present.engine)
+    found = (configuration.consume(source), "") if source else director_io.last_good(present.before, present.engine)
     if found is None or found[0] is None or configuration.digest(found[0]) != module.params["_digest"]:
         module.fail_json(msg="the configuration to go back to was changed meanwhile; run it again")
     return found[0]

@@ -163,7 +163,7 @@ def write(module: AnsibleModule) -> None:
     result: Dict[str, Any] = {"changed": True, "_before": shown(before or b""), "_differ": differ}
     if module.check_mode or source is None:
         module.exit_json(**result)
-    data = file_io.content(source) or b""
+    data = file_io.consume(source)
     staged = file_io.stage(path, data)
     try:
         text = from_octets(data)

@@ -10,7 +10,7 @@ import socket
 import typing as t
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.bridge import agent
@@ -34,7 +34,7 @@ def document(text: str, file: str, config_id: str) -> model.Document | None:
 def expected(wanted: model.Document, engine: str) -> Expected:
     """The addresses, virtual routers and services that the director should have when `engine` runs `wanted`."""
     addresses: dict[str, None] = {}
-    routers: dict[str, None] = {}
+    routers: dict[RouterKey, None] = {}
     interfaces: dict[str, None] = {}
     slowest = 0.0
     for instance in wanted.vrrp_instances:
@@ -43,8 +43,7 @@ def expected(wanted: model.Document, engine: str) -> Expected:
         slowest = max(slowest, effective.advert_int(wanted, instance))
         if instance.interface:
             interfaces[instance.interface] = None
-            family = 6 if effective.family(instance) == socket.AF_INET6 else 4
-            routers[f"{instance.interface}/{family}/{instance.virtual_router_id}"] = None
+            routers[RouterKey(instance.interface, effective.family(instance), instance.virtual_router_id or 0)] = None
     # Addresses of services that no instance has. They are set up by other means, or were removed by mistake.
     served = (server.address for server in wanted.virtual_servers if server.address and server.address not in addresses)
     # Behind routers every director has all addresses, and cannot connect to real servers that have them too.
@@ -163,16 +162,17 @@ def kernel_diff(
     return [_with_connections(line, counts) for line in preview.changes(wanted, restore.read(saved), running)]
 
 
-GONE = re.compile(r"- -a -[tu] (\S+) -r (\S+) .*# ([1-9]\d*) active")
+REMOVED_SERVER = re.compile(r"- -a (-[tuf]|--sctp-service) (\S+)(?: -6)? -r (\S+) .*# ([1-9]\d*) active")
 
 
 def cut_connection_warnings(lines: t.Iterable[str]) -> list[str]:
     """Warnings about removed real servers that still have connections, from the lines of `kernel_diff`."""
-    found = filter(None, map(GONE.match, lines))
+    found = filter(None, map(REMOVED_SERVER.match, lines))
     return [
-        f"{server} leaves {service} with {count} active connections, which are cut: drain it before it leaves the"
+        f"{server} leaves {'firewall mark ' if option == '-f' else ''}{service} with {count} active connections, which"
+        " are cut: drain it before it leaves the"
         f" description (lvs.cluster.drain -e drain_server={server.rsplit(':', 1)[0].strip('[]')})"
-        for service, server, count in (match.groups() for match in found)
+        for option, service, server, count in (match.groups() for match in found)
     ]
 
 

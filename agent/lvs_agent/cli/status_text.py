@@ -45,7 +45,8 @@ def render(status: Mapping[str, Any], *, colour: bool) -> str:
     config = status["config"]
     lines = [
         screen.paint(f"lvs-agent {status['version']}", "head")
-        + f"  pid {status['pid']}  {config['file']}  {config['sha256'][:12]}",
+        + f"  pid {status['pid']}  {config['file']}  {config['sha256'][:12]}"
+        + (f"  revision {config['revision']}" if config.get("revision") else ""),
         *_troubles(screen, status),
     ]
     vrrp, checker = status.get("vrrp"), status.get("checker")

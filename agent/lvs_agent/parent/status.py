@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Set
 
 from .. import __file__ as package
 from .. import __version__
+from ..config.revision_io import read_revision
 from ..ipc.messages import AskStatusPart
 
 if TYPE_CHECKING:
@@ -48,7 +49,7 @@ def report(
         "version": __version__,
         "program": PROGRAM,
         "pid": os.getpid(),
-        "config": config,
+        "config": {**config, "revision": read_revision(config.get("sha256", ""))},
         "processes": processes,
         "watchers": watchers,
     }

@@ -21,6 +21,17 @@ FOREVER = float("inf")
 """The patience for complaints that only count at the end of the watch."""
 
 
+class RouterKey(NamedTuple):
+    """Identifies a virtual router on a segment. family: 4 or 6."""
+
+    interface: str
+    family: int
+    vrid: int
+
+    def __str__(self) -> str:
+        return f"{self.interface}/{self.family}/{self.vrid}"
+
+
 @dataclass(frozen=True)
 class View:
     """The state of a director and its network segment at one time.
@@ -28,7 +39,7 @@ class View:
     engine: the running engine, or ''. deaths: how often it or one of its child processes has died. ill: the problems
     that the engine reports. instances: the VRRP state by name, if the engine reports it; FAULT includes the reasons.
     holders: the MAC addresses that answer for a virtual address, and SELF for this host, by `address interface`.
-    adverts: the source addresses that send adverts for a virtual router, by `interface/family/VRID`. up: the real
+    adverts: the source addresses that send adverts for a virtual router. up: the real
     servers that accept connections, by virtual service. local: the services for which this host is a real server.
     reached: whether `address port` answers.
     """
@@ -38,7 +49,7 @@ class View:
     ill: Tuple[str, ...] = ()
     instances: Mapping[str, str] = field(default_factory=dict)
     holders: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
-    adverts: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
+    adverts: Mapping[RouterKey, FrozenSet[str]] = field(default_factory=dict)
     up: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
     local: FrozenSet[str] = NOBODY
     reached: Mapping[str, bool] = field(default_factory=dict)
@@ -54,7 +65,7 @@ class Expected:
 
     engine: str = ""
     addresses: Tuple[str, ...] = ()
-    routers: Tuple[str, ...] = ()
+    routers: Tuple[RouterKey, ...] = ()
     interfaces: Tuple[str, ...] = ()
     servers: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
     probes: Tuple[str, ...] = ()
@@ -66,12 +77,14 @@ class Expected:
         """The value from a JSON document."""
         servers = {name: frozenset(each) for name, each in data.get("servers", {}).items()}
         lists = {name: tuple(data.get(name, ())) for name in _LISTS}
+        lists["routers"] = tuple(RouterKey(*router) for router in lists["routers"])
         return cls(str(data.get("engine", "")), servers=servers, advert_int=data.get("advert_int", 1.0), **lists)
 
     def as_json(self) -> Dict[str, Any]:
         """The JSON document that `of` reads."""
         servers = {name: sorted(each) for name, each in self.servers.items()}
         lists = {name: list(getattr(self, name)) for name in _LISTS}
+        lists["routers"] = [list(router) for router in self.routers]
         return {"engine": self.engine, "servers": servers, "advert_int": self.advert_int, **lists}
 
 
@@ -103,7 +116,8 @@ def _engine(started: View, after: View, expected: Expected) -> Iterator[Complain
 
 
 def _routers(before: View, after: View, expected: Expected) -> Iterator[Complaint]:
-    for name, state in after.instances.items():
+    # A director without an engine served nothing, so a FAULT of its first start is no regression.
+    for name, state in after.instances.items() if before.engine else ():
         if state.startswith(FAULT) and not before.instances.get(name, "").startswith(FAULT):
             why = state[len(FAULT) :]
             yield Complaint(f"fault {name}", f"vrrp_instance {name} is in FAULT state{why}", 1.5)

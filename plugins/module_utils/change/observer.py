@@ -25,7 +25,7 @@ from ..host import ipvs_table
 from ..host.real_server import LINKS
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
-from .judge import NOBODY, SELF, Expected, View
+from .judge import NOBODY, SELF, Expected, RouterKey, View
 
 IP_VS = "/proc/net/ip_vs"
 ASK = 0.4
@@ -60,7 +60,7 @@ class Observer:
     def __init__(self, expected: Expected, interfaces: Sequence[str]) -> None:
         self.expected = expected
         self._seen: Dict[Tuple[str, str, str], float] = {}
-        self._heard: Dict[Tuple[str, str], float] = {}
+        self._heard: Dict[Tuple[RouterKey, str], float] = {}
         self._loop = Loop(lambda _late: None)
         self._listeners: List[SegmentListener] = []
         for name in dict.fromkeys(interfaces):
@@ -75,7 +75,7 @@ class Observer:
                 self._seen[seen["ip"], interface, seen["mac"]] = when
             elif kind == "adv" and seen["prio"]:
                 family = 6 if ":" in seen["src"] else 4
-                self._heard[f"{interface}/{family}/{seen['vrid']}", seen["src"]] = when
+                self._heard[RouterKey(interface, family, seen["vrid"]), seen["src"]] = when
 
         return log
 
@@ -113,7 +113,7 @@ class Observer:
         found = self._seen.items()
         return frozenset(mac for (ip, name, mac), when in found if (ip, name) == (address, interface) and when >= since)
 
-    def _masters(self, router: str, now: float, window: float) -> FrozenSet[str]:
+    def _masters(self, router: RouterKey, now: float, window: float) -> FrozenSet[str]:
         """The senders of adverts for a virtual router in about the last two intervals, or else in the last `window`
         seconds."""
         last = {source: when for (name, source), when in self._heard.items() if name == router}

@@ -26,6 +26,14 @@ def content(path: str) -> Optional[bytes]:
         return None
 
 
+def consume(path: str) -> bytes:
+    """The content of a file that an action plugin has sent. The file is deleted at once, because it can contain
+    passwords and Ansible leaves its temporary directory behind when a play is interrupted."""
+    with open(path, "rb") as file:
+        os.unlink(path)
+        return file.read()
+
+
 def digest(data: bytes) -> str:
     """The digest of a file's content. The controller compares it with that of its text, without copying the file."""
     return hashlib.sha256(data).hexdigest()

@@ -7,9 +7,16 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import FOREVER, SELF, Expected, View, complaints
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import (
+    FOREVER,
+    SELF,
+    Expected,
+    RouterKey,
+    View,
+    complaints,
+)
 
-WEB, VIP, ROUTER = "TCP 192.0.2.80:80", "192.0.2.80", "eth0/4/51"
+WEB, VIP, ROUTER = "TCP 192.0.2.80:80", "192.0.2.80", RouterKey("eth0", 4, 51)
 ETH0, ETH1 = "192.0.2.80 eth0", "192.0.2.80 eth1"
 PEER, MAC = "192.0.2.2", "02:00:00:00:00:02"
 
@@ -43,6 +50,7 @@ AILING = replace(
         (HEALTHY, replace(HEALTHY, deaths=1), "the engine agent died and was started again", 0),
         (HEALTHY, replace(HEALTHY, ill=("it is silent",)), "it is silent", 2),
         (HEALTHY, replace(HEALTHY, instances={"V": "BACKUP"}), None, 0),
+        (View(), replace(HEALTHY, instances={"V": "FAULT on eth0 (script)"}), None, 0),  # a first install
         (HEALTHY, replace(HEALTHY, instances={"V": "FAULT"}), "vrrp_instance V is in FAULT state", 1.5),
         (
             HEALTHY,

@@ -60,11 +60,37 @@ def test_what_the_file_answers_for():
     expected = guard.expected(document(), "agent")
     assert expected.engine == "agent"
     assert expected.addresses == ("192.0.2.80",)
-    assert expected.routers == ("eth0/4/51",)
+    assert expected.routers == (judge.RouterKey("eth0", 4, 51),)
     assert expected.servers == {"TCP 192.0.2.80:80": {"192.0.2.11:80"}}, "weight 0 and sorry servers take nothing"
     assert expected.probes == ("192.0.2.80 80",)
     assert expected.direct == expected.probes
     assert expected.advert_int == 2
+
+
+def test_an_ipv6_router_is_expected_under_its_family():
+    text = "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n2001:db8::80/64\n}\n}\n"
+    expected = guard.expected(document(text), "agent")
+    assert judge.Expected.of(expected.as_json()).routers == (judge.RouterKey("eth0", 6, 51),)
+
+
+@pytest.mark.parametrize(
+    ("head", "option", "counted", "server", "service"),
+    [
+        ("fwmark 5 {", "-f 5", "FWM 5", "192.0.2.11", "firewall mark 5"),
+        ("fwmark 5 {\nip_family inet6", "-f 5 -6", "FWM 5", "[2001:db8::11]", "firewall mark 5"),
+        ("192.0.2.80 80 {\nprotocol SCTP", "--sctp-service 192.0.2.80:80", "SCTP 192.0.2.80:80", "192.0.2.11", "192.0.2.80:80"),
+        ("192.0.2.80 80 {\nprotocol UDP", "-u 192.0.2.80:80", "UDP 192.0.2.80:80", "192.0.2.11", "192.0.2.80:80"),
+    ],
+)  # fmt: skip
+def test_cut_connections_are_reported_for_every_kind_of_service(head, option, counted, server, service):
+    address = server.strip("[]")
+    text = f"virtual_server {head}\nlvs_sched rr\nlvs_method NAT\nreal_server {address} 80 {{\n}}\n}}\n"
+    saved = f"-A {option} -s rr\n-a {option} -r {server}:80 -m -w 1\n"
+    wanted = document(text.replace(address, address[:-1] + "2"))
+    lines = guard.kernel_diff(document(text), wanted, saved, {f"{counted} -> {server}:80": (7, 0)})
+    (warning,) = guard.cut_connection_warnings(lines)
+    assert warning.startswith(f"{server}:80 leaves {service} with 7 active connections")
+    assert warning.endswith(f"drain_server={address})")
 
 
 def test_behind_routers_every_director_has_the_address():

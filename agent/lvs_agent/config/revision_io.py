@@ -1,0 +1,17 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the id of the cluster's revision, which the role `director` writes as one line: `ID SHA256`."""
+
+from __future__ import annotations
+
+PATH = "/var/lib/lvs-cluster/revision"
+
+
+def read_revision(sha256: str, path: str = PATH) -> str:
+    """The id of the revision that contains the configuration file with this digest. '' if it is unknown."""
+    try:
+        with open(path, encoding="ascii") as file:
+            revision, digest = file.read(200).split()
+    except (OSError, ValueError):
+        return ""
+    return revision if digest == sha256 and revision.isalnum() else ""
