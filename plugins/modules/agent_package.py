@@ -74,7 +74,7 @@ upgraded:
 import sys
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, commands, install_io, layout, systemd_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import has_systemd, write_file
 
 
@@ -91,6 +91,8 @@ def install(module: AnsibleModule) -> None:
     systemd = module.params["service_manager"] == "systemd"
     files = install_io.small_files(sys.executable, module.params["config_file"], systemd=systemd)
     diffs = install_io.differing(files)
+    for warning in install_io.alias_warnings() if systemd else ():
+        module.warn(warning)
     results = {"version": digest, "previous": previous or "", "upgraded": previous not in (None, digest)}
     if previous != digest:
         diffs.insert(0, {"before": f"lvs-agent {previous}\n" if previous else "", "after": f"lvs-agent {digest}\n"})
@@ -104,7 +106,7 @@ def install(module: AnsibleModule) -> None:
         install_io.prune(digest, previous)
     for path, text in files.items():
         write_file(path, text, 0o755 if path in layout.PROGRAMS else 0o644)
-    if any(diff.get("after_header") == layout.UNIT for diff in diffs):
+    if any(diff.get("after_header") in (layout.UNIT, layout.PROGRAM_DROP_IN) for diff in diffs):
         reload_units(module)
     module.exit_json(changed=True, diff=diffs, **results)
 
@@ -113,6 +115,8 @@ def remove(module: AnsibleModule) -> None:
     """Remove all versions and files of the agent."""
     there = install_io.present()
     if there and not module.check_mode:
+        if os.path.islink(alias.LINK) and has_systemd():
+            systemd_io.carry_out(module.run_command, [commands.REMOVE_ALIAS])
         install_io.remove()
         reload_units(module)
     module.exit_json(changed=bool(there), diff={"before": "".join(f"{path}\n" for path in there), "after": ""})
@@ -139,7 +143,7 @@ def main() -> None:
         if module.params["state"] == "present":
             install(module)
         remove(module)
-    except (install_io.PackageError, OSError) as error:
+    except (install_io.PackageError, systemd_io.ServiceError, OSError) as error:
         module.fail_json(msg=str(error))
 
 

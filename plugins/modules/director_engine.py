@@ -10,6 +10,8 @@ short_description: Run either lvs-agent or keepalived on a director
 version_added: 0.1.0
 description:
   - Enables and starts the unit of one program; stops and disables that of the other one.
+  - While the agent is the engine, C(keepalived.service) is an alias of C(lvs-agent.service), so that commands,
+    dependencies and drop-ins for keepalived apply to the agent. The result lists these steps as C(alias) and C(unalias).
   - A running program reads a new configuration by a reload. It is restarted only with O(restart), which interrupts
     the virtual addresses for a moment.
   - The agent is also reloaded if it runs another configuration than its file has, for example after a play that was
@@ -95,7 +97,7 @@ def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[
     engine = options["engine"]
     if module.check_mode and not units[engine].exists:
         # In a normal run, an earlier task would have installed it.
-        units = {**units, engine: commands.Unit("loaded", "inactive", "disabled")}
+        units = {**units, engine: units[engine]._replace(load="loaded", active="inactive", enabled="disabled")}
     answer = systemd_io.ask_agent("status") if engine == "agent" and units[engine].runs else None
     reload, restart = (
         options["reload"] or systemd_io.is_stale(answer),

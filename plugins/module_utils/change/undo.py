@@ -18,7 +18,7 @@ from typing import List, Optional
 
 from ..director_files import file_io as configuration
 from ..engine import layout
-from ..engine.commands import ENGINES
+from ..engine.commands import ENGINES, switch_back_script
 from .observer import run
 
 FOLDER = "/var/lib/lvs-cluster/unconfirmed"
@@ -65,8 +65,7 @@ def script(path: str, old: bool, engine: str, engine_was: Optional[str], program
         switch = f"ln -sfn {digest} {layout.TOP}/.current; mv -T {layout.TOP}/.current {layout.CURRENT}"
         lines.append(f"{other} || {{ {switch}; order=restart; }}")
     if engine != engine_was:
-        lines.append(f"systemctl disable --now {ENGINES[engine]} || :")
-        lines += [f"systemctl enable {ENGINES[engine_was]} || :"] if engine_was else []
+        lines += switch_back_script(engine, engine_was)
     if engine_was:
         lines.append(f"systemctl reset-failed {ENGINES[engine_was]} 2>/dev/null || :")
         lines.append(f"systemctl --no-block $order {ENGINES[engine_was]} || :")

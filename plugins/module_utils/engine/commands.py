@@ -7,15 +7,22 @@ from __future__ import annotations
 
 from typing import Dict, Iterator, Mapping, NamedTuple, Optional, Tuple
 
+from . import alias
+
 ENGINES: Dict[str, str] = {"agent": "lvs-agent.service", "keepalived": "keepalived.service"}
 
 
 class Unit(NamedTuple):
-    """The state of a unit in `systemctl show`: LoadState, ActiveState and UnitFileState."""
+    """The state of a unit in `systemctl show`: LoadState, ActiveState and UnitFileState.
+
+    has_alias, lacks_alias: for the agent, whether any part of its second name (alias.py) is there, or is missing.
+    """
 
     load: str
     active: str
     enabled: str
+    has_alias: bool = False
+    lacks_alias: bool = False
 
     @property
     def exists(self) -> bool:
@@ -31,6 +38,9 @@ class Unit(NamedTuple):
 
 
 Command = Tuple[str, ...]
+"""The arguments for systemctl, or one of the two commands below, which alias.py implements."""
+ADD_ALIAS: Command = ("alias", alias.NAME)
+REMOVE_ALIAS: Command = ("unalias", alias.NAME)
 
 
 class UnitError(Exception):
@@ -50,11 +60,15 @@ def _plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: boo
     for name, unit in units.items():
         if name != engine and unit.exists and not unit.rests:
             yield ("disable", "--now", ENGINES[name])
+        if name != engine and unit.has_alias:
+            yield REMOVE_ALIAS
     if engine is None:
         return
     unit = units[engine]
     if not unit.exists:
         raise UnitError(f"{ENGINES[engine]} is {unit.load}: it cannot be started")
+    if unit.lacks_alias:
+        yield ADD_ALIAS
     if unit.enabled not in ("enabled", "static"):
         yield ("enable", ENGINES[engine])
     if not unit.runs:
@@ -63,6 +77,18 @@ def _plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: boo
         yield ("restart", ENGINES[engine])
     elif reload:
         yield ("reload", ENGINES[engine])
+
+
+def switch_back_script(engine: str, previous: str | None) -> list[str]:
+    """The shell lines that stop and disable `engine` and enable `previous`, wherever the switch was interrupted."""
+    stop = f"systemctl disable --now {ENGINES[engine]} || :"
+    if engine == "agent":
+        lines = [stop, *alias.remove_script()]
+    else:  # while the alias is there, keepalived's name would stop the agent
+        lines = [f"[ -L {alias.LINK} ] || {stop}"]
+    if previous == "agent":
+        lines += [f"if ! systemctl is-active --quiet {ENGINES[previous]}; then", *alias.add_script(), "fi"]
+    return [*lines, *([f"systemctl enable {ENGINES[previous]} || :"] if previous else [])]
 
 
 def restored(unit: Unit, enabled: bool, ran: bool) -> Tuple[Command, ...]:

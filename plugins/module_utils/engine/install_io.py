@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import glob
 import hashlib
 import os
 import shutil
@@ -14,7 +16,7 @@ import tempfile
 import zipfile
 from typing import Dict, List, NamedTuple, Optional
 
-from . import layout
+from . import alias, layout
 
 
 class PackageError(Exception):
@@ -81,7 +83,31 @@ def small_files(python: str, config_file: str, *, systemd: bool) -> Dict[str, st
         files[layout.BUS_POLICY] = layout.bus_policy()
     if systemd:
         files[layout.UNIT] = layout.unit(config_file)
+        overridden = any(alias.program_settings(text) for text in _read_drop_ins(alias.DROP_IN_FOLDER).values())
+        if overridden or os.path.exists(layout.PROGRAM_DROP_IN):
+            files[layout.PROGRAM_DROP_IN] = layout.program_drop_in(config_file)
     return files
+
+
+def _read_drop_ins(folder: str) -> dict[str, str]:
+    return {os.path.basename(path): content(path) or "" for path in glob.glob(f"{folder}/*.conf")}
+
+
+def alias_warnings() -> list[str]:
+    """What on this host keeps keepalived.service from being the agent in every respect."""
+    warnings = alias.drop_in_warnings(_read_drop_ins(alias.DROP_IN_FOLDER), list(_read_drop_ins(f"{layout.UNIT}.d")))
+    if os.path.realpath(alias.LOCAL_UNIT) == os.devnull:
+        warnings.append(
+            f"{alias.NAME} is masked, so a script that stops keepalived does not stop lvs-agent. To change that, run"
+            " `systemctl unmask keepalived` while the agent is stopped."
+        )
+    policy = content(alias.POLICY) or ""
+    if os.access(alias.POLICY, os.X_OK) and "keepalived" not in policy and "\nexit 101" not in policy:
+        warnings.append(
+            f"{alias.POLICY} belongs to this host and stays as it is. Make it exit with 101 for keepalived, or an"
+            " upgrade of that package restarts lvs-agent and its removal stops it."
+        )
+    return warnings
 
 
 def _is_foreign(path: str) -> bool:
@@ -169,6 +195,8 @@ def remove() -> None:
         shutil.rmtree(folder, ignore_errors=True)
     for path in _existing_files():
         os.unlink(path)
+    with contextlib.suppress(OSError):  # it stays if it has the administrator's drop-ins
+        os.rmdir(os.path.dirname(layout.PROGRAM_DROP_IN))
 
 
 def present() -> List[str]:
@@ -178,6 +206,6 @@ def present() -> List[str]:
 
 def _existing_files() -> List[str]:
     """The existing small files that belong to this collection."""
-    places = (layout.LAUNCHER, layout.UNIT, layout.COMMAND, layout.BUS_POLICY)
+    places = (layout.LAUNCHER, layout.UNIT, layout.COMMAND, layout.BUS_POLICY, layout.PROGRAM_DROP_IN)
     ours = (layout.LAUNCHER, layout.UNIT)
     return [path for path in places if os.path.lexists(path) and (path in ours or not _is_foreign(path))]

@@ -52,6 +52,8 @@ BUS_POLICY = "/etc/dbus-1/system.d/lvs-agent.conf"
 PROGRAMS = (LAUNCHER, COMMAND)
 SERVICE = "lvs-agent.service"
 UNIT = f"/etc/systemd/system/{SERVICE}"
+PROGRAM_DROP_IN = f"{UNIT}.d/zzz-lvs-cluster.conf"
+"""It is applied after keepalived's drop-ins, and exists only if one of them would replace the program."""
 STATE = "/var/lib/lvs-agent"
 """The state that the agent keeps across reboots, such as drained real servers."""
 SYSTEM_PYTHON = "/usr/bin/python3"
@@ -129,7 +131,8 @@ Description=LVS director (lvs-agent)
 Documentation=https://github.com/lvs-cluster/lvs.cluster
 Wants=network-online.target
 After=network-online.target systemd-modules-load.service systemd-sysctl.service
-# One engine at a time drives the virtual addresses and the IPVS table.
+# One engine at a time drives the virtual addresses and the IPVS table. While keepalived.service is an alias of this
+# unit, systemd drops the conflict, but versions before 243 find the alias and its drop-ins only through this line.
 Conflicts=keepalived.service
 
 [Service]
@@ -154,6 +157,20 @@ RuntimeDirectoryPreserve=yes
 [Install]
 WantedBy=multi-user.target
 """
+
+
+def program_drop_in(config_file: str) -> str:
+    """The drop-in that restores how the agent is started, reloaded and stopped."""
+    settings = ("Type=", "ExecStart=", "ExecReload=", "KillMode=")
+    lines = "".join(f"{line}\n" for line in unit(config_file).splitlines() if line.startswith(settings))
+    return f"""\
+# Written by the Ansible collection lvs.cluster: a drop-in of keepalived.service would otherwise replace the program.
+[Service]
+PIDFile=
+ExecStart=
+ExecStop=
+ExecReload=
+{lines}"""
 
 
 def argument(word: str) -> str:

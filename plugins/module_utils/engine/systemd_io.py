@@ -12,8 +12,8 @@ import socket
 import time
 from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
 
-from . import layout
-from .commands import ENGINES, Command, Unit
+from . import alias, layout
+from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
 Run = Callable[[List[str]], Tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
@@ -30,7 +30,10 @@ class ServiceError(Exception):
 
 
 def read_units(run: Run) -> Dict[str, Unit]:
-    """The units of all engines. Raises ServiceError."""
+    """The units of all engines. Raises ServiceError.
+
+    While keepalived's name is an alias of the agent, its unit is given as it will be without the alias.
+    """
     if not os.path.isdir("/run/systemd/system"):
         raise ServiceError("systemd does not run this host: set service_manager (director_service_manager) to none")
     asked = ["systemctl", "show", f"--property={','.join(_PROPERTIES)}", *ENGINES.values()]
@@ -42,9 +45,17 @@ def read_units(run: Run) -> Dict[str, Unit]:
         of = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
         if of.get("Id") in names:
             units[names[of["Id"]]] = Unit(of["LoadState"], of["ActiveState"], of.get("UnitFileState", ""))
+    merged = text.splitlines().count(f"Id={ENGINES['agent']}") == len(ENGINES)
+    if merged:
+        installed = any(os.access(path, os.X_OK if "init.d" in path else os.F_OK) for path in alias.ORIGINAL_UNITS)
+        units["keepalived"] = Unit("loaded", "inactive", "disabled") if installed else Unit("not-found", "inactive", "")
     missing = set(ENGINES) - set(units)
     if missing:
         raise ServiceError(f"systemctl show does not tell of {', '.join(sorted(missing))}: {text!r}")
+    linked = os.path.realpath(alias.LINK) == os.path.realpath(layout.UNIT)
+    saved = any(os.path.lexists(path + alias.SAVED_SUFFIX) for path in (alias.LOCAL_UNIT, alias.LINK))
+    complete = linked and (merged or units["keepalived"].load == "masked")
+    units["agent"] = units["agent"]._replace(has_alias=linked or merged or saved, lacks_alias=not complete)
     return units
 
 
@@ -121,6 +132,9 @@ def _ready(status: Dict[str, Any]) -> bool:
 def carry_out(run: Run, orders: Sequence[Command]) -> None:
     """Run the commands in order. Raises ServiceError at the first one that fails."""
     for order in orders:
+        if order in (ADD_ALIAS, REMOVE_ALIAS):
+            _change_alias(run, order)
+            continue
         if order == _RELOAD_AGENT:
             _reload_agent(run)
             continue
@@ -131,6 +145,13 @@ def carry_out(run: Run, orders: Sequence[Command]) -> None:
             _done(run, ["systemctl", *order])
         except ServiceError as error:
             raise ServiceError(f"{error}\n{_journal(run, order[-1])}") from error
+
+
+def _change_alias(run: Run, order: Command) -> None:
+    lines = alias.add_script() if order == ADD_ALIAS else alias.remove_script()
+    status, _out, error = run(["sh", "-ec", "\n".join(lines)])
+    if status:
+        raise ServiceError(f"{' '.join(order)}: exit {status}: {error.strip()}")
 
 
 def _journal(run: Run, service: str) -> str:

@@ -10,12 +10,18 @@
   when: director_engine == 'keepalived'
 
 # Debian's package starts keepalived when it is installed, and systemd would then stop the agent. Nothing watches the
-# director at that point, so the start is prevented.
+# director at that point, so the start is prevented. While keepalived.service is the agent, that is done already, and a
+# mask would make systemd lose track of the agent.
 - name: Install keepalived without starting it
   when:
     - director_engine == 'keepalived'
     - not director_keepalived.stat.exists
   block:
+    - name: Check whether keepalived.service is the agent
+      ansible.builtin.stat:
+        path: /usr/local/lib/systemd/system/keepalived.service
+      register: director_alias
+
     - name: Prevent the start of keepalived
       ansible.builtin.file:
         src: /dev/null
@@ -23,7 +29,7 @@
         state: link
         force: true
       changed_when: false
-      when: director_service_manager == 'systemd'
+      when: director_service_manager == 'systemd' and not director_alias.stat.exists
 
     - name: Install keepalived
       ansible.builtin.package:

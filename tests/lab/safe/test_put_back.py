@@ -104,7 +104,7 @@ def test_absent_brings_back_what_ran_before(cluster, before, play, engine):
         run = play("site", "--limit", "d1", director_engine=engine, director_config=OURS["d1"] + change)
         assert run.good, run.output
     there = looked(cluster)
-    assert (there[0], there[3]) == ("640 root root", {"agent": "inactive", "keepalived": "active"}[engine])
+    assert (there[0], there[3]) == ("640 root root", "active")  # under either engine
     run = play("site", "--limit", "d1", "--check", director_engine=engine, director_state="absent")
     assert run.good, run.output
     assert "+# by hand" in run.output

@@ -218,10 +218,10 @@ def test_another_engine_runs_the_same_file(cluster):
 
     play = Play(cluster, "--limit", "d2", persistence_timeout=78)
     assert play.good, play.output
-    assert engines(cluster, "d2") == ["active", "inactive"]
+    assert engines(cluster, "d2") == ["active", "active"]  # keepalived.service is the agent
     assert cluster.ssh("d2", "systemctl is-enabled lvs-agent keepalived", check=False).stdout.split() == [
         "enabled",
-        "disabled",
+        "alias",
     ]
 
 

@@ -160,8 +160,14 @@ def masters(cluster):
 
 def engine(cluster, name):
     """Who serves on a director."""
-    found = cluster.ssh(name, "systemctl is-active lvs-agent keepalived", check=False).stdout.split()
-    return {("active", "inactive"): "agent", ("inactive", "active"): "keepalived"}.get(tuple(found), str(found))
+    command = "systemctl is-active lvs-agent keepalived; systemctl show -p Id --value keepalived"
+    found = tuple(cluster.ssh(name, command, check=False).stdout.split())
+    known = {
+        ("active", "active", "lvs-agent.service"): "agent",
+        ("active", "inactive", "keepalived.service"): "agent",  # as earlier versions set it up
+        ("inactive", "active", "keepalived.service"): "keepalived",
+    }
+    return known.get(found, str(found))
 
 
 def table(cluster, name):
