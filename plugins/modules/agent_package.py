@@ -71,6 +71,7 @@ upgraded:
   returned: O(state=present)
 """
 
+import os
 import sys
 
 from ansible.module_utils.basic import AnsibleModule
@@ -105,6 +106,7 @@ def install(module: AnsibleModule) -> None:
         install_io.switch(digest)
         install_io.prune(digest, previous)
     for path, text in files.items():
+        os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, text, 0o755 if path in layout.PROGRAMS else 0o644)
     if any(diff.get("after_header") in (layout.UNIT, layout.PROGRAM_DROP_IN) for diff in diffs):
         reload_units(module)

@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - Enables and starts the unit of one program; stops and disables that of the other one.
   - While the agent is the engine, C(keepalived.service) is an alias of C(lvs-agent.service), so that commands,
-    dependencies and drop-ins for keepalived apply to the agent. The result lists these steps as C(alias) and C(unalias).
+    dependencies and drop-ins for keepalived apply to the agent. RV(orders) has it as C(alias) and C(unalias).
   - A running program reads a new configuration by a reload. It is restarted only with O(restart), which interrupts
     the virtual addresses for a moment.
   - The agent is also reloaded if it runs another configuration than its file has, for example after a play that was

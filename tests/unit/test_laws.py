@@ -28,6 +28,7 @@ PROCESSES = {
     "vrrp_process",
     "bfd_process",
     "peers_process",
+    "tracker_process",
     "snmp_process",
     "dbus_process",
 }

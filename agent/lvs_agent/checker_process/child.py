@@ -165,6 +165,9 @@ def run(
             messages.Request: answer,
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: lambda _message: channel.send(messages.Settled(checker.settled())),
+            messages.AskQuorums: lambda message: channel.send(
+                messages.Quorums({n: n in checker.states and checker.states[n].quorum_up for n in message.services})
+            ),
             messages.BfdStates: lambda message: checker.runner.hear(message.states),
         },
         first={messages.Journal, messages.VrrpStates},

@@ -47,6 +47,8 @@ class Context:
         """The known states of BFD sessions, 1 or 0."""
         self.suspended: Optional[Callable[[Key], bool]] = None
         """Returns whether a check is suspended (ha_suspend); its verdict stays unchanged. None: no check is."""
+        self.on_attempt: Callable[[Key, State, Outcome], None] | None = None
+        """Called after every attempt, for an owner that counts the results itself."""
         self._contexts: Dict[Tls, ssl.SSLContext] = {}
         self._warned: Dict[Key, float] = {}
         self.connecting = Connecting(loop)

@@ -88,6 +88,8 @@ class Task:
         self.last = _last((outcome, now, now - started))
         self.context.runs += 1
         self.wait()
+        if self.context.on_attempt is not None:
+            self.context.on_attempt(self.key, after, outcome)
         if outcome is CONNECTED and before.up and before.has_run:
             return  # nothing changed
         if outcome.warning:

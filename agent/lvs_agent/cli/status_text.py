@@ -11,6 +11,8 @@ import functools
 import re
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
+from . import status_tracking
+
 _COLOURS = {"good": "32", "bad": "1;31", "doubt": "33", "quiet": "2", "head": "1"}
 CLEAR, RESTORE = "\033[?1049h\033[?25l", "\033[?25h\033[?1049l"
 """Switch to the terminal's alternate screen for --watch, and back."""
@@ -55,6 +57,8 @@ def render(status: Mapping[str, Any], *, colour: bool) -> str:
         rows = [_instance(name, each, mastership_requests.get(name)) for name, each in vrrp["instances"].items()]
         rows += [_group(name, group, mastership_requests) for name, group in (vrrp.get("groups") or {}).items()]
         lines += ["", screen.paint("VRRP", "head"), *screen.table(rows)]
+        tracked = status_tracking.list_rows(vrrp["instances"])
+        lines += ["", screen.paint("Tracked", "head"), *screen.table(tracked)] if tracked else []
     shares = (status.get("peers") or {}).get("shares") or {}
     if shares:
         rows = [_share(address, each) for address, each in shares.items()]
@@ -149,6 +153,7 @@ def troubles(status: Mapping[str, Any]) -> List[str]:
     for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
         if instance["faults"]:
             found.append(f"{name} is in FAULT: {', '.join(instance['faults'])}")
+    found += status_tracking.list_problems((status.get("vrrp") or {}).get("instances") or {})
     found += _link_troubles(status)
     segment = status.get("segment") or {}
     found += [f"segment: {row['what']}; mend: {row['mend']}" for row in segment.get("findings", ())]

@@ -48,6 +48,10 @@ def plans(
 
             plan_segment.routers(document)
             plan_segment.servers(document)
+    if document.vrrp_track_checks:
+        from ..plan import track_checks  # noqa: PLC0415 - as above
+
+        track_checks.plan(document)
     if document.bfd_instances:
         from ..plan import bfd as plan_bfd  # noqa: PLC0415 - as above
 

@@ -143,6 +143,28 @@ class BfdStates(Fact):
 
 
 @dataclass(frozen=True)
+class TrackedChecks(Fact):
+    """By vrrp_track_check: whether it is up, if that is known, and its last results as text."""
+
+    verdicts: Mapping[str, bool]
+    texts: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class AskQuorums(Message):
+    """The checker answers Quorums for the virtual servers with these names."""
+
+    services: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Quorums(Message):
+    """By virtual server, whether it has its quorum."""
+
+    up: Mapping[str, bool]
+
+
+@dataclass(frozen=True)
 class MastershipRequests(Fact):
     """By virtual router: `takeover` or `standby`, and when that ends, in monotonic seconds."""
 

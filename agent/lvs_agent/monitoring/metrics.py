@@ -9,6 +9,7 @@ Alert rules and the dashboard are generated from these declarations and tested a
 from __future__ import annotations
 
 from dataclasses import dataclass
+from operator import itemgetter
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
 
 from ..text import printable
@@ -73,6 +74,16 @@ def _counted(key: str) -> Callable[[Status], Iterator[Sample]]:
     return lambda status: (
         ((name, what), float(count)) for name, each in _instances(status).items() for what, count in each[key].items()
     )
+
+
+def _tracked(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]:
+    def samples(status: Status) -> Iterator[Sample]:
+        for name, instance in _instances(status).items():
+            yield from {
+                (name, one["kind"], one["name"]): float(read(one)) for one in instance.get("tracked", ())
+            }.items()
+
+    return samples
 
 
 def _child(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]:
@@ -248,6 +259,14 @@ FAMILIES: Tuple[Family, ...] = (
         "The priority in force, with tracking and requests.",
         ("vrrp_instance",),
         _instance("effective_priority"),
+    ),
+    *(
+        Family(f"vrrp_tracked_{name}", "gauge", text, ("vrrp_instance", "kind", "name"), _tracked(itemgetter(name)))
+        for name, text in (
+            ("failing", "1 while the tracked object causes a fault or a lower priority."),
+            ("weight", "The weight of the tracked object; with 0 its failure is a fault."),
+            ("priority_change", "What the tracked object adds to the priority now."),
+        )
     ),
     Family("vrrp_events_total", "counter", "What happened, by kind.", ("vrrp_instance", "event"), _counted("counters")),
     Family(

@@ -11,7 +11,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Callable, Mapping, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
 from ..checker_process import child as checker_child
 from ..ipc import messages as m
@@ -46,12 +46,13 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
 
         return vrrp_child.run(channel, document, carried, keep="vrrp" in chosen.keep)
 
-    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled)
+    to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums)
     to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver)
-    to_vrrp = (m.MastershipRequests, m.Returned, m.GiveWay, m.Advertise, m.Announce)
+    to_vrrp = (m.MastershipRequests, m.Returned, m.GiveWay, m.Advertise, m.Announce, m.TrackedChecks)
     return (
         ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True),
         ChildKind("bfd", _bfd, _has_bfd_alone),
+        ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums,)),
         ChildKind("peers", _peers, _has_peers, to_peers),
         ChildKind("vrrp", vrrp, _has_vrrp, to_vrrp, advertises=True, states_as=m.VrrpStates, prepare=_import_vrrp),
         ChildKind("segment", _segment, _has_segment_watch),
@@ -75,6 +76,12 @@ def _bfd(channel: Channel, document: model.Document, carried: Mapping[str, str])
     from ..bfd_process import child as bfd_child  # noqa: PLC0415 - seldom wanted
 
     return bfd_child.run(channel, document, carried)
+
+
+def _tracker(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+    from ..tracker_process import child as tracker_child  # noqa: PLC0415 - seldom wanted
+
+    return tracker_child.run(channel, document, carried)
 
 
 def _peers(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
@@ -112,6 +119,10 @@ def _has_bfd_alone(document: model.Document, options: Options) -> bool:
     from ..plan import bfd as plan_bfd  # noqa: PLC0415 - seldom wanted
 
     return plan_bfd.alone(document, vrrp=options.vrrp, checkers=options.checkers)
+
+
+def _has_track_checks(document: model.Document, options: Options) -> bool:
+    return options.vrrp and bool(track_check.tracked(document))
 
 
 def _has_peers(document: model.Document, options: Options) -> bool:

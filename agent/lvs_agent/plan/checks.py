@@ -121,7 +121,7 @@ def plan(
     taken: Set[ipvs.ServiceKey] = set()
     marks: Set[int] = set()
     named: Dict[str, List[model.VirtualServer]] = {}
-    for number, block in zip(_numbers(document), document.virtual_servers):
+    for number, block in zip(service_numbers(document), document.virtual_servers):
         if block.real_servers:
             named.setdefault(service_name(block, number), []).append(block)
     for name, blocks in named.items():
@@ -146,7 +146,7 @@ def plan(
     return Plan(services, checks, basis, made)
 
 
-def _numbers(document: model.Document) -> Iterator[int]:
+def service_numbers(document: model.Document) -> Iterator[int]:
     """Number the virtual_servers that use the same group or firewall mark. A mark has one service for each family."""
     groups: Dict[Optional[str], int] = {}
     marks: Dict[int, List[int]] = {}

@@ -58,6 +58,8 @@ class Tracks:
     files: Mapping[str, TrackFile] = field(default_factory=dict)
     processes: Mapping[str, TrackProcess] = field(default_factory=dict)
     bfd_sessions: Mapping[str, BfdPeer] = field(default_factory=dict)
+    checks: frozenset[str] = frozenset()
+    """The names of vrrp_track_checks, which the tracker process runs."""
 
 
 def plan(document: model.Document, used: AbstractSet[Tuple[str, str]]) -> Tracks:
@@ -71,6 +73,7 @@ def plan(document: model.Document, used: AbstractSet[Tuple[str, str]]) -> Tracks
         {name: each for name, each in found.items() if ("file", name) in used},
         {name: each for name, each in processes.items() if ("process", name) in used},
         plan_bfd.bfd_sessions(document, sessions | plan_bfd.checked(document) if sessions else sessions),
+        frozenset(name for kind, name in used if kind == "check"),
     )
 
 
@@ -148,6 +151,7 @@ def tracked(document: model.Document, block: Any) -> Tuple[Tracked, ...]:
         ("script", block.track_script, document.vrrp_scripts, model.TrackWeight(0)),
         ("file", block.track_file, document.track_files, model.TrackWeight(1)),
         ("process", block.track_process, document.vrrp_track_processes, model.TrackWeight(0)),
+        ("check", block.track_check, document.vrrp_track_checks[::-1], model.TrackWeight(0)),
         ("bfd", block.track_bfd, document.bfd_instances, model.TrackWeight(0)),
     )
     for kind, lines, declared, otherwise in kinds:

@@ -34,6 +34,10 @@ def unsupported(document: model.Document, path: str) -> List[Finding]:
     for block in document.vrrp_instances:
         place = f"vrrp_instance {block.name}"
         found += [(level, f"{place}: {text}") for level, text in _impossible(document, block)]
+    if document.vrrp_track_checks:
+        from . import track_checks  # noqa: PLC0415 - it imports every check, which few files need
+
+        found += [(ERROR, text) for text in track_checks.unsupported(document)]
     if not any(level == ERROR for level, _text in found):
         found += _long_names(document)
     help_text = "engine keepalived does it; or leave it out"

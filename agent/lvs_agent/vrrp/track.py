@@ -18,7 +18,7 @@ from .router import OWNER, UNKNOWN
 
 @dataclass(frozen=True)
 class Tracked:
-    """One line of track_interface, track_script, track_file or track_process: `kind` is the word after track_."""
+    """One line of track_interface, track_script, track_file and the like: `kind` is the word after track_."""
 
     kind: str
     name: str
@@ -42,7 +42,7 @@ def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> 
     unknown: List[str] = []
     for each in tracked:
         verdict = verdicts.get((each.kind, each.name))
-        change = _file(each, verdict) if each.kind == "file" else _thing(each, verdict)
+        change = priority_change(each, verdict)
         if change is not None:
             total += change
         else:
@@ -54,8 +54,18 @@ def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> 
     return max(1, min(OWNER - 1, total)), tuple(faults)
 
 
-def _thing(each: Tracked, verdict: Verdict) -> Optional[int]:
+def is_failing(each: Tracked, verdict: Verdict) -> bool:
+    """Whether a known verdict is a fault, or gives a lower priority than a good one would."""
+    change = priority_change(each, verdict)
+    if verdict is None or change is None:
+        return verdict is not None
+    return change < (0 if each.kind == "file" else priority_change(each, 1 - verdict) or 0)
+
+
+def priority_change(each: Tracked, verdict: Verdict) -> Optional[int]:
     """The change of the priority; None means a fault."""
+    if each.kind == "file":
+        return _file(each, verdict)
     if not each.weight:
         return 0 if verdict is not None and bool(verdict) is not each.reverse else None
     counts = verdict is not None and bool(verdict) is (each.weight > 0)

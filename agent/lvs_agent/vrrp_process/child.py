@@ -72,8 +72,9 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
             messages.Announce: lambda message: routers.announce(message.router),
             messages.Request: lambda message: routers.mastership.ask(message.number, *message.words),
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
+            messages.TrackedChecks: routers.tracking.on_checks,
         },
-        first={messages.MastershipRequests},
+        first={messages.MastershipRequests, messages.TrackedChecks},
         without_parent=handover_file.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))

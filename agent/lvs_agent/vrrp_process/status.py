@@ -18,7 +18,10 @@ def report(routers: Routers) -> Dict[str, Any]:
     """The status of all virtual routers; durations are in seconds."""
     now, every = routers.loop.now(), routers.routers
     return {
-        "instances": {name: instance(router, now) for name, router in every.items()},
+        "instances": {
+            name: {**instance(router, now), "tracked": [routers.tracking.describe(one) for one in router.plan.tracked]}
+            for name, router in every.items()
+        },
         "groups": {
             each.name: {
                 "state": group.state({n: every[n].router for n in each.members}).value,

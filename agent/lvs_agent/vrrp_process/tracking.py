@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The present state of everything that virtual routers track: interfaces, scripts, files, processes, BFD sessions.
+"""The present state of everything that virtual routers track: interfaces, scripts, files, processes, BFD, checks.
 
 Scripts run in the helper of notify.scripts, each at its interval and never twice at a time. A script changed by a
 reload starts at once, and the result of its old version is ignored. vrrp.track computes the effect of a verdict on a
@@ -19,6 +19,7 @@ from ..vrrp import track
 from .watching import Files, Processes
 
 if TYPE_CHECKING:
+    from ..ipc.messages import TrackedChecks
     from ..loop import Loop
     from ..plan.tracking import Tracks, TrackScript
 
@@ -46,6 +47,9 @@ class Tracking:
         self._running: Set[str] = set()
         self._late: Set[str] = set()  # scripts that exceed their interval, already logged
         self._said: Dict[str, int] = {}
+        self._check_names: frozenset[str] = frozenset()
+        self._check_verdicts: Mapping[str, bool] = {}
+        self._check_texts: Mapping[str, str] = {}
         self._files, self._processes = Files(loop, self.told), Processes(loop, self.told)
         self._bfd_states = BfdSessions(loop, lambda name, verdict: self.told("bfd", name, verdict), settled)
 
@@ -55,13 +59,31 @@ class Tracking:
             ("file", plan.files),
             ("process", plan.processes),
             ("bfd", plan.bfd_sessions),
+            ("check", plan.checks),
         ):
             for key in [key for key in self.verdicts if key[0] == kind and key[1] not in names]:
                 del self.verdicts[key]
         self._scripts(plan.scripts, presumed=presumed)
+        self._check_names = plan.checks
+        for name in plan.checks:
+            self.verdicts.setdefault(("check", name), 1 if presumed else None)
+        self._apply_checks()
         self._files.configure(plan.files, initialise=not presumed)
         self._processes.configure(plan.processes, presumed=presumed)
         self._bfd_states.configure(plan.bfd_sessions, presumed=presumed)
+
+    def on_checks(self, message: TrackedChecks) -> None:
+        """Take the tracker process's report, which may come before or after the plan that names its checks."""
+        self._check_verdicts, self._check_texts = message.verdicts, message.texts
+        self._apply_checks()
+
+    def _apply_checks(self) -> None:
+        for name in self._check_names & self._check_verdicts.keys():
+            up = int(self._check_verdicts[name])
+            if self.verdicts["check", name] != up:
+                self.verdicts["check", name] = up
+                log.info("check %s is %s: %s", name, _verdict_text("check", up), self._check_texts.get(name, ""))
+                self._changed()
 
     def close(self) -> None:
         """Close the BFD sessions as administratively down, so that the peers see no failure."""
@@ -131,7 +153,25 @@ class Tracking:
             for (kind, name), verdict in sorted(self.verdicts.items())
         }
 
+    def describe(self, each: track.Tracked) -> dict[str, object]:
+        """JSON-able: one tracked object, and what it does to the router that tracks it."""
+        verdict = self.verdicts.get((each.kind, each.name))
+        change = track.priority_change(each, verdict)
+        return {
+            "kind": each.kind,
+            "name": each.name,
+            "state": _verdict_text(each.kind, verdict),
+            "failing": track.is_failing(each, verdict),
+            "weight": each.weight,
+            "reverse": each.reverse,
+            "priority_change": change or 0,
+            "fault": change is None,
+            "last": self._last(each.kind, each.name).get("last", ""),
+        }
+
     def _last(self, kind: str, name: str) -> Dict[str, object]:
+        if kind == "check":
+            return {"last": self._check_texts.get(name, "")}
         if kind != "script":
             return {}
         status = self._said.get(name)

@@ -56,7 +56,8 @@ def add_script() -> list[str]:
     """
     return [
         *(
-            f"if [ -f {path} ] && ! [ {path} -ef {layout.UNIT} ]; then mv --backup=numbered {path} {path}{SAVED_SUFFIX}; fi"
+            f"if [ -f {path} ] && ! [ {path} -ef {layout.UNIT} ]; then"
+            f" mv --backup=numbered {path} {path}{SAVED_SUFFIX}; fi"
             for path in (LOCAL_UNIT, LINK)
         ),
         f"if [ -x {POLICY_CALLER} ] && ! [ -e {POLICY} ] && ! [ -L {POLICY} ]; then",

@@ -82,10 +82,8 @@ def _plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: boo
 def switch_back_script(engine: str, previous: str | None) -> list[str]:
     """The shell lines that stop and disable `engine` and enable `previous`, wherever the switch was interrupted."""
     stop = f"systemctl disable --now {ENGINES[engine]} || :"
-    if engine == "agent":
-        lines = [stop, *alias.remove_script()]
-    else:  # while the alias is there, keepalived's name would stop the agent
-        lines = [f"[ -L {alias.LINK} ] || {stop}"]
+    # While the alias is there, keepalived's name would stop the agent.
+    lines = [stop, *alias.remove_script()] if engine == "agent" else [f"[ -L {alias.LINK} ] || {stop}"]
     if previous == "agent":
         lines += [f"if ! systemctl is-active --quiet {ENGINES[previous]}; then", *alias.add_script(), "fi"]
     return [*lines, *([f"systemctl enable {ENGINES[previous]} || :"] if previous else [])]

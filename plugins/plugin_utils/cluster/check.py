@@ -175,7 +175,7 @@ def document(directors: t.Sequence[str], inventory: Inventory) -> model.Document
             raise ValueError("\n".join(described.errors))
         file, config_id = f"{host}:keepalived.conf", host.split(".", 1)[0]
         show = functools.partial(described.shown, host=host)
-        checked = director_needs.check(described.text, file, config_id, "keepalived", show)
+        checked = director_needs.check(described.text, file, config_id, "any", show)
         if checked.document is None:
             raise ValueError("\n".join(checked.errors))
         return checked.document

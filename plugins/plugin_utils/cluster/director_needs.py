@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, track_scripts
 
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
@@ -68,8 +68,8 @@ class Needs(t.NamedTuple):
 def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[Finding], str] | None = None) -> Checked:
     """Check `text` as the file `file` of the host whose short name is `config_id`, for use with `engine`.
 
-    show: renders a finding, by default with its line in the text. Mistakes that are tolerated in an existing file are
-    errors here, because this text is going to be written as a new file.
+    engine: `any` checks only the language. show: renders a finding, by default with its line in the text.
+    Mistakes that are tolerated in an existing file are errors here, because this text becomes a new file.
     """
     reading = conf.read(text, file, config_id=config_id)
     found = list(conf.strictly(reading.findings))
@@ -79,6 +79,8 @@ def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[F
     for finding in found:
         told = show(finding) if show else finding.render()
         shown[finding.level].append(output.masked_as_in(told, text))
+    if engine == "keepalived" and not shown["error"]:
+        shown["error"] += track_scripts.list_refusals(reading.document, text, file)
     return Checked(shown["error"], shown["warning"], None if shown["error"] else reading.document)
 
 

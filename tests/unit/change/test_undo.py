@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, undo, watch
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, layout
 
 OLD = b"old \xff\n"
 AGENT, KEEPALIVED = "lvs-agent.service", "keepalived.service"
@@ -27,6 +27,9 @@ def place(tmp_path, monkeypatch):
     monkeypatch.setattr(undo, "UNITS", str(tmp_path / "units"))
     monkeypatch.setattr(layout, "TOP", str(tmp_path / "agent"))
     monkeypatch.setattr(layout, "CURRENT", str(tmp_path / "agent" / "current"))
+    monkeypatch.setattr(alias, "add_script", lambda: ["systemctl ALIAS"])  # the real ones: tests/lab/floating
+    monkeypatch.setattr(alias, "remove_script", lambda: ["systemctl UNALIAS"])
+    monkeypatch.setattr(alias, "LINK", str(tmp_path / "alias"))
     (tmp_path / "lib").mkdir()
     (tmp_path / "agent").mkdir()
     os.symlink("new", layout.CURRENT)
@@ -64,10 +67,12 @@ def files(place):
         ("agent", "agent", "/x/old", [f"{RESET} {AGENT}", f"{RESTART} {AGENT}"], "old"),
         ("keepalived", "keepalived", None, [f"{RESET} {KEEPALIVED}", f"{RELOAD} {KEEPALIVED}"], "new"),
         ("keepalived", "agent", "/x/new",
-         [f"disable --now {KEEPALIVED}", f"enable {AGENT}", f"{RESET} {AGENT}", f"{RELOAD} {AGENT}"], "new"),
+         [f"disable --now {KEEPALIVED}", f"is-active --quiet {AGENT}",
+          f"enable {AGENT}", f"{RESET} {AGENT}", f"{RELOAD} {AGENT}"], "new"),
         ("agent", "keepalived", None,
-         [f"disable --now {AGENT}", f"enable {KEEPALIVED}", f"{RESET} {KEEPALIVED}", f"{RELOAD} {KEEPALIVED}"], "new"),
-        ("agent", None, None, [f"disable --now {AGENT}"], "new"),
+         [f"disable --now {AGENT}", "UNALIAS",
+          f"enable {KEEPALIVED}", f"{RESET} {KEEPALIVED}", f"{RELOAD} {KEEPALIVED}"], "new"),
+        ("agent", None, None, [f"disable --now {AGENT}", "UNALIAS"], "new"),
     ],
 )  # fmt: skip
 @pytest.mark.parametrize("old", [OLD, None])

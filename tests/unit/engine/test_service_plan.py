@@ -18,6 +18,7 @@ STOPPED = Unit("loaded", "inactive", "enabled")
 RUNS = Unit("loaded", "active", "enabled")
 FAILED = Unit("loaded", "failed", "enabled")
 LOOPS = Unit("loaded", "activating", "enabled")
+NAMED, UNNAMED = RUNS._replace(has_alias=True), RUNS._replace(lacks_alias=True)
 A, K = "lvs-agent.service", "keepalived.service"
 
 
@@ -39,6 +40,25 @@ A, K = "lvs-agent.service", "keepalived.service"
         (MISSING, RUNS, "keepalived", True, False, [("reload", K)]),
         (RUNS, RUNS, None, False, False, [("disable", "--now", A), ("disable", "--now", K)]),
         (NEW, MISSING, None, False, False, []),
+        (NAMED, NEW, "agent", False, False, []),
+        (UNNAMED, NEW, "agent", True, False, [("alias", K), ("reload", A)]),
+        (
+            NEW._replace(lacks_alias=True),
+            RUNS,
+            "agent",
+            False,
+            False,
+            [("disable", "--now", K), ("alias", K), ("enable", A), ("start", A)],
+        ),
+        (
+            NAMED,
+            NEW,
+            "keepalived",
+            False,
+            False,
+            [("disable", "--now", A), ("unalias", K), ("enable", K), ("start", K)],
+        ),
+        (NEW._replace(has_alias=True), NEW, None, False, False, [("unalias", K)]),
     ],
 )
 def test_orders(agent, keepalived, engine, reload, restart, expected):

@@ -35,6 +35,19 @@ STATUS = {
                 "since": 1.5,
                 "priority": 100,
                 "effective_priority": 254,
+                "tracked": [
+                    {
+                        "kind": "script",
+                        "name": "web",
+                        "state": "down",
+                        "failing": True,
+                        "weight": -20,
+                        "reverse": False,
+                        "priority_change": -20,
+                        "fault": False,
+                        "last": "exit status 1",
+                    },
+                ],
                 "counters": {"advert_sent": 7},
                 "discards": {"checksum": 1},
             }
@@ -119,6 +132,9 @@ def test_exposition() -> None:
     state = families["lvs_agent_vrrp_state"]["samples"]
     assert state[f'vrrp_instance="{escaped}",state="MASTER"'] == 1
     assert sum(state.values()) == 1
+    tracked = f'vrrp_instance="{escaped}",kind="script",name="web"'
+    assert families["lvs_agent_vrrp_tracked_failing"]["samples"] == {tracked: 1}
+    assert families["lvs_agent_vrrp_tracked_priority_change"]["samples"] == {tracked: -20}
     assert families["lvs_agent_real_server_weight"]["samples"] == {
         'virtual_server="[192.0.2.80]:tcp:80",real_server="one"': 3
     }

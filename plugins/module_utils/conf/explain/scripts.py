@@ -20,6 +20,18 @@ script continues without it. An instance therefore stays in service, even if the
 +     user nobody
 + }
 
+@ bad-track-check
+A vrrp_track_check needs at least one condition that the agent can test: a check over the network with its
+connect_port, the name of a systemd unit, or the quorum of a virtual server in this file. It must not test the virtual
+address of an instance that tracks it. Scripts, files and BFD sessions have their own keywords.
+- @lvs_agent vrrp_track_check web {
+- @lvs_agent     interval 0.2
+- @lvs_agent }
++ @lvs_agent vrrp_track_check web {
++ @lvs_agent     interval 0.2
++ @lvs_agent     unit nginx
++ @lvs_agent }
+
 @ no-packet-filter
 vrrp_strict, strict_mode and no_accept drop packets to the virtual addresses on a director that does not own them.
 The agent needs nft for that, from the package nftables, which is not installed on this machine. Its instances stay

@@ -76,7 +76,7 @@ from .own_check import (
     StreamCheck,
     TlsCheck,
 )
-from .track import BfdInstance, GarpGroup, Ssl, TrackFile, TrackGroup, VrrpScript, VrrpTrackProcess
+from .track import BfdInstance, GarpGroup, Ssl, TrackFile, TrackGroup, VrrpScript, VrrpTrackCheck, VrrpTrackProcess
 from .vrrp import Authentication, AuthHmac, VrrpInstance, VrrpSyncGroup
 
 CHECKS = (*KEEPALIVED_CHECKS, *OWN_CHECKS)
@@ -154,5 +154,6 @@ __all__ = [
     "VrrpInstance",
     "VrrpScript",
     "VrrpSyncGroup",
+    "VrrpTrackCheck",
     "VrrpTrackProcess",
 ]

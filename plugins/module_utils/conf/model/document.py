@@ -18,7 +18,7 @@ from ..kinds.scalars import Flag, Int, OptionalWord, Word
 from ..kinds.values import Linkbeat, Route, Rule, UpDownDelay, VirtualAddress
 from .global_defs import GlobalDefs
 from .lvs import VirtualServer, VirtualServerGroup
-from .track import BfdInstance, GarpGroup, Ssl, TrackFile, TrackGroup, VrrpScript, VrrpTrackProcess
+from .track import BfdInstance, GarpGroup, Ssl, TrackFile, TrackGroup, VrrpScript, VrrpTrackCheck, VrrpTrackProcess
 from .vrrp import VrrpInstance, VrrpSyncGroup
 
 
@@ -78,6 +78,13 @@ class Document(Declared):
     )
     vrrp_scripts: tuple[VrrpScript, ...] = key(
         Blocks(VrrpScript), "scripts that instances can track", word="vrrp_script", many=True
+    )
+    vrrp_track_checks: tuple[VrrpTrackCheck, ...] = key(
+        Blocks(VrrpTrackCheck),
+        "checks, units and quorums that instances can track",
+        word="vrrp_track_check",
+        many=True,
+        agent=True,
     )
     vrrp_sync_groups: tuple[VrrpSyncGroup, ...] = key(
         Blocks(VrrpSyncGroup), "instances that change state together", word="vrrp_sync_group", many=True

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Optional
 
+from ..kinds.blocks import Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.fields import key as keyword
 from ..kinds.items import NameList
@@ -32,6 +33,28 @@ class VrrpScript(Declared):
     fall: Optional[int] = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
     user: Optional[UserGroup] = key(UserLine(), "user and group that it runs as")
     init_fail: Optional[bool] = key(Flag(), "failed until it has succeeded once")
+
+
+@declared
+class VrrpTrackCheck(Declared):
+    """vrrp_track_check NAME { ... }: conditions that lvs-agent tests without a script. All of them must hold."""
+
+    name: str
+    unit: Optional[str] = key(Word(255), "systemd unit that must be active")
+    quorum_of: Optional[tuple[str, ...]] = key(
+        Words(1, 2), "virtual server that must have its quorum: ADDRESS PORT, fwmark MARK or group NAME"
+    )
+    interval: Optional[float] = key(Seconds(0.05, 4294), "seconds between runs", default=1.0)
+    timeout: Optional[float] = key(
+        Seconds(0.001, 4294), "seconds until a check counts as failed (default: interval, but at least 1)"
+    )
+    weight: Optional[TrackWeight] = key(
+        WeightLine(253), "added to the priority when it succeeds (or when it fails, if negative)"
+    )
+    rise: Optional[int] = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
+    fall: Optional[int] = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
+    init_fail: Optional[bool] = key(Flag(), "failed until it has succeeded `rise` times")
+    checks: tuple[object, ...] = key(Checks(), "health checks, by default of 127.0.0.1", many=True)
 
 
 @declared

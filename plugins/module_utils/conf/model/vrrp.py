@@ -86,6 +86,7 @@ class VrrpSyncGroup(Declared):
     track_file: tuple[Track, ...] = key(TrackLines("file"), "track_files that affect all members")
     track_process: tuple[Track, ...] = key(TrackLines("process"), "processes that affect all members")
     track_bfd: tuple[Track, ...] = key(TrackLines("bfd"), "BFD instances that affect all members")
+    track_check: tuple[Track, ...] = key(TrackLines("check"), "vrrp_track_checks that affect all members", agent=True)
     notify_backup: Optional[Script] = key(ScriptLine(), "script run when the group becomes BACKUP")
     notify_master: Optional[Script] = key(ScriptLine(), "script run when the group becomes MASTER")
     notify_fault: Optional[Script] = key(ScriptLine(), "script run when the group enters FAULT")
@@ -133,6 +134,9 @@ class VrrpInstance(Declared):
         TrackLines("process"), "processes that must run, or that change the priority"
     )
     track_bfd: tuple[Track, ...] = key(TrackLines("bfd"), "BFD instances that must be up, or that change the priority")
+    track_check: tuple[Track, ...] = key(
+        TrackLines("check"), "vrrp_track_checks that must succeed, or that change the priority", agent=True
+    )
     mcast_src_ip: Optional[str] = key(Address(), "source address of the adverts")
     unicast_src_ip: Optional[str] = key(Address(), "source address of the adverts, unicast")
     mcast_dst_ip: Optional[str] = key(Address(multicast=True), "group the adverts go to")

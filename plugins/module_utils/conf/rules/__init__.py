@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Callable
 
-from . import active_active, announce, global_defs, host, lvs, names, scripts, traps, vrrp
+from . import active_active, announce, global_defs, host, lvs, names, scripts, track_checks, traps, vrrp
 
 if TYPE_CHECKING:
     from .context import RuleContext
@@ -22,6 +22,7 @@ RULES: tuple[Callable[[RuleContext], None], ...] = (
     *names.RULES,
     *global_defs.RULES,
     *scripts.RULES,
+    *track_checks.RULES,
     *vrrp.RULES,
     *active_active.RULES,
     *lvs.RULES,

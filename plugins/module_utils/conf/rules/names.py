@@ -23,16 +23,19 @@ _NAMED = (
     ("vrrp_scripts", "vrrp_script"),
     ("track_files", "track_file"),
     ("vrrp_track_processes", "vrrp_track_process"),
+    ("vrrp_track_checks", "vrrp_track_check"),
     ("bfd_instances", "bfd_instance"),
     ("track_groups", "track_group"),
     ("virtual_server_groups", "virtual_server_group"),
 )
 _SKIPPED = ("vrrp_instance", "vrrp_sync_group", "track_group")
+_ANYWHERE = ("bfd_instance", "vrrp_track_check")  # these can be defined after their use
 # attribute of instances and sync groups, where its names are defined, keyword of the definition
 _TRACKED = (
     ("track_script", "vrrp_scripts", "vrrp_script"),
     ("track_file", "track_files", "track_file"),
     ("track_process", "vrrp_track_processes", "vrrp_track_process"),
+    ("track_check", "vrrp_track_checks", "vrrp_track_check"),
     ("track_bfd", "bfd_instances", "bfd_instance"),
 )
 
@@ -63,7 +66,8 @@ def unknown(
         help_text = f"did you mean '{meant}'?"
     else:
         help_text = f"there is {', '.join(known[:5])}" if known else f"there is no {what} in this file"
-    context.tolerated("unknown-name", f"there is no {what} '{name}'", block, attribute, help_text=help_text, item=item)
+    report = context.error if what == "vrrp_track_check" else context.tolerated  # keepalived never sees that line
+    report("unknown-name", f"there is no {what} '{name}'", block, attribute, help_text=help_text, item=item)
 
 
 def tracked_things_are_defined(context: RuleContext) -> None:
@@ -76,7 +80,7 @@ def tracked_things_are_defined(context: RuleContext) -> None:
             for position, track in enumerate(getattr(block, attribute)):
                 if track.name not in defined:
                     unknown(context, keyword, track.name, list(defined), block, attribute, position)
-                elif keyword != "bfd_instance" and context.place(defined[track.name]) > context.place(block):
+                elif keyword not in _ANYWHERE and context.place(defined[track.name]) > context.place(block):
                     line = context.line(defined[track.name])
                     message = f"{keyword} {track.name} is defined after it is used: keepalived does not find it"
                     help_text = f"move the block from line {line} before this one"
@@ -154,7 +158,7 @@ def definitions_are_used(context: RuleContext) -> None:
     document = context.document
     blocks = (*document.vrrp_instances, *document.vrrp_sync_groups)
     files = {check.track_file for check in context.named_checks() if isinstance(check, model.FileCheck)}
-    for attribute, home, keyword in _TRACKED[:3]:
+    for attribute, home, keyword in _TRACKED[:-1]:
         used = {track.name for block in blocks for track in getattr(block, attribute)}
         defined = [block.name for block in getattr(document, home)]
         used |= {nearest(name, defined) for name in used if name not in defined}

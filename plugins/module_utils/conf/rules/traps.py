@@ -26,6 +26,7 @@ def weighted(document: model.Document, instance: model.VrrpInstance) -> Iterator
     own = {
         "track_script": {one.name: one.weight.weight for one in document.vrrp_scripts if one.weight},
         "track_process": {one.name: one.weight.weight for one in document.vrrp_track_processes if one.weight},
+        "track_check": {one.name: one.weight.weight for one in document.vrrp_track_checks if one.weight},
         "track_bfd": {one.name: one.weight.weight for one in document.bfd_instances if one.weight},
         "track_interface": {},
     }

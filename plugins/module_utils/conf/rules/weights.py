@@ -23,6 +23,7 @@ _TRACKED = (
     ("track_script", "vrrp_scripts", 0),
     ("track_file", "track_files", 1),
     ("track_process", "vrrp_track_processes", 0),
+    ("track_check", "vrrp_track_checks", 0),
     ("track_bfd", "bfd_instances", 0),
 )
 """Keyword, the blocks that it names, and their default weight."""
@@ -49,7 +50,7 @@ def weights_count(context: RuleContext) -> None:
                 message = "the weight is ignored: with priority 255 the instance owns the addresses"
                 context.warning("weight-of-owner", message, instance, attribute, help_text="write a priority", **at)
             elif (
-                attribute == "track_script"
+                attribute in ("track_script", "track_check")
                 and instance.state == "MASTER"
                 and priority - _DEFAULT_PRIORITY >= abs(weight)
             ):

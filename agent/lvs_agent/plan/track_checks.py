@@ -1,0 +1,99 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Translates each tracked vrrp_track_check to the conditions that the tracker process runs. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Iterator, Union
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+
+from .checkers import Real, checks_of, unsupported_settings
+from .checks import service_name, service_numbers
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..checks.runner_io import Check
+    from ..checks.scheduler import Schedule
+
+
+@dataclass(frozen=True)
+class NetworkCondition:
+    """A health check that must succeed."""
+
+    label: str
+    schedule: Schedule
+    check: Check
+
+
+@dataclass(frozen=True)
+class UnitCondition:
+    """A systemd unit that must be active. label: its full name."""
+
+    label: str
+
+
+@dataclass(frozen=True)
+class QuorumCondition:
+    """Virtual servers that must have their quorum. services: their names in the checker, one for each protocol."""
+
+    label: str
+    services: tuple[str, ...]
+
+
+Condition = Union[NetworkCondition, UnitCondition, QuorumCondition]
+
+
+@dataclass(frozen=True)
+class TrackCheck:
+    """One vrrp_track_check; `interval` in seconds."""
+
+    conditions: tuple[Condition, ...]
+    interval: float
+    rise: int
+    fall: int
+    init_fail: bool
+
+
+def plan(document: model.Document) -> dict[str, TrackCheck]:
+    """The tracked checks by name."""
+    return {
+        block.name: TrackCheck(
+            tuple(dict.fromkeys(_conditions(document, block))),
+            track_check.interval(block),
+            block.rise or 1,
+            block.fall or 1,
+            bool(block.init_fail),
+        )
+        for block in track_check.tracked(document)
+    }
+
+
+def unsupported(document: model.Document) -> Iterator[str]:
+    """The reasons why tracked checks cannot run as written."""
+    for block in track_check.tracked(document):
+        real = Real(document, *track_check.as_servers(block), None)
+        for check in block.checks:
+            yield from (f"vrrp_track_check {block.name}: {text}" for text in unsupported_settings(real, check))
+
+
+def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterator[Condition]:
+    if block.unit is not None:
+        yield UnitCondition(track_check.unit_name(block.unit))
+    if block.quorum_of is not None:
+        names = _service_names(document, block.quorum_of)
+        yield QuorumCondition(f"virtual_server {' '.join(block.quorum_of)}", names)
+    interval = track_check.interval(block)
+    real = Real(document, *track_check.as_servers(block), None)
+    for _key, (own, check) in checks_of(real, block.name, "", {}):
+        times = {"delay_loop": interval, "delay_before_retry": interval, "warmup": 0.0}
+        schedule = replace(own, retry=0, alpha=False, fast_recovery=True, from_start=True, patient=False, **times)  # type: ignore[arg-type]
+        yield NetworkCondition(check.name, schedule, check)
+
+
+def _service_names(document: model.Document, words: tuple[str, ...]) -> tuple[str, ...]:
+    wanted = track_check.virtual_servers(document, words)
+    numbered = zip(service_numbers(document), document.virtual_servers)
+    return tuple(dict.fromkeys(service_name(each, number) for number, each in numbered if each in wanted))

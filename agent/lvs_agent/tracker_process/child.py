@@ -1,0 +1,137 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts."""
+
+from __future__ import annotations
+
+import functools
+from typing import TYPE_CHECKING, Mapping, NamedTuple
+
+from ..checks.runner_io import Runner
+from ..ipc import handover_file, messages
+from ..ipc.child_loop import follow_parent, freeze_heap
+from ..loop import Loop
+from ..plan import track_checks
+from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
+from .units_io import RUNNING_STATES, Units
+from .verdicts import Verdicts
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..checks.outcome import Outcome
+    from ..checks.scheduler import State
+    from ..ipc.channel import Channel
+
+
+class CheckKey(NamedTuple):
+    """The key of a network check in the runner, whose log uses `service` and `server`."""
+
+    service: str
+    condition: NetworkCondition
+
+    @property
+    def server(self) -> str:
+        """What is checked."""
+        return self.condition.label
+
+
+def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
+    """Run until Stop, SIGTERM or the parent's end."""
+    loop = Loop()
+    tracker = Tracker(loop, channel.send, {name: state == "up" for name, state in resume.items()})
+    follow_parent(
+        channel,
+        loop,
+        tracker.configure,
+        tracker.status,
+        handlers={messages.Quorums: tracker.on_quorums},
+        without_parent=lambda: loop.wake("orphaned", loop.now() + handover_file.ORPHAN, lambda _now: loop.stop()),
+    )
+    tracker.configure(document)
+    channel.send(messages.Ready())
+    freeze_heap()
+    loop.run()
+    return 0
+
+
+class Tracker:
+    """Network checks run on their own schedule; units and quorums are asked for at each interval."""
+
+    def __init__(self, loop: Loop, send: messages.Send, carried: Mapping[str, bool]) -> None:
+        self._loop, self._send = loop, send
+        self._verdicts = Verdicts(carried)
+        self._runner = Runner(loop, lambda *_change: None, lambda: 0.0)
+        self._runner.context.on_attempt = self._on_attempt
+        self._units = Units(loop)
+        self._plans: Mapping[str, track_checks.TrackCheck] = {}
+        self._unanswered: set[tuple[str, track_checks.Condition]] = set()
+        self._reported: messages.TrackedChecks | None = None
+
+    def configure(self, document: model.Document) -> None:
+        """Run the checks that the document tracks."""
+        before, self._plans = self._plans, track_checks.plan(document)
+        self._verdicts.configure(self._plans, self._loop.now())
+        self._unanswered.clear()
+        wanted = {
+            CheckKey(name, each): (each.schedule, each.check)
+            for name, plan in self._plans.items()
+            for each in plan.conditions
+            if isinstance(each, NetworkCondition)
+        }
+        self._runner.load(wanted, lambda _key: None)
+        for name, plan in self._plans.items():
+            if plan != before.get(name):
+                self._poll(name, self._loop.now())
+        self._report()
+
+    def status(self) -> dict[str, object]:
+        """The tracker's part of the status. The verdicts are in the part of the VRRP process, which uses them."""
+        return {"checks": len(self._plans), "not_made": self._runner.context.not_made}
+
+    def on_quorums(self, message: messages.Quorums) -> None:
+        """Take the checker's answer."""
+        for name, condition in list(self._unanswered):
+            if isinstance(condition, QuorumCondition) and set(condition.services) <= set(message.up):
+                up = all(message.up[service] for service in condition.services)
+                self._record(name, condition, "has its quorum" if up else "no quorum", success=up)
+
+    def _poll(self, name: str, now: float) -> None:
+        plan = self._plans.get(name)
+        polled = [each for each in plan.conditions if not isinstance(each, NetworkCondition)] if plan else []
+        if plan is None or not polled:
+            return
+        self._loop.wake(("poll", name), now + plan.interval, functools.partial(self._poll, name))
+        for condition in polled:
+            if (name, condition) in self._unanswered:
+                unit = isinstance(condition, UnitCondition)
+                text = f"systemd does not answer {self._units.error}".strip() if unit else "the checker does not answer"
+                self._verdicts.record_silence(name, condition, text, now)
+                self._report()
+            self._unanswered.add((name, condition))
+            if isinstance(condition, UnitCondition):
+                self._units.ask(condition.label, functools.partial(self._on_unit_state, name, condition))
+            else:
+                self._send(messages.AskQuorums(condition.services))
+
+    def _on_unit_state(self, name: str, condition: UnitCondition, state: str) -> None:
+        if (name, condition) in self._unanswered:  # answers that arrive together after a delay count once
+            self._record(name, condition, state, success=state in RUNNING_STATES)
+
+    def _on_attempt(self, key: CheckKey, state: State, outcome: Outcome) -> None:
+        if not outcome.ok or (state.up and state.has_run):  # with several urls, a success needs all of them
+            self._record(key.service, key.condition, outcome.text, success=outcome.ok)
+
+    def _record(self, name: str, condition: track_checks.Condition, text: str, *, success: bool) -> None:
+        self._unanswered.discard((name, condition))
+        self._verdicts.record(name, condition, text, self._loop.now(), success=success)
+        self._report()
+
+    def _report(self) -> None:
+        texts = {name: self._verdicts.describe(name) for name in self._plans}
+        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts)
+        if report != self._reported:
+            self._send(report)
+            if self._reported is None or report.verdicts != self._reported.verdicts:
+                self._send(messages.States({name: "up" if up else "down" for name, up in report.verdicts.items()}))
+            self._reported = report

@@ -1,0 +1,75 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict of each vrrp_track_check from the results of its conditions. Pure."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Mapping, NamedTuple
+
+from ..vrrp import track
+
+if TYPE_CHECKING:
+    from ..plan.track_checks import Condition, TrackCheck
+
+SILENCE_LIMIT = 30.0
+"""Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`
+or a restart of the checker says nothing about the service, and must not move an address."""
+
+
+class Result(NamedTuple):
+    """The state of one condition. answered: when it last had a result, in monotonic seconds."""
+
+    score: track.Hysteresis
+    text: str
+    answered: float
+
+
+class Verdicts:
+    """A check is down if any condition is down, and up if all are up. Until then it keeps its earlier verdict."""
+
+    def __init__(self, carried: Mapping[str, bool]) -> None:
+        """carried: the verdicts of the previous process."""
+        self.verdicts = dict(carried)
+        self._plans: Mapping[str, TrackCheck] = {}
+        self._results: dict[tuple[str, Condition], Result] = {}
+
+    def configure(self, plans: Mapping[str, TrackCheck], now: float) -> None:
+        """Use these plans. A new or changed check starts from the verdict that its name had."""
+        self.verdicts = {name: up for name, up in self.verdicts.items() if name in plans}
+        self._results = {
+            (name, condition): self._results[name, condition]
+            if self._plans.get(name) == plan
+            else Result(_first_score(plan, self.verdicts.get(name)), "", now)
+            for name, plan in plans.items()
+            for condition in plan.conditions
+        }
+        self._plans = plans
+
+    def record(self, name: str, condition: Condition, text: str, now: float, *, success: bool) -> None:
+        """Count a result."""
+        before = self._results.get((name, condition))
+        if before is None:
+            return  # removed by a reload
+        self._results[name, condition] = Result(track.judged(before.score, success=success), text, now)
+        verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
+        if False in verdicts or None not in verdicts:
+            self.verdicts[name] = False not in verdicts
+
+    def record_silence(self, name: str, condition: Condition, text: str, now: float) -> None:
+        """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
+        before = self._results[name, condition]
+        if now - before.answered >= SILENCE_LIMIT:
+            self.record(name, condition, text, before.answered, success=False)
+        else:
+            self._results[name, condition] = before._replace(text=text)
+
+    def describe(self, name: str) -> str:
+        """The last result of each condition."""
+        texts = ((each.label, self._results[name, each].text) for each in self._plans[name].conditions)
+        return "; ".join(f"{label}: {text}" for label, text in texts if text)
+
+
+def _first_score(plan: TrackCheck, carried: bool | None) -> track.Hysteresis:
+    if carried:
+        return track.Hysteresis(plan.rise, plan.fall, plan.rise + plan.fall - 1, verdict=True)
+    return track.begin(plan.rise, plan.fall, init_fail=plan.init_fail or carried is False)

@@ -1,0 +1,67 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a vrrp_track_check means where it leaves a value out, and what its names refer to."""
+
+from __future__ import annotations
+
+from ipaddress import ip_address
+from typing import TYPE_CHECKING
+
+from .lvs import RealServer, VirtualServer
+
+if TYPE_CHECKING:
+    from .document import Document
+    from .track import VrrpTrackCheck
+
+LOCAL_ADDRESS = "127.0.0.1"
+MIN_DEFAULT_TIMEOUT = 1.0
+"""Seconds. A dead service refuses at once, so a short interval needs no short timeout, which a busy host would miss."""
+_UNIT_TYPES = ("service", "socket", "target", "mount", "automount", "device", "swap", "path", "timer", "slice", "scope")
+
+
+def tracked(document: Document) -> list[VrrpTrackCheck]:
+    """The blocks that an instance or sync group tracks; of several with one name, the first."""
+    used = {line.name for block in document.vrrp_instances for line in block.track_check}
+    used |= {line.name for group in document.vrrp_sync_groups for line in group.track_check}
+    return list({block.name: block for block in reversed(document.vrrp_track_checks) if block.name in used}.values())
+
+
+def interval(block: VrrpTrackCheck) -> float:
+    """The seconds between two runs."""
+    return block.interval or 1.0
+
+
+def timeout(block: VrrpTrackCheck) -> float:
+    """The seconds after which a check without its own connect_timeout has failed."""
+    return block.timeout or max(interval(block), MIN_DEFAULT_TIMEOUT)
+
+
+def unit_name(word: str) -> str:
+    """The full name of a unit, as systemctl completes it."""
+    return word if "." in word and word.rpartition(".")[2] in _UNIT_TYPES else f"{word}.service"
+
+
+def as_servers(block: VrrpTrackCheck) -> tuple[VirtualServer, RealServer]:
+    """This host as a real server with the block's checks, for the code that handles checks of real servers."""
+    real = RealServer(LOCAL_ADDRESS, None, checks=block.checks)
+    return VirtualServer(LOCAL_ADDRESS, delay_loop=interval(block), connect_timeout=timeout(block)), real
+
+
+def virtual_servers(document: Document, words: tuple[str, ...]) -> list[VirtualServer]:
+    """The virtual servers with real servers whose first line has these words."""
+    try:
+        wanted = (words[0] if words[0] in ("fwmark", "group") else str(ip_address(words[0])), *words[1:])
+    except ValueError:
+        return []
+    return [each for each in document.virtual_servers if each.real_servers and head_words(each) == wanted]
+
+
+def head_words(server: VirtualServer) -> tuple[str, ...]:
+    """The words after `virtual_server`."""
+    if server.group is not None:
+        return ("group", server.group)
+    if server.fwmark is not None:
+        return ("fwmark", str(server.fwmark))
+    return (str(ip_address(server.address or "")), *([str(server.port)] if server.port else []))

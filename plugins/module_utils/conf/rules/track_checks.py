@@ -1,0 +1,87 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rules for vrrp_track_check: it must be able to succeed, and to fail."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from .. import model
+from ..model import track_check
+from . import checks
+
+if TYPE_CHECKING:
+    from .context import RuleContext
+
+_UNIT_NAME = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\@-]+)?\Z")
+_OTHER_KEYWORD = {model.MiscCheck: "track_script", model.FileCheck: "track_file", model.BfdCheck: "track_bfd"}
+_REPLACED = {"retry": "fall", "delay_before_retry": "interval", "delay_loop": "interval", "alpha": "init_fail"}
+_CHECK_RULES = (
+    checks.sources_fit,
+    checks.expressions_are_some,
+    checks.own_words_have_a_use,
+    checks.http_expects_something_possible,
+    checks.udp_replies_are_possible,
+    checks.handshakes_have_an_end,
+)
+
+
+def conditions_are_usable(context: RuleContext) -> None:
+    """A block needs a condition, and each condition must name something that exists."""
+    for block in context.document.vrrp_track_checks:
+        if not block.checks and context.lacks(block, "unit") and context.lacks(block, "quorum_of"):
+            help_text = "add a check such as TCP_CHECK, a unit, or quorum_of"
+            context.error(
+                "bad-track-check", f"vrrp_track_check {block.name} checks nothing", block, help_text=help_text
+            )
+        if block.unit is not None and not _UNIT_NAME.match(block.unit):
+            help_text = "write one unit as `systemctl list-units` shows it"
+            context.error(
+                "bad-track-check", f"'{block.unit}' is not the name of a unit", block, "unit", help_text=help_text
+            )
+        if block.quorum_of is not None and not track_check.virtual_servers(context.document, block.quorum_of):
+            known = [" ".join(track_check.head_words(each)) for each in context.document.virtual_servers[:5]]
+            message = f"there is no virtual_server {' '.join(block.quorum_of)} with real servers"
+            help_text = f"there is {', '.join(known)}" if known else "this file has no virtual_server"
+            context.error("bad-track-check", message, block, "quorum_of", help_text=help_text)
+        for check in block.checks:
+            _check_fits(context, check)
+        for rule in _CHECK_RULES:
+            rule(context, *track_check.as_servers(block))
+
+
+def _check_fits(context: RuleContext, check: object) -> None:
+    if not isinstance(check, model.NetworkCheck):
+        help_text = f"use {_OTHER_KEYWORD[type(check)]} in the instance"
+        context.error("bad-track-check", "only checks over the network can be tracked here", check, help_text=help_text)
+        return
+    for part in getattr(check, "hosts", ()) or (check,):
+        if not part.connect_port and not isinstance(check, model.PingCheck) and context.lacks(part, "connect_port"):
+            context.error(
+                "bad-track-check", f"{check.keyword} has no port to connect to", part, help_text="write connect_port"
+            )
+        if part.data_path:
+            context.error("bad-track-check", "data_path is for the checks of real servers", part, "data_path", word=0)
+    for word, replacement in _REPLACED.items():
+        if getattr(check, word) is not None:
+            help_text = f"write {replacement} in the vrrp_track_check"
+            context.warning("useless-option", f"{word} is not used here", check, word, help_text=help_text, word=0)
+
+
+def checks_do_not_need_the_address(context: RuleContext) -> None:
+    """A check of an instance's own virtual address tests whichever host has it, and fails everywhere if none has."""
+    blocks = {block.name: block for block in context.document.vrrp_track_checks}
+    for instance in context.document.vrrp_instances:
+        own = {line.address for line in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)}
+        for line in instance.track_check:
+            for check in blocks[line.name].checks if line.name in blocks else ():
+                if getattr(check, "connect_ip", None) in own:
+                    message = f"{instance.name} tracks its own virtual address: once no host has it, none takes it"
+                    help_text = "check this host's own address, or leave connect_ip out"
+                    context.error("bad-track-check", message, check, "connect_ip", help_text=help_text)
+
+
+RULES = (conditions_are_usable, checks_do_not_need_the_address)

@@ -1,0 +1,58 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Refuses a vrrp_track_check for the engine keepalived, which would skip it, and names the nearest script; pure."""
+
+from __future__ import annotations
+
+import shlex
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+
+KEEPALIVED_ONLY = "@^lvs_agent"
+"""The prefix of lines that only keepalived reads. A file with such a track_script has its own replacement."""
+
+
+def list_refusals(document: model.Document, text: str, file: str) -> list[str]:
+    """An error for each tracked check. text: the file of the document."""
+    if any(line.split()[:2] == [KEEPALIVED_ONLY, "track_script"] for line in text.splitlines()):
+        return []
+    return [
+        f"{file}: error[agent-only]: keepalived does not run vrrp_track_check {block.name}, so the address would stay"
+        f" on a host whose service is dead\n  help: use director_engine: agent, or track_script with {_remedy(block)}"
+        for block in track_check.tracked(document)
+    ]
+
+
+def _remedy(block: model.VrrpTrackCheck) -> str:
+    commands = [f"systemctl is-active --quiet {shlex.quote(block.unit)}"] if block.unit else []
+    commands += [command for check in block.checks for command in _commands(check, track_check.timeout(block))]
+    parts = [f"a vrrp_script that runs: {' && '.join(commands)}"] if commands else []
+    if block.quorum_of:
+        parts.append("a vrrp_script that tests a file which quorum_up creates and quorum_down removes")
+    return ", and ".join(parts)
+
+
+def _commands(check: object, timeout: float) -> list[str]:
+    """The shell commands that come closest to a check. Passwords are left out."""
+    address = getattr(check, "connect_ip", None) or track_check.LOCAL_ADDRESS
+    port, limit = getattr(check, "connect_port", None), f"timeout {timeout:g}"
+    if isinstance(check, model.HttpGet):
+        scheme, host = "https" if isinstance(check, model.SslGet) else "http", address
+        base = f"{scheme}://[{host}]:{port}" if ":" in host else f"{scheme}://{host}:{port}"
+        return [f"{limit} curl -fsk -o /dev/null {shlex.quote(base + (url.path or '/'))}" for url in check.urls]
+    if isinstance(check, model.PgsqlCheck) and check.login and check.request:
+        login = shlex.join(["-U", check.login, "-d", check.database or check.login, "-Atc", check.request])
+        return [f"{limit} psql -h {address} -p {port} {login} | grep -q ''"]
+    if isinstance(check, model.DnsCheck):
+        query = shlex.join([check.name or ".", check.type or "SOA"])
+        return [f"{limit} dig +short @{address} -p {port} {query} | grep -qv '^;'"]
+    others = {
+        model.PgsqlCheck: f"pg_isready -q -h {address} -p {port}",
+        model.MysqlCheck: f"mysqladmin -h {address} -P {port} ping",
+        model.PingCheck: f"ping -c 1 {address}",
+        model.UdpCheck: f"nc -zu {address} {port}",
+        model.RadiusCheck: f"nc -zu {address} {port}",
+    }
+    return [f"{limit} {others.get(type(check), f'nc -z {address} {port}')}"]

@@ -1,0 +1,120 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A vrrp_track_check moves the address to a keepalived and back, and trouble of the agent's own processes does not."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import sys
+
+import pytest
+from netns import wait
+from vrrp_pair import VIP, Pair, instance
+
+pytestmark = pytest.mark.netns(limit=180)
+
+HTTP = "HTTP_GET {\nconnect_port 8080\nurl {\npath /\n}\n}"
+TRACK = "@lvs_agent track_check {\n@lvs_agent web\n@lvs_agent }"
+SILENT = "import socket, time; s = socket.create_server(('127.0.0.1', 8080)); time.sleep(600)"
+VIRTUAL = """virtual_server 10.0.0.100 80 {
+ protocol TCP
+ delay_loop 0.2
+ real_server 127.0.0.1 8080 {
+  TCP_CHECK {
+   retry 0
+  }
+ }
+}
+"""
+
+
+def config(conditions):
+    lines = f"vrrp_track_check web {{\ninterval 0.1\nfall 2\n{conditions}\n}}".splitlines()
+    return "".join(f"@lvs_agent {line}\n" for line in lines) + instance(110, TRACK)
+
+
+@pytest.fixture
+def pair():
+    made = Pair()
+    yield made
+    made.end()
+    made.close()
+
+
+def serve(pair):
+    return pair.ours.start(
+        sys.executable, "-m", "http.server", "-b", "127.0.0.1", "-d", "/run", "8080", log="/dev/null"
+    )
+
+
+def status(pair):
+    return json.loads(pair.ours.run(*pair.agent, "status", "--json", *pair.socket))
+
+
+def tracked(pair):
+    (only,) = pair.status()["instances"]["VI_1"]["tracked"]
+    return only
+
+
+def test_a_dead_service_is_a_fault_and_with_a_weight_a_lower_priority(pair):
+    pair.play(config(HTTP), rival=instance(100))
+    pair.moved(pair.theirs)
+    assert " -> MASTER" not in pair.log()
+    server = serve(pair)
+    pair.moved(pair.ours)
+    pair.ours.stop(server)
+    pair.moved(pair.theirs)
+    assert (tracked(pair)["fault"], tracked(pair)["last"]) == (True, "HTTP_GET: Connection refused")
+
+    pair.play(config(f"weight -20\n{HTTP}"))
+    assert wait(lambda: pair.status()["instances"]["VI_1"]["state"] == "BACKUP", 10) is not None
+    text = pair.ours.run(*pair.agent, "status", *pair.socket, check=False)
+    assert "VI_1 tracks check web, which is down (HTTP_GET: Connection refused): it is BACKUP with priority 90" in text
+    serve(pair)
+    pair.moved(pair.ours)
+
+
+def test_a_service_that_hangs_fails_at_the_timeout_and_until_then_the_adverts_go_on(pair):
+    pair.ours.start(sys.executable, "-c", SILENT, log="/dev/null")
+    assert wait(lambda: ":8080" in pair.ours.run("ss", "-ltn"), 10) is not None
+    pair.play(instance(110), rival=instance(100))
+    pair.moved(pair.ours)
+    pair.play(config(f"timeout 3\n{HTTP}"))
+    assert pair.moved(pair.theirs) > 1  # the rival takes over after 0.7 s without an advert
+
+
+def test_a_reload_a_restart_and_a_killed_tracker_change_no_state(pair):
+    server = serve(pair)
+    pair.play(config(f"rise 3\n{HTTP}"), rival=instance(100))
+    pair.moved(pair.ours)
+    for state in ("up", "down"):
+        assert wait(lambda: tracked(pair)["state"] == state, 10) is not None  # noqa: B023
+        before = len(pair.log())
+        pair.play(config(f"rise 2\ntimeout {len(state)}\n{HTTP}"))
+        first = status(pair)["processes"]["tracker"]["pid"]
+        os.kill(first, signal.SIGKILL)
+        assert wait(lambda: status(pair)["processes"]["tracker"]["pid"] not in (first, None), 10) is not None  # noqa: B023
+        assert " -> " not in pair.log()[before:]
+        pair.ours.run(*pair.agent, "restart", *pair.socket)
+        assert wait(lambda: "(VI_1) INIT -> " in pair.log()[before:], 20) is not None  # noqa: B023
+        assert wait(lambda: tracked(pair)["last"], 10) is not None
+        assert (tracked(pair)["state"], pair.ours.has(VIP)) == (state, state == "up")
+        assert ("-> FAULT" if state == "up" else "-> MASTER") not in pair.log()[before:]
+        if state == "up":
+            pair.ours.stop(server)
+
+
+def test_the_address_follows_the_quorum_of_a_virtual_server(pair):
+    server = serve(pair)
+    path = pair.folder(pair.ours) / "conf"
+    path.write_text(config("quorum_of 10.0.0.100 80") + VIRTUAL)
+    command = (*pair.agent, "run", "-n", "-l", "-f", str(path), *pair.socket)
+    pair.program = pair.ours.start(*command, log=f"{pair.folder(pair.ours)}/log")
+    pair.moved(pair.ours, 20)
+    pair.ours.stop(server)
+    assert wait(lambda: not pair.ours.has(VIP), 10) is not None
+    assert tracked(pair)["last"] == "virtual_server 10.0.0.100 80: no quorum"
+    serve(pair)
+    pair.moved(pair.ours)

@@ -1,0 +1,129 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""vrrp_track_check: its mistakes, its YAML, its verdicts, and its refusal for keepalived."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs
+
+from lvs_agent.plan import track_checks
+from lvs_agent.tracker_process.units_io import object_path
+from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Verdicts
+from lvs_agent.vrrp import track
+
+INSTANCE = """vrrp_instance VI {
+  interface eth0
+  virtual_router_id 5
+  virtual_ipaddress {
+    10.0.0.9
+  }
+  @lvs_agent track_check {
+  @lvs_agent   web
+  @lvs_agent }
+}
+"""
+TCP = "TCP_CHECK {\nconnect_port 80\n}"
+
+
+def text(lines, name="web"):
+    return "".join(f"@lvs_agent {line}\n" for line in f"vrrp_track_check {name} {{\n{lines}\n}}".split("\n")) + INSTANCE
+
+
+@pytest.mark.parametrize(
+    ("lines", "message"),
+    [
+        ("interval 1", "checks nothing"),
+        ('unit "a b"', "not the name of a unit"),
+        ("quorum_of 10.0.0.9 80", "there is no virtual_server 10.0.0.9 80"),
+        ("quorum_of nonsense", "there is no virtual_server nonsense"),
+        ("TCP_CHECK {\nconnect_timeout 1\n}", "no port"),
+        ("TCP_CHECK {\nconnect_port 80\nconnect_ip 10.0.0.9\n}", "its own virtual address"),
+        ("TCP_CHECK {\nconnect_port 80\ndata_path\n}", "data_path"),
+        ("MISC_CHECK {\nmisc_path /bin/true\n}", "only checks over the network"),
+        ("SIMPLETCP_CHECK {\nconnect_port 80\nreceive (\n}", "no regular expression"),
+        (f"intervall 1\n{TCP}", "intervall"),
+    ],
+)
+def test_a_mistake_is_an_error_with_its_line(lines, message):
+    errors = [each for each in conf.read(text(lines), "f").findings if each.level == conf.ERROR]
+    assert [message in each.message and each.line > 0 for each in errors] == [True], errors
+
+
+def test_an_unknown_name_is_refused_and_not_left_out():
+    errors = [each.code for each in conf.read(text(TCP, "wep"), "f").findings if each.level == conf.ERROR]
+    assert errors == ["unknown-name"]
+
+
+def test_yaml_gives_the_same_file_with_the_prefix_on_every_line():
+    instance = {"name": "VI", "interface": "eth0", "virtual_router_id": 5, "virtual_ipaddress": ["10.0.0.9"]}
+    check = {"name": "web", "unit": "nginx", "TCP_CHECK": {"connect_port": 80}}
+    made = mapping.described({"vrrp_track_checks": [check], "vrrp_instances": [{**instance, "track_check": ["web"]}]})
+    reading = conf.read(made.text, "f")
+    assert (list(reading.findings), reading.document) == ([], conf.read(text(f"unit nginx\n{TCP}"), "f").document)
+    assert "web" not in "".join(line for line in made.text.splitlines() if "@lvs_agent" not in line)
+
+
+@pytest.mark.parametrize(
+    ("lines", "script"),
+    [
+        ("unit haproxy", "systemctl is-active --quiet haproxy"),
+        (TCP, "timeout 1 nc -z 127.0.0.1 80"),
+        ("HTTP_GET {\nconnect_port 81\nurl {\npath /up\n}\n}", "curl -fsk -o /dev/null http://127.0.0.1:81/up"),
+        ('PGSQL_CHECK {\nconnect_port 5432\nlogin a\npasswd hidden\nrequest "select 1"\n}', "-Atc 'select 1'"),
+    ],
+)
+def test_keepalived_is_refused_with_the_nearest_script(lines, script):
+    (error,) = director_needs.check(text(lines), "f", "d1", "keepalived").errors
+    assert script in error
+    assert "hidden" not in error
+    assert director_needs.check(text(lines), "f", "d1", "agent").errors == []
+
+
+@pytest.mark.parametrize(
+    ("carried", "results", "expected"),
+    [
+        ({}, "U T", [None, True]),
+        ({}, "t", [False]),
+        ({}, "U T t t T T", [None, True, True, False, False, True]),
+        ({"web": True}, "t T u u", [True, True, True, False]),
+        ({"web": False}, "U U T T", [False, False, False, True]),
+    ],
+)
+def test_all_conditions_must_hold_with_rise_and_fall(carried, results, expected):
+    """U, T: the unit, the TCP check succeeds; in lower case it fails."""
+    plans = track_checks.plan(conf.read(text(f"rise 2\nfall 2\nunit a\n{TCP}"), "f").document)
+    verdicts, seen = Verdicts(carried), []
+    verdicts.configure(plans, 0.0)
+    for letter in results.split():
+        verdicts.record("web", plans["web"].conditions["ut".index(letter.lower())], "", 0.0, success=letter.isupper())
+        seen.append(verdicts.verdicts.get("web"))
+    assert seen == expected
+
+
+def test_a_silent_systemd_moves_the_address_only_after_the_limit():
+    plans = track_checks.plan(conf.read(text("unit a"), "f").document)
+    verdicts = Verdicts({"web": True})
+    verdicts.configure(plans, 0.0)
+    for now, up in ((SILENCE_LIMIT - 1, True), (SILENCE_LIMIT, False)):
+        verdicts.record_silence("web", plans["web"].conditions[0], "silent", now)
+        assert (verdicts.verdicts["web"], verdicts.describe("web")) == (up, "a.service: silent")
+
+
+def test_the_object_path_is_the_one_of_systemd():
+    assert object_path("postgresql@15-main.service").endswith("/unit/postgresql_4015_2dmain_2eservice")
+
+
+@pytest.mark.parametrize(
+    ("kind", "weight", "reverse", "failing"),
+    [
+        ("script", 0, False, [0]), ("script", 20, False, [0]), ("script", -20, False, [0]),
+        ("script", 0, True, [1]), ("script", 20, True, [1]), ("script", -20, True, [1]),
+        ("file", 0, False, [1]), ("file", -5, False, [1]), ("file", 5, False, []),
+    ],
+)  # fmt: skip
+def test_failing_is_the_verdict_that_costs_priority(kind, weight, reverse, failing):
+    each = track.Tracked(kind, "x", weight, reverse)
+    assert [verdict for verdict in (None, 0, 1) if track.is_failing(each, verdict)] == failing
