@@ -10,6 +10,20 @@ groups:
           severity: critical
         annotations:
           summary: "No metrics from the director {{ $labels.instance }}"
+      - alert: LvsProblem
+        expr: "lvs_agent_problem{level=\"critical\"} == 1"
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.code }} {{ $labels.subject }} on {{ $labels.instance }}: lvs-agent status says more"
+      - alert: LvsStatusNotClean
+        expr: "lvs_agent_problems{level=\"warning\"} > 0"
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "lvs-agent status on {{ $labels.instance }} lists {{ $value }} warnings"
       - alert: LvsNoMaster
         expr: "sum by (cluster, vrrp_instance) (lvs_agent_vrrp_state{state=\"MASTER\"}) == 0"
         for: 15s

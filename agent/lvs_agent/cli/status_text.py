@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import functools
 import re
-from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
+from typing import Any, Iterator, List, Mapping, Optional, Sequence, Tuple
 
-from . import status_tracking
+from ..monitoring import problems, status_tracking
 
 _COLOURS = {"good": "32", "bad": "1;31", "doubt": "33", "quiet": "2", "head": "1"}
 CLEAR, RESTORE = "\033[?1049h\033[?25l", "\033[?25h\033[?1049l"
@@ -111,70 +111,9 @@ def _troubles(screen: Screen, status: Mapping[str, Any]) -> Iterator[str]:
         yield screen.paint("! ", "bad") + text
 
 
-def _link_troubles(status: Mapping[str, Any]) -> List[str]:
-    found = []
-    peers = status.get("peers") or {}
-    held = (status.get("vrrp") or {}).get("returning") or {}
-    if held and peers.get("waits_for"):
-        left = max(each["seconds_left"] for each in held.values())
-        waits = ", ".join(peers["waits_for"])
-        found.append(f"{', '.join(held)}: holds back, for {left:.0f} s at most; it waits for {waits}")
-    for name, director in (peers.get("directors") or {}).items():
-        if not director["answers"]:
-            found.append(f"the director {name} does not answer: {director['trouble']}")
-        elif not director["same_services"]:
-            found.append(f"the director {name} has other virtual services: connections are not handed over")
-        found += [
-            f"the director {name} is MASTER of {router} too: adverts do not arrive; lvs-agent segment shows where"
-            for router in director.get("both_master", ())
-        ]
-    if peers.get("gives_way"):
-        found.append(f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and gives way")
-    for address, share in (peers.get("shares") or {}).items():
-        if share["trouble"]:
-            found.append(f"{address}: {share['trouble']}")
-    return found
-
-
 def troubles(status: Mapping[str, Any]) -> List[str]:
     """The problems to show first; empty if there are none."""
-    found: List[str] = []
-    config = status["config"]
-    if config["last_refusal"]:
-        found.append(f"the last reload was refused, the configuration before it serves: {config['last_refusal'][0]}")
-    for name, process in status["processes"].items():
-        if process.get("silent") or not process["pid"]:
-            found.append(f"the {name} child does not answer")
-        elif process["deaths"]:
-            found.append(f"the {name} child died {process['deaths']} times; journalctl -u lvs-agent says why")
-    for name, watcher in (status.get("watchers") or {}).items():
-        if watcher.get("trouble"):
-            found.append(f"{name} at {watcher['where']}: {watcher['trouble']}")
-    for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
-        if instance["faults"]:
-            found.append(f"{name} is in FAULT: {', '.join(instance['faults'])}")
-    found += status_tracking.list_problems((status.get("vrrp") or {}).get("instances") or {})
-    found += _link_troubles(status)
-    segment = status.get("segment") or {}
-    found += [f"segment: {row['what']}; mend: {row['mend']}" for row in segment.get("findings", ())]
-    if segment.get("failed"):
-        found.append(f"the segment cannot be looked at: {segment['failed']}")
-    checker: Dict[str, Any] = status.get("checker") or {}
-    if checker and checker["kernel"] != "ok":
-        found.append(f"the kernel's table is out of reach: {checker['kernel']}")
-    found += [f"the kernel refuses {text}" for text in checker.get("refused", ())]
-    found += [
-        f"the router {router} hears of no address: its BGP session is in state {state}; birdc show protocols all"
-        for router, state in ((checker.get("announced") or {}).get("routers") or {}).items()
-        if state != "Established"
-    ]
-    for service in checker.get("services", ()):
-        down = [server["name"] for server in service["servers"] if not server["alive"]]
-        if down and len(down) == len(service["servers"]):
-            found.append(f"{service['name']}: every server is down")
-        elif not service["quorum_up"]:
-            found.append(f"{service['name']}: no quorum")
-    return found
+    return [problem.text for problem in problems.read(status)]
 
 
 def _instance(name: str, instance: Mapping[str, Any], request: Optional[Mapping[str, Any]]) -> List[Any]:

@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import gc
 import signal
-from typing import TYPE_CHECKING, Any, Callable, Collection, Mapping, Optional
+from typing import TYPE_CHECKING, Any, Callable, Collection, Iterable, Mapping, Optional
 
 from .messages import AskStatusPart, Message, Reload, Reloaded, StatusPart, Stop
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from ..problem import Problem
     from .channel import Channel
 
 Handlers = Mapping[type, Callable[[Any], object]]
@@ -24,6 +25,7 @@ def follow_parent(
     reload: Callable[[Any], object],
     status: Optional[Callable[[], object]] = None,
     *,
+    problems: Callable[[], Iterable[Problem]] = tuple,
     handlers: Optional[Handlers] = None,
     first: Collection[type] = (),
     without_parent: Optional[Callable[[], None]] = None,
@@ -32,7 +34,7 @@ def follow_parent(
 
     reload: applies a new document. status: gives the child's status. handlers: for other messages; one for Stop is
     called before the loop ends. first: types of messages to handle now if they were sent before the child started.
-    without_parent: called when the parent is gone; by default the loop ends.
+    without_parent: called when the parent is gone; by default the loop ends. problems: gives what is wrong now.
     """
     own = handlers or {}
 
@@ -41,7 +43,7 @@ def follow_parent(
             reload(message.document)
             channel.send(Reloaded())
         elif isinstance(message, AskStatusPart) and status is not None:
-            channel.send(StatusPart(message.number, status()))
+            channel.send(StatusPart(message.number, status(), tuple(problems())))
         elif type(message) in own:
             own[type(message)](message)
         if isinstance(message, Stop):

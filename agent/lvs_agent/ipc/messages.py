@@ -9,7 +9,10 @@ A child sends all its messages to the parent. The parent passes each on to the o
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any, Callable, Dict, Mapping, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Tuple
+
+if TYPE_CHECKING:
+    from ..problem import Problem
 
 
 class Message:
@@ -62,6 +65,7 @@ class StatusPart(Message):
 
     number: int
     part: Any
+    problems: tuple[Problem, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from operator import itemgetter
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
 
+from ..problem import SEVERITIES
 from ..text import printable
 
 FINDINGS = (
@@ -198,6 +199,16 @@ def _shares(status: Status) -> Iterator[Sample]:
         yield (address,), float(each["share"])
 
 
+def _problem_counts(status: Status) -> Iterator[Sample]:
+    severities = [row["severity"] for row in status.get("problems", ())]
+    return (((severity,), float(severities.count(severity))) for severity in SEVERITIES)
+
+
+def _problems(status: Status) -> Iterator[Sample]:
+    labels = ((row["code"], row["subject"], row["severity"]) for row in status.get("problems", ()))
+    return ((each, 1.0) for each in dict.fromkeys(labels))
+
+
 def _kernel(status: Status) -> Optional[float]:
     checker = status.get("checker")
     return None if not checker else float(checker["kernel"] == "ok")
@@ -207,6 +218,8 @@ _SERVER = ("virtual_server", "real_server")
 _CHECK = (*_SERVER, "check", "number")
 FAMILIES: Tuple[Family, ...] = (
     Family("info", "gauge", "The version, always 1.", ("version",), lambda s: iter([((s["version"],), 1.0)])),
+    Family("problems", "gauge", "How many problems the status lists.", ("level",), _problem_counts),
+    Family("problem", "gauge", "1 for each problem that the status lists.", ("code", "subject", "level"), _problems),
     Family(
         "config_loaded_timestamp_seconds",
         "gauge",

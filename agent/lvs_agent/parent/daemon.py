@@ -184,7 +184,7 @@ class Parent:
         elif isinstance(message, messages.Released):
             self._stop_table()
         elif isinstance(message, messages.StatusPart):
-            self.statuses.collect(message.number, child.name, message.part)
+            self.statuses.collect(message.number, child.name, message.part, message.problems)
         elif isinstance(message, messages.Answer):
             self.relay.answered(message.number, message.document)
         elif isinstance(message, messages.MastershipRequests):

@@ -13,9 +13,11 @@ from .. import __file__ as package
 from .. import __version__
 from ..config.revision_io import read_revision
 from ..ipc.messages import AskStatusPart
+from ..monitoring import problems
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from ..problem import Problem
     from .child import Child
 
 PROGRAM = os.path.dirname(os.path.dirname(os.path.realpath(package)))
@@ -63,13 +65,21 @@ class _Pending:
     parts: Dict[str, Any]
     missing: Set[str]
     done: Callable[[str], None]
+    problems: list[Problem]
 
 
 class Statuses:
     """Requests the children's parts and combines them."""
 
-    def __init__(self, loop: Loop, children: Mapping[str, Child], own: Callable[[], Dict[str, Any]]) -> None:
+    def __init__(
+        self,
+        loop: Loop,
+        children: Mapping[str, Child],
+        own: Callable[[], Dict[str, Any]],
+        own_problems: Callable[[], Iterable[Problem]] = tuple,
+    ) -> None:
         """own: gives the parent's part."""
+        self._own_problems = own_problems
         self._loop, self._children, self._own = loop, children, own
         self._pending: Dict[int, _Pending] = {}
         self._last = 0
@@ -81,19 +91,20 @@ class Statuses:
         self._last += 1
         number, children = self._last, self._children.values()
         channels = {c.name: c.channel for c in children if c.channel and c.wanted and not c.kind.observes}
-        self._pending[number] = _Pending(self._own(), {}, set(channels), done)
+        self._pending[number] = _Pending(self._own(), {}, set(channels), done, list(self._own_problems()))
         for channel in channels.values():
             channel.send(AskStatusPart(number))
         self._loop.wake(("status", number), self._loop.now() + ANSWER_TIMEOUT, lambda _now: self._finish(number))
         if not channels:
             self._finish(number)
 
-    def collect(self, number: int, name: str, part: Any) -> None:
+    def collect(self, number: int, name: str, part: Any, reported: Iterable[Problem] = ()) -> None:
         """Take one child's part."""
         pending = self._pending.get(number)
         if pending is None:
             return
         pending.parts[name] = part
+        pending.problems += reported
         pending.missing.discard(name)
         if not pending.missing:
             self._finish(number)
@@ -111,4 +122,7 @@ class Statuses:
             for name in pending.missing:
                 pending.parts[name] = None
                 pending.status["processes"].setdefault(name, {"pid": None, "deaths": 0})["silent"] = True
+            parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
+            listed = problems.collect({**pending.status, **parts}, pending.problems)
+            pending.status["problems"] = [problem._asdict() for problem in listed]
             pending.done(joined(pending.status, pending.parts))

@@ -31,6 +31,14 @@ STALLED = {f"lvs_agent_vrrp_lateness_seconds{{{D1}}}": "0x10 0.7x4000"}
 # Of each alert: series on which it fires in the end, and series on which it does not; a value a minute.
 FIRES = {
     "LvsAgentDown": ({'up{job="lvs-agent",instance="d1"}': NEVER}, {'up{job="lvs-agent",instance="d1"}': "1x4000"}),
+    "LvsProblem": (
+        {f'lvs_agent_problem{{code="no-ipvs",level="critical",{D1}}}': "1x4000"},
+        {f'lvs_agent_problem{{code="director-silent",level="warning",{D1}}}': "1x4000"},
+    ),
+    "LvsStatusNotClean": (
+        {f'lvs_agent_problems{{level="warning",{D1}}}': "2x4000"},
+        {f'lvs_agent_problems{{level="warning",{D1}}}': NEVER},
+    ),
     "LvsNoMaster": (
         {f'lvs_agent_vrrp_state{{{VI},state="MASTER",{D1}}}': NEVER},
         {f'lvs_agent_vrrp_state{{{VI},state="MASTER",{d}}}': v for d, v in ((D1, NEVER), (D2, "1x4000"))},

@@ -26,6 +26,7 @@ TRAFFIC = dict(zip(COUNTED, range(1, 11)))
 LOAD = {"share": 40, "moving_to": 30, "drained": False, "most_connections": None}
 STATUS = {
     "version": "1.0",
+    "problems": [{"code": "kernel-refuses", "severity": "critical", "subject": "", "text": each} for each in "ab"],
     "config": {"loaded_at": 1e9, "last_refusal": [], "reloads": {"accepted": 2, "refused": 1}},
     "processes": {"vrrp": {"pid": 5, "deaths": 0}, "checker": {"pid": None, "deaths": 3, "silent": True}},
     "vrrp": {

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The one list of problems, for the screen, the key `problems` of the status, and the metrics. Pure.
+
+It has two sources: what a process reports itself (`follow_parent(problems=...)`), and what follows from the other keys
+of the status. The second also serves for the status of an earlier agent, which has no such list.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Iterable, Iterator, Mapping
+
+from ..problem import CRITICAL, SEVERITIES, WARNING, Problem
+from . import status_tracking
+
+
+def collect(status: Mapping[str, Any], reported: Iterable[Problem] = ()) -> list[Problem]:
+    """The problems that the processes have reported and those that follow from the status, the critical ones first."""
+    problems: list[Problem] = []
+    for source in (_of_parent, _of_vrrp, _of_link, _of_segment, _of_checker):
+        try:
+            problems.extend(source(status))
+        except (LookupError, TypeError, AttributeError) as error:  # the rest of the status is still needed
+            text = f"a part of the status cannot be evaluated ({error!r}); please report this as a bug"
+            problems.append(Problem("status-incomplete", WARNING, "", text))
+    return sorted(dict.fromkeys([*problems, *reported]), key=lambda problem: SEVERITIES.index(problem.severity))
+
+
+def read(status: Mapping[str, Any]) -> list[Problem]:
+    """The problems in the status of this or an earlier agent."""
+    if "problems" not in status:
+        return collect(status)
+    return [Problem(row["code"], row["severity"], row["subject"], row["text"]) for row in status["problems"]]
+
+
+def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
+    refusal = status["config"]["last_refusal"]
+    if refusal:
+        text = f"the last reload was refused, the configuration before it serves: {refusal[0]}"
+        yield Problem("reload-refused", WARNING, "", text)
+    for name, process in status["processes"].items():
+        if process.get("silent") or not process["pid"]:
+            yield Problem("process-down", CRITICAL, name, f"the {name} child does not answer")
+        elif process["deaths"]:
+            text = f"the {name} child died {process['deaths']} times; journalctl -u lvs-agent says why"
+            yield Problem("process-died", WARNING, name, text)
+    for name, watcher in (status.get("watchers") or {}).items():
+        if watcher.get("trouble"):
+            yield Problem("monitoring-down", WARNING, name, f"{name} at {watcher['where']}: {watcher['trouble']}")
+
+
+def _of_vrrp(status: Mapping[str, Any]) -> Iterator[Problem]:
+    for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
+        if instance.get("faults"):
+            yield Problem("vrrp-fault", CRITICAL, name, f"{name} is in FAULT: {', '.join(instance['faults'])}")
+        for text in status_tracking.list_problems({name: instance}):
+            yield Problem("tracked-failing", WARNING, name, text)
+
+
+def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
+    peers = status.get("peers") or {}
+    held = (status.get("vrrp") or {}).get("returning") or {}
+    if held and peers.get("waits_for"):
+        left = max(each["seconds_left"] for each in held.values())
+        text = f"{', '.join(held)}: holds back, for {left:.0f} s at most; it waits for {', '.join(peers['waits_for'])}"
+        yield Problem("return-waits", WARNING, "", text)
+    for name, director in (peers.get("directors") or {}).items():
+        if not director["answers"]:
+            text = f"the director {name} does not answer: {director['trouble']}"
+            yield Problem("director-silent", WARNING, name, text)
+        elif not director["same_services"]:
+            text = f"the director {name} has other virtual services: connections are not handed over"
+            yield Problem("director-differs", WARNING, name, text)
+        for router in director.get("both_master", ()):
+            text = f"the director {name} is MASTER of {router} too: adverts do not arrive"
+            yield Problem("two-masters", CRITICAL, router, f"{text}; lvs-agent segment shows where")
+    if peers.get("gives_way"):
+        text = f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and gives way"
+        yield Problem("ping-nodes-lost", WARNING, "", text)
+    for address, share in (peers.get("shares") or {}).items():
+        if share["trouble"]:
+            yield Problem("share-failed", CRITICAL, address, f"{address}: {share['trouble']}")
+
+
+def _of_segment(status: Mapping[str, Any]) -> Iterator[Problem]:
+    segment = status.get("segment") or {}
+    for row in segment.get("findings", ()):
+        yield Problem("segment", CRITICAL, row.get("code", ""), f"segment: {row['what']}; mend: {row['mend']}")
+    if segment.get("failed"):
+        yield Problem("segment-watch-failed", WARNING, "", f"the segment cannot be looked at: {segment['failed']}")
+
+
+def _of_checker(status: Mapping[str, Any]) -> Iterator[Problem]:
+    checker = status.get("checker") or {}
+    if checker and checker["kernel"] != "ok":
+        yield Problem("no-ipvs", CRITICAL, "", f"the kernel's table is out of reach: {checker['kernel']}")
+    for text in checker.get("refused", ()):
+        yield Problem("kernel-refuses", CRITICAL, "", f"the kernel refuses {text}")
+    for router, state in ((checker.get("announced") or {}).get("routers") or {}).items():
+        if state != "Established":
+            text = f"the router {router} hears of no address: its BGP session is in state {state}"
+            yield Problem("bgp-session-down", CRITICAL, router, f"{text}; birdc show protocols all")
+    for service in checker.get("services", ()):
+        name, servers = service["name"], service["servers"]
+        if servers and not any(server["alive"] for server in servers):
+            yield Problem("all-servers-down", CRITICAL, name, f"{name}: every server is down")
+        elif not service["quorum_up"]:
+            yield Problem("no-quorum", CRITICAL, name, f"{name}: no quorum")
