@@ -76,7 +76,7 @@ BETTER = "if theirs > ours:"
 LESSER = "lower = event.priority < router.priority"
 SKEW = "return weight * router.active_adver_interval"
 DOWN = "router.settings.down_timer_adverts * router.active_adver_interval"
-ZERO = "return replace(router, deadline=now + skew_time(router), lower_until=-math.inf), ()"
+ZERO = "return replace(router, deadline=now + skew_time(router), lower_until=-math.inf, lost_master=False), ()"
 TAKE_OVER = """        SendAdvert(router.priority),
         SetAddresses(settings.addresses),
         Announce(settings.addresses, settings.garp_master_repeat),
@@ -86,7 +86,7 @@ ANNOUNCED_FIRST = """        SetAddresses(settings.addresses),
         SendAdvert(router.priority),
         Notify(Notice.MASTER, router.priority),"""
 LEFT = "return RemoveAddresses(router.settings.addresses), Notify(notice, router.priority)"
-SET = "self._apply(self._batch(effect.addresses, remove=False))"
+SET = "self._set(effect.addresses)"
 KEEPS_ADDRESSES = _one(ENTERED, LEFT, "return (Notify(notice, router.priority),)")
 NO_ADDRESSES = _one(INSTANCE, SET, "pass")
 STRANGERS = _one(PACKET, "if datagram.source not in expect.peers:", "if False:")
@@ -220,9 +220,7 @@ BREAKS: Dict[str, Tuple[Edit, ...]] = {
     "A07": OWN_MAC,
     "A11": ACCEPTED,
     "A12": ACCEPTED,
-    "A14": _one(
-        INSTANCE, "announce.frame(interface.mac, address.address)", "announce.frame(below.mac, address.address)"
-    ),
+    "A14": _one("vrrp_process/announcements.py", "announce.frame(interface.mac,", "announce.frame(below.mac,"),
     "A16": _one(DEVICES, "return places.get((on, kind)) or places.get((on, 0)) or on", "return on"),
     "A18": _one(
         "link/device.py", "_INET6_ADDR_GEN_MODE, _GEN_NONE = 1, 8, 1", "_INET6_ADDR_GEN_MODE, _GEN_NONE = 1, 8, 0"

@@ -10,7 +10,7 @@ from ..checker_process import child as checker_child
 from ..ipc import handover_file
 from ..parent import engines_io as engines
 from ..vrrp_process import child as vrrp_child
-from ..vrrp_process import static_objects
+from ..vrrp_process import sysctls
 from .check import OK, UNREADABLE, read
 from .operate import asking
 
@@ -43,5 +43,5 @@ def release(document: model.Document, socket_path: str) -> str:
     if handover_file.serves("vrrp", path):
         return "a process of the agent serves on and gives its addresses back itself"
     vrrp_child.release(document)
-    static_objects.restore(handover_file.last_report("vrrp", path))
+    sysctls.restore(handover_file.last_report("vrrp", path))
     return "nothing of it is left on this host"

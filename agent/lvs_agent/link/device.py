@@ -9,7 +9,7 @@ They refer to interfaces by name, so that they can be encoded before the interfa
 from __future__ import annotations
 
 import struct
-from typing import List, Tuple
+from typing import List, Mapping, Tuple
 
 from ..text import octets
 from .state import IFF_UP, Device, Raised
@@ -17,13 +17,14 @@ from .state import IFF_UP, Device, Raised
 RTM_NEWLINK, RTM_DELLINK = 16, 17
 _REQUEST, _CREATE_NEW = 0x1, 0x1 | 0x400 | 0x200
 _NESTED = 0x8000
-_ADDRESS, _IFNAME, _LINK, _LINKINFO, _AF_SPEC, _GROUP = 1, 3, 5, 18, 26, 27  # IFLA_*
+_ADDRESS, _IFNAME, _LINK, _MASTER, _LINKINFO, _AF_SPEC, _GROUP = 1, 3, 5, 10, 18, 26, 27  # IFLA_*
 _KIND, _DATA = 1, 2  # IFLA_INFO_*
 _AF_INET, _AF_INET6 = 2, 10
 _INET_CONF, _INET6_ADDR_GEN_MODE, _GEN_NONE = 1, 8, 1
-_RP_FILTER, _ARP_IGNORE, _PROMOTE_SECONDARIES = 8, 19, 20  # IPV4_DEVCONF_*, linux/ip.h
 
-INET = ((_RP_FILTER, 2), (_ARP_IGNORE, 1), (_PROMOTE_SECONDARIES, 1))
+DEVCONF = {"rp_filter": 8, "arp_announce": 18, "arp_ignore": 19, "promote_secondaries": 20}
+"""IPV4_DEVCONF_* of linux/ip.h, by the name of the sysctl."""
+INET = {"rp_filter": 2, "arp_ignore": 1, "promote_secondaries": 1}
 """Settings of a macvlan. rp_filter 2 (loose): replies to its packets leave by another interface; the larger of this and
 conf/all counts. arp_ignore 1: ARP is answered only for its own addresses. promote_secondaries: removing an address does
 not remove its secondary ones."""
@@ -47,10 +48,23 @@ def create(device: Device, base: int, sequence: int) -> bytes:
 def adjust(device: Device, sequence: int) -> bytes:
     """Disable the IPv6 address that the kernel derives from the MAC, and for a macvlan set INET."""
     inet6 = _attribute(_INET6_ADDR_GEN_MODE, struct.pack("=B", _GEN_NONE))
-    conf = b"".join(_attribute(number, struct.pack("=I", value)) for number, value in INET)
-    inet = _attribute(_AF_INET | _NESTED, _attribute(_INET_CONF | _NESTED, conf))
-    spec = _attribute(_AF_INET6 | _NESTED, inet6) + inet if device.mac else b""
+    spec = _attribute(_AF_INET6 | _NESTED, inet6) + _inet(INET) if device.mac else b""
     return _message(RTM_NEWLINK, _REQUEST, device.name, _attribute(_AF_SPEC | _NESTED, spec), sequence)
+
+
+def configure(name: str, values: Mapping[str, int], sequence: int) -> bytes:
+    """Set IPv4 sysctls of an interface, by their names in DEVCONF."""
+    return _message(RTM_NEWLINK, _REQUEST, name, _attribute(_AF_SPEC | _NESTED, _inet(values)), sequence)
+
+
+def _inet(values: Mapping[str, int]) -> bytes:
+    conf = b"".join(_attribute(DEVCONF[word], struct.pack("=I", value)) for word, value in values.items())
+    return _attribute(_AF_INET | _NESTED, _attribute(_INET_CONF | _NESTED, conf))
+
+
+def join_vrf(device: Device, vrf: int, sequence: int) -> bytes:
+    """Move the interface into the VRF with this index, or with 0 out of its VRF."""
+    return _message(RTM_NEWLINK, _REQUEST, device.name, _attribute(_MASTER, struct.pack("=I", vrf)), sequence)
 
 
 def remove(device: Device, sequence: int) -> bytes:

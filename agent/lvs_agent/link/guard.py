@@ -30,7 +30,7 @@ class Guard:
         """Commands to replace the table in one transaction."""
         if not self.addresses:
             return self.removal()
-        chain = f"inet {self.table} in"
+        chain = f"inet {self.table} input"  # nft before 0.9.9 takes `in` for a keyword
         lines = [
             self.removal(),
             f"add table inet {self.table}",

@@ -53,7 +53,8 @@ def message(thing: Thing, indexes: Mapping[str, int], sequence: int, *, remove: 
     if isinstance(thing, Address):
         message, kinds, flags = _address_message(thing, indexes, remove=remove), (RTM_NEWADDR, RTM_DELADDR), _REPLACE
     elif isinstance(thing, Route):
-        message, kinds, flags = _route_message(thing, indexes, remove=remove), (RTM_NEWROUTE, RTM_DELROUTE), _EXCL
+        # as `ip route prepend`: before another route to the same network. The same route twice is still refused
+        message, kinds, flags = _route_message(thing, indexes, remove=remove), (RTM_NEWROUTE, RTM_DELROUTE), 0
     else:
         message, kinds, flags = _rule_message(thing), (RTM_NEWRULE, RTM_DELRULE), _EXCL
     message["header"]["type"] = kinds[remove]

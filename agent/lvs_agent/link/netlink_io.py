@@ -34,6 +34,7 @@ from .state import (
     Route,
     RouteGone,
     Rule,
+    SettingChanged,
     Thing,
 )
 
@@ -41,13 +42,15 @@ log = logging.getLogger("lvs-agent")
 
 RTM_NEWLINK, RTM_DELLINK, RTM_GETLINK, RTM_NEWADDR, RTM_DELADDR, RTM_GETADDR = 16, 17, 18, 20, 21, 22
 RTM_NEWROUTE, RTM_DELROUTE, RTM_NEWRULE, RTM_DELRULE = 24, 25, 32, 33
+RTM_NEWNETCONF = 80
 _NLMSG_ERROR, _NLMSG_DONE = 2, 3
 _REQUEST, _DUMP = 0x1, 0x300
 _SOL_NETLINK, _ROUTE_GROUPS = 270, (7, 8, 11, 19)  # RTNLGRP_IPV4_ROUTE, IPV4_RULE, IPV6_ROUTE, IPV6_RULE
 _BY_KERNEL = 2
-_GROUPS = 0x1 | 0x10 | 0x100  # links, IPv4 addresses, IPv6 addresses
+_GROUPS = 0x1 | 0x10 | 0x100 | 0x1800000  # links, IPv4 addresses, IPv6 addresses, sysctls of both families
 _HEADER = struct.Struct("=IHHII")
-_PER_SEND = 400  # messages; they fit easily in the socket's buffer
+_PER_SEND = 128  # messages; the answers fit in the socket's buffer even if the kernel refuses all
+_MAX_QUEUED = 100_000  # messages; more than the monitor's buffer holds
 _PER_TURN = 64  # messages that the monitor reads per loop iteration
 
 THERE_ALREADY = frozenset({errno.EEXIST})
@@ -62,7 +65,7 @@ class Failure:
     errno: int
 
     def __str__(self) -> str:
-        return f"{_words(self.thing)}: {os.strerror(self.errno)}"
+        return f"{describe(self.thing)}: {os.strerror(self.errno)}"
 
 
 @dataclass(frozen=True)
@@ -91,6 +94,12 @@ def adjusting(devices: Sequence[Device]) -> Batch:
     return Batch(tuple(devices), messages, frozenset())
 
 
+def joining_vrfs(vrfs: Mapping[Device, int]) -> Batch:
+    """The messages that move our own interfaces into the VRFs with these indexes."""
+    messages = tuple(device.join_vrf(each, vrfs[each], sequence) for sequence, each in enumerate(vrfs))
+    return Batch(tuple(vrfs), messages, frozenset())
+
+
 def _interfaces(thing: Thing) -> AbstractSet[str]:
     if isinstance(thing, Address):
         return {thing.interface}
@@ -101,7 +110,8 @@ def _interfaces(thing: Thing) -> AbstractSet[str]:
     return frozenset()  # a rule may name an interface that comes later
 
 
-def _words(thing: Thing) -> str:
+def describe(thing: Thing) -> str:
+    """The object in words, for messages."""
     if isinstance(thing, Address):
         return f"{ip_address(thing.address)} on {thing.interface}"
     if isinstance(thing, Route):
@@ -190,7 +200,10 @@ class Monitor:
         return messages
 
     def messages(self) -> List[LinkEvent]:
-        """A limited number of the messages that have arrived. Raises OverflowError if the kernel dropped some."""
+        """A limited number of the messages that have arrived. Raises OverflowError if the kernel dropped some.
+
+        The caller then needs a `dump`. The waiting messages are discarded, because they are older than the lost ones.
+        """
         found: List[LinkEvent] = []
         for _message in range(_PER_TURN):
             try:
@@ -199,11 +212,22 @@ class Monitor:
                 break
             except OSError as error:
                 if error.errno == errno.ENOBUFS:
+                    self._discard_queued()
                     raise OverflowError from error
                 raise
             for kind, _sequence, body in _split(data):
                 found += _messages_of(kind, body)
         return found
+
+    def _discard_queued(self) -> None:
+        for _message in range(_MAX_QUEUED):
+            try:
+                self._socket.recv(1)
+            except BlockingIOError:
+                return
+            except OSError as error:
+                if error.errno != errno.ENOBUFS:
+                    raise
 
     def close(self) -> None:
         """Give the descriptor back."""
@@ -257,6 +281,7 @@ def _link(kind: int, body: bytes) -> Optional[LinkEvent]:
         message.get_attr("IFLA_MTU") or 0,
         (info.get_attr("IFLA_INFO_KIND") if info is not None else None) or "",
         message.get_attr("IFLA_LINK") or 0,
+        message.get_attr("IFLA_MASTER") or 0,
     )
 
 
@@ -277,6 +302,11 @@ def _route(kind: int, body: bytes) -> Optional[LinkEvent]:
     return RouteGone() if kind == RTM_DELRULE or body[5] != _BY_KERNEL else None
 
 
+def _setting(_kind: int, body: bytes) -> Optional[LinkEvent]:
+    """The first attribute after netconfmsg is NETCONFA_IFINDEX."""
+    return SettingChanged(struct.unpack_from("=i", body, 8)[0])
+
+
 _DECODERS: Dict[int, Callable[[int, bytes], Optional[LinkEvent]]] = {
     RTM_NEWLINK: _link,
     RTM_DELLINK: _link,
@@ -284,4 +314,5 @@ _DECODERS: Dict[int, Callable[[int, bytes], Optional[LinkEvent]]] = {
     RTM_DELADDR: _address,
     RTM_DELROUTE: _route,
     RTM_DELRULE: _route,
+    RTM_NEWNETCONF: _setting,
 }

@@ -10,7 +10,12 @@ from __future__ import annotations
 
 import logging
 import os
-from typing import Dict, Mapping, Tuple
+from contextlib import closing
+from typing import Dict, Iterable, Mapping, Tuple
+
+from . import device
+from .netlink_io import Batch, Netlink
+from .state import Raised
 
 log = logging.getLogger("lvs-agent")
 
@@ -24,36 +29,69 @@ class Settings:
 
     def __init__(self, originals: Mapping[str, Tuple[int, int]]) -> None:
         self.originals: Originals = dict(originals)
+        self.problems: dict[str, str] = {}
+        """By path: why a sysctl is below its minimum."""
+        self.wanted: Mapping[str, int] = {}
 
     def configure(self, wanted: Mapping[str, int]) -> bool:
         """Raise sysctls to these minimum values, restore others, ignore missing ones. True if `originals` changed."""
-        before = dict(self.originals)
-        for path in [path for path in self.originals if path not in wanted]:
+        self.wanted = wanted
+        self.problems = {path: text for path, text in self.problems.items() if path in wanted}
+        unwanted = [path for path in self.originals if path not in wanted]
+        for path in unwanted:
             was, raised = self.originals.pop(path)
-            if read(path) == raised:
-                write(path, was)
-        for path, least in wanted.items():
-            have = read(path)
-            if have is not None and have < least and write(path, least):
+            if read(path) == raised and (problem := write(path, was)):
+                log.error("%s", problem)
+        return self.repair(wanted) or bool(unwanted)
+
+    def repair(self, paths: Iterable[str]) -> bool:
+        """Raise those of these wanted sysctls that are too low. True if `originals` changed."""
+        known = len(self.originals)
+        for path in paths:
+            have, least, logged = read(path), self.wanted[path], self.problems.pop(path, "")
+            if have is None or have >= least:
+                continue
+            if problem := write(path, least):
+                self.problems[path] = problem
+                if problem != logged:
+                    log.error("%s", problem)
+            else:
                 self.originals.setdefault(path, (have, least))
-        return self.originals != before
+        return len(self.originals) != known
 
 
-def read(path: str) -> "int | None":  # noqa: UP037 - Python 3.9
+def read(path: str) -> int | None:
     """The value, or None if there is no such sysctl."""
     try:
-        with open(os.path.join(_ROOT, path), encoding="ascii") as file:
-            return int(file.read())
+        with open(os.path.join(_ROOT, path), "rb", buffering=0) as file:
+            return int(file.read(32))
     except (OSError, ValueError):
         return None
 
 
-def write(path: str, value: int) -> bool:
-    """Set a sysctl; return whether that succeeded."""
+def is_ipv6_router(interface: str) -> bool:
+    """Whether the kernel sets the router flag in its neighbour advertisements on this interface."""
+    return read(f"ipv6/conf/{interface}/forwarding") != 0
+
+
+def write(path: str, value: int) -> str:
+    """Set a sysctl, by netlink if /proc/sys is read-only, as in a container. Returns the problem, '' on success."""
     try:
         with open(os.path.join(_ROOT, path), "w", encoding="ascii") as file:
             file.write(str(value))
     except OSError as error:
-        log.error("/proc/sys/net/%s is not set to %d: %s", path, value, error.strerror)
+        if not _write_by_netlink(path, value):
+            return f"/proc/sys/net/{path} is not set to {value}: {error.strerror}"
+    return ""
+
+
+def _write_by_netlink(path: str, value: int) -> bool:
+    family, _conf, interface, word = path.split("/")
+    if family != "ipv4" or word not in device.DEVCONF:
         return False
-    return True
+    request = Batch((Raised(interface),), (device.configure(interface, {word: value}, 0),), frozenset())
+    try:
+        with closing(Netlink()) as netlink:
+            return not netlink.apply(request)
+    except OSError:
+        return False

@@ -148,7 +148,8 @@ class KernelAddress:
 class Interface:
     """An interface in the kernel; `flags` are IFF_*, where IFF_RUNNING means carrier and operational state.
 
-    `kind` is the driver's name if the kernel reports it (macvlan, vrf), `base` the index of the interface below.
+    `kind` is the driver's name if the kernel reports it (macvlan, vrf), `base` the index of the interface below,
+    `master` that of the VRF, bridge or bond that it belongs to.
     """
 
     index: int
@@ -159,6 +160,7 @@ class Interface:
     addresses: Tuple[KernelAddress, ...] = ()
     kind: str = ""
     base: int = 0
+    master: int = 0
 
     @property
     def up(self) -> bool:
@@ -177,6 +179,7 @@ class LinkSeen:
     mtu: int
     kind: str = ""
     base: int = 0
+    master: int = 0
 
 
 @dataclass(frozen=True)
@@ -210,7 +213,16 @@ class RouteGone:
     index: int = 0
 
 
-LinkEvent = Union[LinkSeen, LinkGone, AddressSeen, AddressGone, RouteGone]
+@dataclass(frozen=True)
+class SettingChanged:
+    """A sysctl of an interface changed (`index` below 1: of all). The kernel reports only some, such as forwarding and
+    rp_filter.
+    """
+
+    index: int
+
+
+LinkEvent = Union[LinkSeen, LinkGone, AddressSeen, AddressGone, RouteGone, SettingChanged]
 Links = Mapping[int, Interface]
 """Interfaces by index."""
 
@@ -220,12 +232,12 @@ def lacks_routes(links: Links, message: LinkEvent) -> bool:
 
     The kernel sends no messages about routes removed with an interface that is set down (net/ipv4/fib_frontend.c,
     fib_disable_ip). So an interface that comes up counts as having none. It may already be up again when the message
-    about its going down is read.
+    about its going down is read. Nor does it report the routes that go with an IPv4 address (fib_del_ifaddr).
     """
     if isinstance(message, LinkSeen):
         before = links.get(message.index)
         return bool(message.flags & IFF_UP) and not (before is not None and before.flags & IFF_UP)
-    return isinstance(message, RouteGone)
+    return isinstance(message, (RouteGone, AddressGone))
 
 
 def apply(links: Links, message: LinkEvent) -> Dict[int, Interface]:
@@ -235,11 +247,19 @@ def apply(links: Links, message: LinkEvent) -> Dict[int, Interface]:
     if isinstance(message, LinkSeen):
         addresses = old.addresses if old else ()
         changed[message.index] = Interface(
-            message.index, message.name, message.flags, message.mac, message.mtu, addresses, message.kind, message.base
+            message.index,
+            message.name,
+            message.flags,
+            message.mac,
+            message.mtu,
+            addresses,
+            message.kind,
+            message.base,
+            message.master,
         )
     elif isinstance(message, LinkGone):
         changed.pop(message.index, None)
-    elif old is not None and not isinstance(message, RouteGone):
+    elif old is not None and isinstance(message, (AddressSeen, AddressGone)):
         key = _key(message.held) if isinstance(message, AddressSeen) else (message.address, message.prefixlen)
         position = next((at for at, held in enumerate(old.addresses) if _key(held) == key), None)
         addresses = old.addresses
@@ -280,6 +300,21 @@ def is_device_present(links: Links, device: Device) -> bool:
     if have is None or base is None or (have.kind, have.base) != (device.kind, base.index):
         return False
     return not device.mac or have.mac == device.mac
+
+
+def vrf_of(links: Links, interface: Interface) -> int:
+    """The index of the interface's VRF, 0 if it is in none."""
+    master = links.get(interface.master)
+    return master.index if master is not None and master.kind == "vrf" else 0
+
+
+def has_address(links: Links, address: bytes) -> bool:
+    """Whether an interface has this address, and it can be used."""
+    return any(
+        held.address == address and not held.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
+        for interface in links.values()
+        for held in interface.addresses
+    )
 
 
 def primary(interface: Interface, family: int, virtual: AbstractSet[bytes]) -> Optional[bytes]:

@@ -204,11 +204,11 @@ def _exec_again(home: str, words: List[bytes]) -> int:
 
 def _release(document: model.Document, but: Optional[model.Document], told: Mapping[str, str]) -> None:
     from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see children.py
-    from ..vrrp_process import static_objects as vrrp_standing  # noqa: PLC0415 - see children.py
+    from ..vrrp_process import sysctls  # noqa: PLC0415 - see children.py
 
     vrrp_child.release(document, but)
     if but is None:
-        vrrp_standing.restore(told)
+        sysctls.restore(told)
 
 
 def _metrics(document: model.Document) -> Optional[Tuple[str, int]]:

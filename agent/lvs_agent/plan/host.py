@@ -49,6 +49,13 @@ def lasting(document: model.Document) -> FrozenSet[Address]:
     return frozenset(each for each in static(replace(document, static_ipaddress=kept)) if isinstance(each, Address))
 
 
+def lasting_routes(document: model.Document) -> Tuple[Thing, ...]:
+    """The static routes and rules that are restored when another program removes them."""
+    routes = (plan_routes.route(line) for line in document.static_routes if not line.no_track)
+    rules = (plan_routes.rule(line) for line in document.static_rules if not line.no_track)
+    return tuple(dict.fromkeys((*routes, *rules)))
+
+
 def leans_on(document: model.Document, instance: str) -> Tuple[str, ...]:
     """Interfaces whose loss is a fault of this instance: as in keepalived, those of its track_groups' objects."""
     groups = {group.name for group in document.track_groups if instance in (group.group or ())}

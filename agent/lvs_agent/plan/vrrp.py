@@ -97,8 +97,7 @@ class Instance:
     @property
     def identity(self) -> Tuple[object, ...]:
         """Settings that a reload cannot change in a running instance: with others it is another virtual router."""
-        own = self.own
-        return self.interface, self.family, self.settings.vrid, own.hears, own.holds, own.vmac
+        return self.interface, self.family, self.settings.vrid, self.own.hears, self.own.vmac
 
     @property
     def brings(self) -> Tuple[Thing, ...]:
@@ -140,9 +139,9 @@ class Group:
 class Plan:
     """The VRRP child's plan. `groups` are disjoint; an instance may be in none of them.
 
-    `stands`: objects that are in the kernel in every VRRP state; `lasting`: those addresses of them that are restored
-    when another program removes them. `settings`: minimum values of sysctls below /proc/sys/net. `delays` (of state
-    changes) and `paces` (of announcements) are by interface.
+    `stands`: objects that are in the kernel in every VRRP state; `lasting`, `lasting_routes`: those of them that are
+    restored when another program removes them. `settings`: minimum values of sysctls below /proc/sys/net. `delays` (of
+    state changes) and `paces` (of announcements) are by interface.
     """
 
     instances: Mapping[str, Instance] = field(default_factory=dict)
@@ -151,6 +150,7 @@ class Plan:
     process: plan_process.Process = field(default_factory=plan_process.Process)
     stands: Tuple[Thing, ...] = ()
     lasting: FrozenSet[Address] = frozenset()
+    lasting_routes: Tuple[Thing, ...] = ()
     settings: Mapping[str, int] = field(default_factory=dict)
     guard: Guard = field(default_factory=Guard)
     delays: Mapping[str, Delay] = field(default_factory=dict)
@@ -168,8 +168,7 @@ class Plan:
     @property
     def has_routes(self) -> bool:
         """Whether the plan has routes or rules, so that their removal has to be noticed."""
-        standing = any(isinstance(each, (Route, Rule)) for each in self.stands)
-        return standing or any(instance.routes for instance in self.instances.values())
+        return bool(self.lasting_routes) or any(instance.routes for instance in self.instances.values())
 
 
 def plan(document: model.Document) -> Plan:
@@ -196,6 +195,7 @@ def plan(document: model.Document) -> Plan:
         process=plan_process.plan(effective.global_defs(document), plan_mail.mailing(document)),
         stands=tuple(stands),
         lasting=plan_host.lasting(document),
+        lasting_routes=plan_host.lasting_routes(document),
         settings=plan_host.settings(document, owns),
         guard=plan_host.guard(document, (a for one in instances.values() if not one.accepts for a in one.addresses)),
         delays=plan_host.delays(document),
@@ -315,10 +315,6 @@ def _tells_priority(document: model.Document, block: model.VrrpInstance) -> bool
     return bool(effective.global_defs(document).vrrp_notify_priority_changes)
 
 
-def _ah(block: model.VrrpInstance) -> bool:
-    return block.authentication is not None and block.authentication.auth_type == "AH"
-
-
 def _settings(
     document: model.Document,
     block: model.VrrpInstance,
@@ -332,6 +328,7 @@ def _settings(
         effective.priority(block),
         effective.strict(document, block),
     )
+    ah_used = block.authentication is not None and block.authentication.auth_type == "AH"
     glob = effective.global_defs(document)
     extra = block.garp_extra_if or glob.vrrp_garp_extra_if
     return Settings(
@@ -345,7 +342,7 @@ def _settings(
         preempt=not effective.nopreempt(block),
         preempt_delay=effective.preempt_delay(document, block),
         # with AH the peers' sequence number must be received before the first advert is sent
-        start_master=effective.state(block) == "MASTER" and priority != OWNER and not (_ah(block) or strict),
+        start_master=effective.state(block) == "MASTER" and priority != OWNER and not (ah_used or strict),
         sync=sync,
         down_timer_adverts=effective.down_timer_adverts(document, block),
         lower_prio_no_advert=effective.lower_prio_no_advert(document, block),

@@ -9,7 +9,6 @@ Nothing is ignored silently.
 from __future__ import annotations
 
 import functools
-from ipaddress import ip_address
 from typing import TYPE_CHECKING, Callable, Iterator, List, Tuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
@@ -76,8 +75,6 @@ def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator
     others = [i.address for i in block.virtual_ipaddress if (":" in i.address) != (family == 6)]
     if others:
         yield ERROR, f"{others[0]} is of another family than the first address; put it in virtual_ipaddress_excluded"
-    if family == 6 and block.virtual_ipaddress and not ip_address(block.virtual_ipaddress[0].address).is_link_local:
-        yield WARNING, "the first address is not link-local (RFC 9568 5.2.9, erratum 8300); so is not asked of others"
 
 
 def _long_names(document: model.Document) -> Iterator[Tuple[str, str]]:

@@ -45,6 +45,8 @@ from .transitions import master as _master
 from .transitions import resting as _resting
 
 Step = Tuple[Router, Effects]
+FAREWELL_TIME = 0.1
+"""Seconds after a preemption in which an advert of the old master is its last one, and no sign of a split brain."""
 
 
 def step(router: Router, event: Event, now: float) -> Step:
@@ -63,11 +65,14 @@ def _ignore(router: Router, _event: Event, _now: float) -> Step:
 
 
 def _take_over(router: Router, now: float, reason: str) -> Step:
-    if now < router.lower_until:
+    settings, preempts = router.settings, now < router.lower_until
+    if preempts and settings.linked:
         return planned.become_master(router, now, reason, None)
+    router = _master(router, now, reason)
+    if preempts:
+        router = replace(router, assert_at=now + min(FAREWELL_TIME, settings.advert_int / 2))
     # RFC 9568 6.4.1 and 6.4.2: ADVERTISEMENT, then gratuitous ARP or NA per address, Adver_Timer, {Active}
-    settings = router.settings
-    return _master(router, now, reason), (
+    return router, (
         SendAdvert(router.priority),
         SetAddresses(settings.addresses),
         Announce(settings.addresses, settings.garp_master_repeat),
@@ -144,18 +149,19 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
     if now < router.not_before:
         return router, ()
     if event.priority == 0:
-        return replace(router, deadline=now + skew_time(router), lower_until=-math.inf), ()
+        return replace(router, deadline=now + skew_time(router), lower_until=-math.inf, lost_master=False), ()
     lower = event.priority < router.priority
     delayed = settings.preempt_delay > 0 and (router.preempt_at is None or now < router.preempt_at)
     # RFC 9568 6.1 Preempt_Mode: the owner always preempts
     if lower and not delayed and (settings.preempt or router.priority == OWNER):
-        return (replace(router, lower_until=now + 2 * event.interval) if settings.linked else router), ()
+        return replace(router, lower_until=now + 2 * event.interval, lost_master=False), ()
     if not lower or settings.preempt_delay <= 0:
         preempt_at = None
     else:
         preempt_at = now + settings.preempt_delay if router.preempt_at is None else router.preempt_at
     router = _heard_master(router, event)
-    return replace(router, wants_master=False, preempt_at=preempt_at, deadline=now + active_down_interval(router)), ()
+    deadline = now + active_down_interval(router)
+    return replace(router, wants_master=False, preempt_at=preempt_at, deadline=deadline, lost_master=True), ()
 
 
 def _heard_master(router: Router, event: AdvertReceived) -> Router:
@@ -209,23 +215,33 @@ def _backup_stand_by(router: Router, _event: StandBy, _now: float) -> Step:
 def _master_timer(router: Router, _event: TimerExpired, now: float) -> Step:
     if router.farewells is not None:
         return planned.yielding_timer(router, now)
-    settings, effects = router.settings, []
+    settings = router.settings
+    effects: list[Effect] = []
     if router.deadline is not None and now >= router.deadline:
         if _blocked_too_long(router, now):
             return _backup(router, now, "held up too long"), _left(router, Notice.BACKUP)
         effects.append(SendAdvert(router.priority))
         # from the deadline, not from now, so that delays do not add up
         following = router.deadline + settings.advert_int
+        if _was_silent(router, now):
+            # as at a takeover; and again when a master that outranks this one would have been heard
+            effects.append(Announce(settings.addresses, settings.garp_master_repeat))
+            router = replace(router, garp_master_at=now + 1.5 * settings.advert_int)
         router = replace(router, deadline=following if following > now else now + settings.advert_int)
     router, announcements = _announce(router, now)
     return router, (*effects, *announcements)
 
 
 def _blocked_too_long(router: Router, now: float) -> bool:
-    """timer_expired_backup: whether this MASTER sent no advert for so long that another router may have taken over."""
+    """timer_expired_backup: whether this MASTER has to step down after a silence."""
+    return router.settings.late_stands_by and _was_silent(router, now)
+
+
+def _was_silent(router: Router, now: float) -> bool:
+    """Whether this MASTER sent no advert for so long that another router may have taken over."""
     settings = router.settings
-    silence = (settings.down_timer_adverts - 1) * settings.advert_int
-    return settings.late_stands_by and router.deadline is not None and now - router.deadline >= silence
+    silence = max(settings.down_timer_adverts - 1, 0.5) * settings.advert_int
+    return router.deadline is not None and now - router.deadline >= silence
 
 
 def _announce(router: Router, now: float) -> Tuple[Router, Effects]:
@@ -267,7 +283,9 @@ def _master_advert(router: Router, event: AdvertReceived, now: float) -> Step:
     if theirs > ours:  # packed addresses compare as unsigned numbers in network order
         router = _heard_master(router, event)
         left = _backup(router, now, f"advert with {_rank(event, router)}")
-        farewell: Effects = (SendAdvert(router.priority),) if settings.higher_prio_send_advert else ()
+        # after a partition the winner announces its addresses only if it hears that there was another master
+        tells = settings.higher_prio_send_advert or router.lost_master
+        farewell: Effects = (SendAdvert(router.priority),) if tells else ()
         return left, (*farewell, *_left(router, Notice.BACKUP))
     if theirs == ours or not may_answer:
         return router, ()
@@ -321,8 +339,10 @@ def _master_config(router: Router, event: ConfigChanged, now: float) -> Step:
     effects: Effects = (SendAdvert(event.priority),)
     if gone:
         effects += (RemoveAddresses(gone),)
+    if gone or added:  # with an address the kernel also removes the routes that need it, and its secondary addresses
+        effects += (SetAddresses(new.addresses if gone else added),)
     if added:
-        effects += (SetAddresses(added), Announce(added, new.garp_master_repeat))
+        effects += (Announce(added, new.garp_master_repeat),)
     return router, effects
 
 

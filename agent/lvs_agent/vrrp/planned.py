@@ -90,6 +90,7 @@ def become_master(router: Router, now: float, reason: str, taken_from: Optional[
         # do not answer the old master's adverts during the switch
         assert_at=now + LEAD + settings.advert_int / 2,
         taken_from=taken_from,
+        lost_master=False,
     )
     return made, (
         SetAddresses(settings.addresses),

@@ -85,8 +85,9 @@ class Router:
     one by that request. The others are for planned.py: `taken_from` is the priority and address of the master that a
     planned takeover replaced, `farewells` how often a yielding master has sent priority 0 (None: it does not yield),
     `let_go_at` when it removes its addresses because the new master has them, `settle_at` when the new master repeats
-    its announcements. `lower_until`: until then a master with a lower priority counts as serving (only if `linked`).
-    `silent_fault`: it started in FAULT because of its sync group, and that was not notified.
+    its announcements. `lower_until`: until then a master with a lower priority counts as serving.
+    `silent_fault`: it started in FAULT because of its sync group, and that was not notified. `lost_master`: the last
+    master fell silent without giving up, so it may still serve behind a partition.
     """
 
     settings: Settings
@@ -115,6 +116,7 @@ class Router:
     settle_at: Optional[float] = None
     lower_until: float = -math.inf
     silent_fault: bool = False
+    lost_master: bool = False
 
     @property
     def undecided(self) -> bool:

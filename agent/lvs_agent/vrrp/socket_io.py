@@ -8,6 +8,7 @@ that is down refuses everything and the process must continue.
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import socket
 import struct
@@ -66,25 +67,26 @@ class AdvertSocket:
             (socket.IPV6_TCLASS, TOS),
             (socket.IPV6_RECVPKTINFO, 1),
             (_IPV6_RECVHOPLIMIT, 1),
-            (_IPV6_MULTICAST_ALL, 0),
         ):
             self._socket.setsockopt(socket.IPPROTO_IPV6, option, value)
+        with contextlib.suppress(OSError):  # new in Linux 4.20; packet.parse discards adverts to other groups anyway
+            self._socket.setsockopt(socket.IPPROTO_IPV6, _IPV6_MULTICAST_ALL, 0)
 
     def fileno(self) -> int:
         """The descriptor for the event loop."""
         return self._socket.fileno()
 
     def join(self, groups: Iterable[bytes]) -> None:
-        """Join exactly these multicast groups, and leave others."""
+        """Join exactly these multicast groups, and leave others. Raises OSError; another call continues from there."""
         wanted = frozenset(groups)
-        for group, joining in [(g, True) for g in wanted - self._joined] + [(g, False) for g in self._joined - wanted]:
+        for group, joining in [(g, False) for g in self._joined - wanted] + [(g, True) for g in wanted - self._joined]:
             if self.family == 4:
                 option = socket.IP_ADD_MEMBERSHIP if joining else socket.IP_DROP_MEMBERSHIP
                 self._socket.setsockopt(socket.IPPROTO_IP, option, struct.pack("=4s4si", group, bytes(4), self.index))
             else:
                 option = socket.IPV6_JOIN_GROUP if joining else socket.IPV6_LEAVE_GROUP
                 self._socket.setsockopt(socket.IPPROTO_IPV6, option, struct.pack("=16si", group, self.index))
-        self._joined = wanted
+            self._joined ^= {group}
 
     def send(self, payload: bytes, source: bytes, destination: bytes) -> Optional[int]:
         """Send one advert: for IPv4 with its IP header, for IPv6 only the message. Returns the errno of a failure."""
@@ -192,12 +194,13 @@ class Announcer:
             return error.errno or -1
         return (frames if isinstance(frames, Frames) else Frames(frames)).send(link.fileno())
 
-    def open(self, interface: str, index: int) -> None:
-        """Open the socket in advance."""
+    def open(self, interface: str, index: int) -> Optional[int]:
+        """Open the socket in advance; return the errno of a failure."""
         try:
             self._open(interface, index)
-        except OSError:
-            pass  # send() reports it
+        except OSError as error:
+            return error.errno or -1
+        return None
 
     def _open(self, interface: str, index: int) -> socket.socket:
         have = self._sockets.get(interface)

@@ -26,6 +26,7 @@ def resting(router: Router, state: State, now: float, reason: str) -> Router:
         let_go_at=None,
         settle_at=None,
         silent_fault=False,
+        lost_master=router.lost_master and state is State.MASTER,
         since=now,
         reason=reason,
     )

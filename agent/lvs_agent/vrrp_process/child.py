@@ -28,7 +28,7 @@ from ..plan import runnable
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
 from ..system.title_io import rename
-from . import status
+from . import problems, status
 from .routers import Routers
 
 if TYPE_CHECKING:
@@ -75,6 +75,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
             messages.TrackedChecks: routers.tracking.on_checks,
         },
         first={messages.MastershipRequests, messages.TrackedChecks},
+        problems=lambda: problems.find(routers),
         without_parent=handover_file.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))

@@ -12,17 +12,19 @@ import errno
 import logging
 from collections import Counter
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Dict, Hashable, List, Optional, Tuple, Union
+from typing import TYPE_CHECKING, Callable, Dict, Hashable, Optional, Tuple, Union
 
 from ..control import events
 from ..link import state as link
 from ..link.netlink_io import Batch, Netlink, batch
-from ..vrrp import ah, announce, packet, trailer
+from ..vrrp import ah, packet, trailer
 from ..vrrp.events import Announce, Effect, Notify, RemoveAddresses, SendAdvert, SetAddresses
 from ..vrrp.router import OWNER, Settings, State, create, wake_at
-from ..vrrp.socket_io import Frames
+from .announcements import Announcements
 from .interface import Place, read_place, text
+from .kernel_writer import KernelWriter
 from .reasons import Reasons
+from .sending import Sending
 
 if TYPE_CHECKING:
     from ..ipc import messages
@@ -32,8 +34,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-Bundles = Dict[Tuple[str, int], Frames]
-"""Announcements by name and index of the interface."""
 LOG_PERIOD = 60.0
 """Seconds between two log lines about the same fault in a peer's packets; each line counts those left out."""
 
@@ -58,8 +58,11 @@ class VirtualRouter:
         self.counters: Counter[str] = Counter()
         self.discards: Counter[str] = Counter()
         self.complaints: Dict[str, Tuple[float, int]] = {}
-        self.refused: Dict[Hashable, int] = {}  # what the kernel refused, and the errno
-        self._netlink, self._pacer, self._announcer = netlink, pacer, pacer.announcer
+        self.socket_faults: Tuple[str, ...] = ()
+        self.kernel = KernelWriter(netlink)
+        self.sending = Sending()
+        self.announcements = Announcements(pacer, self.counters)
+        self.announcer = pacer.announcer
         self.since = 0.0  # when the state was entered, in seconds since the epoch
         self.reasons = Reasons(tell)
         self.sequence = 0  # the highest AH sequence number sent or received
@@ -69,9 +72,7 @@ class VirtualRouter:
         self._accepted: Optional[Tuple[packet.Expect, packet.Datagram, packet.Heard]] = None
         self._adverts: Dict[Tuple[int, bytes], bytes] = {}
         self._batches: Dict[Tuple[Hashable, bool], Batch] = {}
-        self._frames: Dict[Hashable, Tuple[str, int, bytes]] = {}
         self._all: Dict[bool, Batch] = {}  # all addresses, by `remove`
-        self._bundles: Bundles = {}  # announcements of all addresses
         self._links: link.Links = {}
 
     # interface and addresses
@@ -115,25 +116,48 @@ class VirtualRouter:
         return tuple(a for a in tracked if a.interface in there and (a.interface, a.address) not in held)
 
     def restore_routes(self) -> None:
-        """Set all routes and rules again; existing ones are unchanged."""
-        self._apply(self._batch(self.plan.routes, remove=False))
+        """Set the routes and rules that are missing."""
+        if self.plan.routes:
+            self.kernel.restore_routes(self._batch(self.plan.routes, remove=False))
 
     def restore(self, missing: Tuple[link.Address, ...]) -> None:
         """Set all addresses of a master again and announce the `missing` ones to the neighbours."""
         wanted = tuple(each for each in self.plan.settings.addresses if each not in self.plan.untracked)
-        self._apply(self._batch(wanted, remove=False))
-        back = tuple(each for each in missing if each not in self.refused)
+        self._set(wanted)
+        back = tuple(each for each in missing if each not in self.kernel.refused)
         self.counters["addresses_restored"] += len(back)
-        if back:
-            self._announce(Announce(back, 1))
+        self.announcements.send(back, 1)
 
-    def prepare(self, links: link.Links) -> None:
-        """Encode everything that any later state sends, so that a takeover only sends (docs/DESIGN.md, rule 7)."""
+    def retry_removal(self) -> None:
+        """Remove what the kernel has refused to remove."""
+        self.kernel.remove(self._batch(tuple(self.kernel.kept), remove=True))
+
+    def _set(self, addresses: Tuple[Hashable, ...]) -> None:
+        if refused := self.kernel.add(self._batch(addresses, remove=False)):
+            self.counters["address_errors"] += refused
+
+    def _remove(self, addresses: Tuple[Hashable, ...]) -> None:
+        self.announcements.cancel(addresses)
+        if refused := self.kernel.remove(self._batch(addresses, remove=True)):
+            self.counters["address_errors"] += refused
+
+    @property
+    def own_faults(self) -> Tuple[str, ...]:
+        """Why it cannot take part although its interface is in order."""
+        errors = (*self.kernel.refused.values(), *self.kernel.kept.values())
+        forbidden = ("no permission to set addresses (CAP_NET_ADMIN)",) if errno.EPERM in errors else ()
+        return (*self.socket_faults, *self.sending.faults, *forbidden)
+
+    def prepare(self, links: link.Links, is_router: Callable[[str], bool]) -> None:
+        """Encode everything that any later state sends, so that a takeover only sends (docs/DESIGN.md, rule 7).
+
+        is_router: whether an interface forwards IPv6.
+        """
+        self.kernel.prefix = f"({self.plan.name}) "
         self._links = links
         self._adverts.clear()
         self._batches.clear()
-        self._frames.clear()
-        self._all, self._bundles = {}, {}
+        self._all = {}
         if not self.place.source:
             return
         for destination in self._destinations:
@@ -141,19 +165,7 @@ class VirtualRouter:
                 self._advert(priority, destination)
         # hashing hundreds of addresses at a takeover would take longer than sending them
         self._all = {remove: self._batch(self.plan.settings.addresses, remove=remove) for remove in (False, True)}
-        bases = {device.name: device.base for device in self.plan.devices if device.mac}
-        for address in self._addresses:
-            interface = link.named(links, address.interface)
-            # what a macvlan sends leaves by the interface below, which is up already
-            below = link.named(links, bases.get(address.interface, address.interface))
-            if interface is None or below is None or len(interface.mac) != 6 or interface.flags & link.IFF_NOARP:
-                continue
-            frame = announce.frame(interface.mac, address.address)
-            self._frames[address] = (below.name, below.index, frame)
-            self._announcer.open(below.name, below.index)
-        if self.plan.own.vmac:
-            self._announcer.open(self.plan.interface, self.place.index)
-        self._bundles = self._bundle(self.plan.settings.addresses)
+        self.announcements.prepare(self.plan, links, self.place.source, is_router)
 
     def expect(self) -> packet.Expect:
         """What a packet must match for this virtual router to accept it."""
@@ -259,13 +271,12 @@ class VirtualRouter:
         if isinstance(effect, SendAdvert):
             self.advertise(effect.priority)
         elif isinstance(effect, SetAddresses):
-            self._apply(self._batch(effect.addresses, remove=False))
+            self._set(effect.addresses)
         elif isinstance(effect, RemoveAddresses):
-            gone = frozenset(self._frames[each][2] for each in effect.addresses if each in self._frames)
-            self._pacer.forget(self.plan.name, gone)
-            self._apply(self._batch(effect.addresses, remove=True))
+            self._remove(effect.addresses)
         elif isinstance(effect, Announce):
-            self._announce(effect)
+            if self.sending.may_announce(alone=not self.plan.settings.sync):
+                self.announcements.send(effect.addresses, effect.repeat)
         elif isinstance(effect, Notify):
             notify(effect)
 
@@ -284,46 +295,16 @@ class VirtualRouter:
                 ready = self._signed(ready, destination)
                 ready = self._with_ethernet(ready, destination) if self.plan.own.vmac else ready
             if self.plan.own.vmac:  # the macvlan is down before the first advert and after the last: send below it
-                refused = self._announcer.send(self.plan.interface, self.place.index, (ready,))
+                refused = self.announcer.send(self.plan.interface, self.place.index, (ready,))
             else:
                 refused = self.socket.send(ready, source, destination)
+            self.sending.record(destination, refused)
             if refused is not None:
                 self.counters[f"send_{errno.errorcode.get(refused, str(refused))}"] += 1
                 continue
             self.counters["advert_sent"] += 1
             if priority == 0:
                 self.counters["pri_zero_sent"] += 1
-
-    def _apply(self, wanted: Batch) -> None:
-        """Apply a batch. A refusal is logged once, until the kernel accepts the object or returns another errno."""
-        failures = {failure.thing: failure for failure in self._netlink.apply(wanted)}
-        for thing, failure in failures.items():
-            self.counters["address_errors"] += 1
-            if self.refused.get(thing) != failure.errno:
-                log.error("(%s) the kernel refused %s", self.plan.name, failure)
-                self.refused[thing] = failure.errno
-        for thing in [thing for thing in self.refused if thing in wanted.things and thing not in failures]:
-            del self.refused[thing]
-
-    def _bundle(self, addresses: Tuple[Hashable, ...]) -> Bundles:
-        """The announcements of these addresses, by outgoing interface."""
-        by_link: Dict[Tuple[str, int], List[bytes]] = {}
-        for name, index, frame in [self._frames[each] for each in addresses if each in self._frames]:
-            by_link.setdefault((name, index), []).append(frame)
-        return {place: Frames(frames) for place, frames in by_link.items()}
-
-    def _announce(self, effect: Announce) -> None:
-        everything = effect.addresses is self.plan.settings.addresses
-        bundles = self._bundles if everything else self._bundle(effect.addresses)
-        for _round in range(effect.repeat):  # every address once before any a second time
-            for (name, index), frames in bundles.items():
-                self._pacer.send(self.plan.name, name, index, frames, self._count_announced)
-
-    def _count_announced(self, count: int, refused: Optional[int]) -> None:
-        if refused is None:
-            self.counters["announcements_sent"] += count
-        else:
-            self.counters[f"announce_{errno.errorcode.get(refused, str(refused))}"] += 1
 
     # receiving
 
@@ -388,6 +369,8 @@ class VirtualRouter:
         self.counters["transitions"] += 1
         self.counters["became_master"] += after is State.MASTER
         self.counters["released_master"] += before is State.MASTER
+        if after is not State.MASTER:
+            self.sending.reset()
         log.info(events.VRRP_STATE, self.plan.name, before.value, after.value, self.router.reason)
 
     def _log_limited(self, cause: str, text: str, now: float) -> None:

@@ -20,7 +20,7 @@ class Place:
     """What a virtual router has on its interface. source: packed, b"" if none; there: whether sockets can be opened.
 
     others: name, index and MAC of the interfaces of virtual addresses and routes, because encoded messages contain
-    them.
+    them. up: whether the interface is; with dont_track_primary a router stays MASTER without that.
     """
 
     index: int = 0
@@ -29,6 +29,11 @@ class Place:
     faults: Tuple[str, ...] = ()
     others: Tuple[Tuple[str, int, bytes], ...] = ()
     there: bool = False
+    up: bool = True
+
+    def needs_announcing(self, before: Place) -> bool:
+        """Whether the neighbours of a master may have a wrong MAC address for it after this change."""
+        return (self.up and not before.up) or not set(self.others) <= set(before.others)
 
 
 def read_place(plan: Instance, links: link.Links) -> Place:
@@ -54,16 +59,16 @@ def read_place(plan: Instance, links: link.Links) -> Place:
     if not source:
         faults.append(f"interface {name} has no address to send from")
     faults += _own_faults(plan, links)
-    return Place(interface.index, interface.mac, source, tuple(faults), others, there=True)
+    return Place(interface.index, interface.mac, source, tuple(faults), others, there=True, up=interface.up)
 
 
 def _own_faults(plan: Instance, links: link.Links) -> Iterator[str]:
     """Faults from missing unicast peers and a missing source address."""
     if plan.needs_peer:
         yield "no unicast_peer"
-    if not (plan.track_source and plan.source):
-        return  # searching all addresses for every router at every change would be slow
-    if plan.source not in {held.address for each in links.values() for held in each.addresses}:
+    # peers send to the source address, and the kernel sends IPv6 only from an address of its own
+    needed = plan.track_source or plan.peers or (plan.family == 6 and not plan.own.vmac)
+    if needed and plan.source and not link.has_address(links, plan.source):
         yield f"source address {text(plan.source)} is not there"
 
 

@@ -41,7 +41,7 @@ def rehearse(plan: Plan) -> None:
     for each in plan.instances.values():
         router = VirtualRouter(each, None, _NoPacer(), float)  # type: ignore[arg-type]
         router.place = router.look(links)
-        router.prepare(links)
+        router.prepare(links, lambda _interface: True)
         router.expect()
 
 

@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import functools
 import logging
-from typing import TYPE_CHECKING, Callable, Dict, Mapping, Set
+import math
+from typing import TYPE_CHECKING, Callable, Dict, Iterator, Mapping, Set
 
 from ..control import events
 from ..vrrp.router import State
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-FIRST, AGAIN, MOST = 0.5, 1.0, 60.0
+FIRST_DELAY, RETRY_INTERVAL, MAX_RETRY_INTERVAL = 0.5, 1.0, 8.0
 """Seconds until lost addresses are set again, between two such repairs, and the longest interval between two attempts
 that the kernel refuses; that interval doubles."""
 
@@ -35,24 +36,35 @@ class Repairs:
         self._waits: Dict[str, float] = {}  # by instance: seconds until its next repair
         self._routes_in_doubt: Set[str] = set()  # instances that may lack routes or rules
 
-    def look(self) -> None:
+    def schedule(self) -> None:
         """Schedule repairs after a change of interfaces or addresses."""
-        for name, router in self._routers.items():
-            missing = router.missing(self._links()) if router.router.state is State.MASTER else ()
-            if any(each not in router.refused for each in missing):
-                self._later(name, FIRST)
+        for name, router in self._masters():
+            missing = router.missing(self._links())
+            if any(each not in router.kernel.refused for each in missing):
+                self._later(name, FIRST_DELAY)
             elif missing and name not in self._waits:
-                self._later(name, AGAIN)
+                self._later(name, RETRY_INTERVAL)
 
     def routes_gone(self) -> None:
         """Schedule a repair after routes or rules were removed: ours may be among them."""
-        for name, router in self._routers.items():
-            if router.router.state is State.MASTER and router.plan.routes:
+        for name, router in self._masters():
+            if router.plan.routes:
                 self._routes_in_doubt.add(name)
-                self._later(name, FIRST)
+                self._later(name, FIRST_DELAY)
+
+    def repair_all(self) -> None:
+        """Repair at once, after a reload: what it removed for one instance, another may need."""
+        for _name, router in self._masters():
+            if missing := router.missing(self._links()):
+                router.restore(missing)
+        for _name, router in self._masters():
+            router.restore_routes()
+
+    def _masters(self) -> Iterator[tuple[str, VirtualRouter]]:
+        return ((name, router) for name, router in self._routers.items() if router.router.state is State.MASTER)
 
     def _later(self, name: str, seconds: float) -> None:
-        if self._waits.get(name, MOST + 1) > seconds:
+        if self._waits.get(name, math.inf) > seconds:
             self._waits[name] = seconds
             self._loop.wake(("restore", name), self._loop.now() + seconds, functools.partial(self._repair, name))
 
@@ -63,13 +75,13 @@ class Repairs:
         if router is None or router.router.state is not State.MASTER:
             return
         missing = router.missing(self._links())
-        if name in self._routes_in_doubt:
-            self._routes_in_doubt.discard(name)
-            router.restore_routes()
-        taken = [each for each in missing if each not in router.refused]
+        taken = [each for each in missing if each not in router.kernel.refused]
         if taken:
             log.warning(events.VRRP_TAKEN, name, len(taken))
         if missing:
             router.restore(missing)
-            refused = all(each in router.refused for each in missing)
-            self._later(name, min(MOST, max(AGAIN, 2 * waited)) if refused else AGAIN)
+            refused = all(each in router.kernel.refused for each in missing)
+            self._later(name, min(MAX_RETRY_INTERVAL, max(RETRY_INTERVAL, 2 * waited)) if refused else RETRY_INTERVAL)
+        if name in self._routes_in_doubt:
+            self._routes_in_doubt.discard(name)
+            router.restore_routes()

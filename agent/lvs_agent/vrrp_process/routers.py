@@ -15,9 +15,8 @@ from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional, Tuple, Unio
 
 from ..control import events
 from ..ipc import messages
-from ..link import debounce
-from ..link import state as link
-from ..link.netlink_io import Monitor, Netlink
+from ..link.netlink_io import Netlink
+from ..link.settings_io import is_ipv6_router
 from ..plan import vrrp as plan_vrrp
 from ..vrrp import group, track
 from ..vrrp.batching import next_wake
@@ -38,26 +37,32 @@ from ..vrrp.events import (
     TimerExpired,
 )
 from ..vrrp.pacing import Pacer
+from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
 from . import carry_over
 from .instance import VirtualRouter
+from .kernel_view import KernelView
 from .mastership import Mastership, Ports
 from .notices import Notices
 from .packet_filter import Filter
 from .repairs import Repairs
 from .returning import Returning
 from .sockets import AdvertSockets
-from .static_objects import StaticObjects, settings_of
+from .static_objects import StaticObjects
+from .sysctls import Sysctls, states_of
 from .tracking import Tracking
 
 if TYPE_CHECKING:
+    from ..link import state as link
     from ..loop import Loop
     from ..notify.scripts import Job, Scripts
     from ..vrrp import packet
 
 log = logging.getLogger("lvs-agent")
 
+AUDIT_INTERVAL, ROUTES_AUDIT_INTERVAL = 1.0, 5.0
+"""Seconds between two attempts at what has failed, and between two checks of all routes and rules."""
 _EXPIRED = TimerExpired()
 _advert_received = functools.lru_cache(maxsize=256)(AdvertReceived)  # a master repeats the same values
 _FREQUENT = (TimerExpired, AdvertReceived)
@@ -72,11 +77,9 @@ class Routers:
 
     def __init__(self, loop: Loop, tell: messages.Send, scripts: Scripts, clock: Callable[[], float]) -> None:
         self.loop, self.tell, self.scripts, self.clock = loop, tell, scripts, clock
-        self.netlink, self.monitor = Netlink(), Monitor()
+        self.netlink, self.view = Netlink(), KernelView(loop, self._on_link_messages)
+        self.static_objects = StaticObjects(self.netlink, self.view.read_all)
         self.pacer = Pacer(loop, Announcer())
-        self.steadies: debounce.Steadies = {}
-        self.heard: link.Links = {}  # as the kernel reports them
-        self.links: link.Links = {}  # after debouncing
         self.plan = plan_vrrp.Plan()
         self.notices = Notices(self._run, lambda happened: tell(messages.Event(happened)))
         self.tracking = Tracking(
@@ -101,21 +104,26 @@ class Routers:
         self.gone = False  # while instances stop that a reload removed
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
+        self._routes_audit_at = 0.0
+
+    @property
+    def links(self) -> link.Links:
+        """The interfaces after debouncing."""
+        return self.view.debounced
 
     # start, stop, reload
 
     def start(self, plan: plan_vrrp.Plan, resume: Mapping[str, str], wait: float = 0.0) -> None:
         """Prepare everything for `begin` from the kernel's links; no router becomes MASTER for `wait` seconds."""
         self.not_before = self.loop.now() + max(wait, plan.process.startup_delay)
-        originals = settings_of(resume)
-        states = {name: state for name, state in resume.items() if name not in originals}
-        self.static_objects = StaticObjects(self.netlink, originals, self._report, self._read_all_messages)
-        self.loop.watch(self.monitor.fileno(), _READ, lambda _events: self._on_link_messages())
+        states = states_of(resume)
+        self.sysctls = Sysctls(resume, self._report)
         self.loop.watch(self.scripts.fileno(), _READ, lambda _events: self._on_scripts())
-        self._dump()
         self.plan, self.members = plan, plan.members
-        self._count(self.loop.now())
+        self.view.start()
+        self.view.configure(plan.delays, routes=plan.has_routes)
         self.notices.configure(plan.process)
+        self._configure_host()
         self._configure_tracking(presumed=bool(states))
         self._add_routers(plan, tuple(plan.instances))
         self._resumed = states
@@ -128,6 +136,7 @@ class Routers:
         new = tuple(name for name, each in self.routers.items() if each.router.state is State.INIT)
         resumed, self._resumed = self._resumed, {}
         self._start(new, carry_over.resumed_masters(self.routers, resumed, self.links) if handed else resumed)
+        self._audit(self.loop.now())
 
     def stop(self, *, keep: bool) -> None:
         """Stop gracefully: masters send priority 0 and remove their addresses. keep: only notify of the stop."""
@@ -137,7 +146,8 @@ class Routers:
             else:
                 self._deliver(name, Shutdown())
         if not keep:
-            self.static_objects.release(self._read_all_messages())
+            self.static_objects.release(self.view.read_all())
+            self.sysctls.release()
             self.filter.close()
         self.tracking.close()
         for each in self.plan.groups:
@@ -157,6 +167,7 @@ class Routers:
         groups = self._group_states()
         self._rename(names)
         self.plan, self.members = plan, plan.members
+        self._configure_host()
         self._configure_tracking(presumed=True)
         self.notices.configure(plan.process)
         new = tuple(name for name in plan.instances if name not in self.routers)
@@ -165,7 +176,8 @@ class Routers:
             router = self.routers[name]
             router.plan = plan.instances[name]
             router.place = router.look(self.links)
-            router.prepare(self.links)
+            router.prepare(self.links, is_ipv6_router)
+            router.sending.reset()
         if changed:
             self.sockets.arrange(self.routers.values(), self.links)
         for name in changed:
@@ -177,7 +189,9 @@ class Routers:
         self._add_routers(plan, new)
         self._start(new, {})
         self._tracked()
-        self.repairs.look()
+        self.static_objects.restore_routes(self.view.read_all())
+        self._on_link_messages()
+        self.repairs.repair_all()
         if plan.process.tell_states_on_reload:
             for router in self.routers.values():  # to the pipes only
                 self.notices.state(router.plan.name, router.router.state.value, router.router.priority)
@@ -215,19 +229,22 @@ class Routers:
             if state in (State.BACKUP, State.FAULT) and state is not before.get(each.name):
                 self.notices.group(each, _GROUP_NOTICES[state])
 
+    def _configure_host(self) -> None:
+        """Set what the plan's routers need beforehand: our interfaces, static objects, sysctls."""
+        self.view.configure(self.plan.delays, routes=self.plan.has_routes)
+        self.static_objects.configure(self.plan, self.view.read_all())
+        self.sysctls.configure(self.plan, self.view.reported)
+        self.pacer.configure(self.plan.paces)
+
     def _add_routers(self, plan: plan_vrrp.Plan, new: Tuple[str, ...]) -> None:
         """Create the new routers and configure everything they use."""
         self.returning.wait = plan.process.peer_wait
-        self.static_objects.configure(plan, self.heard)
-        self._count(self.loop.now())
-        self.pacer.configure(plan.paces)
-        self.monitor.routes(wanted=plan.has_routes)
         for name in new:
             self.routers[name] = VirtualRouter(plan.instances[name], self.netlink, self.pacer, self.clock, self.tell)
         self.sockets.tell_unknown = plan.process.tell_unknown
         for name in new:
             self._settle(self.routers[name])
-        self.sockets.arrange(self.routers.values(), self.links)
+        self._arrange_sockets()
 
     def _start(self, new: Tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
@@ -239,7 +256,8 @@ class Routers:
             )
             log.info("(%s) %s on %s", name, "resumes" if resumable else "starts", router.plan.interface)
             self.mastership.begin(name)
-            if not resumable:
+            # a delay applies to the whole group, so a new member of a running group has none
+            if not resumable and set(new).issuperset(self.members[name]):
                 self.returning.hold(name)
             self._deliver(name, Resume() if resumable else Startup(max(0.0, self.not_before - self.loop.now())))
         self._report()
@@ -256,56 +274,52 @@ class Routers:
 
     # interfaces
 
-    def _dump(self) -> None:
-        links: link.Links = {}
-        for message in self.monitor.dump():
-            links = link.apply(links, message)
-        self.heard = links
-
-    def _read_messages(self) -> bool:
-        """Read a limited number of the kernel's messages; False if there are none."""
-        try:
-            messages = self.monitor.messages()
-        except OverflowError:
-            log.warning("the kernel dropped news about interfaces; asking for everything")
-            self._dump()
-            return True
-        gone = False
-        for each in messages:
-            gone = gone or link.lacks_routes(self.heard, each)
-            self.heard = link.apply(self.heard, each)
-        if gone:
-            self.static_objects.lost()
-            self.repairs.routes_gone()
-        return bool(messages)
-
-    def _read_all_messages(self) -> link.Links:
-        while self._read_messages():
-            pass
-        self._count(self.loop.now())
-        return self.heard
-
-    def _count(self, now: float) -> None:
-        """Debounce the interfaces' states by the configured delays."""
-        self.steadies = debounce.steadied(self.steadies, self.heard, self.plan.delays, now)
-        self.links = debounce.view(self.heard, self.steadies)
-        due = debounce.wake_at(self.steadies, self.plan.delays)
-        self.loop.wake("debounce", due, lambda _now: self._on_link_messages())
-
     def _on_link_messages(self) -> None:
-        self._read_messages()
-        self.static_objects.look(self.heard)
-        self._count(self.loop.now())
+        changes = self.view.read()
+        self.static_objects.update(self.view.reported, everything=changes.raised or changes.overflow)
+        self.sysctls.update(self.view.reported, self.view.reported if changes.overflow else changes.settings)
+        if changes.routes:
+            self.static_objects.restore_routes(self.view.reported)
+            self.repairs.routes_gone()
         self._track_interfaces()
         for router in self.routers.values():
             router.listen(self.links)
+            if (changes.settings or changes.overflow) and router.announcements.has_old_flags(is_ipv6_router):
+                router.prepare(self.links, is_ipv6_router)
         changed = [router for router in self.routers.values() if router.look(self.links) != router.place]
         for router in changed:
             self._settle(router)
         if changed:
-            self.sockets.arrange(self.routers.values(), self.links)
+            self._arrange_sockets()
         self._tracked()
-        self.repairs.look()
+        self.repairs.schedule()
+
+    def _arrange_sockets(self) -> None:
+        before = {name: router.socket_faults for name, router in self.routers.items()}
+        self.sockets.arrange(self.routers.values(), self.links)
+        for name, router in self.routers.items():
+            if router.socket_faults != before[name]:
+                self._apply_tracking(router)
+
+    def _audit(self, now: float) -> None:
+        """Try again what has failed, and check what the kernel changes without a message."""
+        self.loop.wake("audit", now + AUDIT_INTERVAL, self._audit)
+        if any(router.socket_faults for router in self.routers.values()):
+            self._arrange_sockets()
+        for router in self.routers.values():
+            router.sending.expire(now)
+            if router.kernel.kept:
+                router.retry_removal()
+            if router.causes or router.own_faults:
+                self._apply_tracking(router)
+            if router.announcements.error is not None and router.router.state is State.MASTER:
+                router.execute(Announce(router.plan.settings.addresses, 1), lambda _notify: None)
+        self.static_objects.retry(self.view.reported)
+        self.sysctls.audit()
+        if now >= self._routes_audit_at:  # there is no message about the removal of a route that another replaces
+            self._routes_audit_at = now + ROUTES_AUDIT_INTERVAL
+            self.static_objects.restore_routes(self.view.reported)
+            self.repairs.routes_gone()
 
     def _settle(self, router: VirtualRouter) -> None:
         """Update a router after a change of its interface. New faults are handled first, with the old messages: the
@@ -315,12 +329,16 @@ class Routers:
         place = router.look(self.links)
         if router.router.state is State.MASTER:
             self._raise_faults(router, (*place.faults, *self._effective(router)[1]))
-        router.place = place
+        before, router.place = router.place, place
         router.listen(self.links)
         if router.router.settings.source != router.place.source and router.place.source:
             self._deliver(router.plan.name, ConfigChanged(router.settings(), router.router.own))
-        router.prepare(self.links)
+        router.prepare(self.links, is_ipv6_router)
+        was_master = router.router.state is State.MASTER
         self._apply_tracking(router)
+        if was_master and router.router.state is State.MASTER and place.needs_announcing(before):
+            settings = router.plan.settings
+            router.execute(Announce(settings.addresses, settings.garp_master_repeat), lambda _notify: None)
 
     def _apply_tracking(self, router: VirtualRouter) -> None:
         """Pass the priority and then the faults that result from tracking and the interface to the state machine."""
@@ -329,7 +347,7 @@ class Routers:
         if priority != router.router.own:
             log.info(events.VRRP_PRIORITY, name, router.router.own, priority)
             self._deliver(name, PriorityChanged(priority))
-        causes = (*router.place.faults, *faults)
+        causes = (*router.place.faults, *router.own_faults, *faults)
         self._raise_faults(router, causes)
         before, router.causes = router.causes, causes
         left = set(causes)
@@ -389,9 +407,34 @@ class Routers:
     def _on_advert(self, router: VirtualRouter, heard: packet.Heard, now: float) -> None:
         advert, name = heard.advert, router.plan.name
         event = _advert_received(advert.priority, advert.interval / 100, heard.source)
+        router.sending.hear(
+            heard.source if router.plan.peers else router.plan.group, advert.priority, event.interval, now
+        )
+        if advert.priority and (router.sending.is_blocked or router.sending.faults):
+            self._check_sending(router, heard)
         self._deliver(name, event, now)
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)
+
+    def _check_sending(self, router: VirtualRouter, heard: packet.Heard) -> None:
+        """Another master is heard after our last advert failed: try again, and be in FAULT while that fails."""
+        if router.sending.faults:
+            if heard.advert.priority > STANDBY:  # an advert at which that master does not yield
+                router.advertise(STANDBY)
+        elif router.router.state is State.MASTER and heard.advert.priority <= router.router.priority:
+            router.advertise(router.router.priority)
+            router.sending.give_up()
+        self._apply_tracking(router)
+
+    def _announce_source(self, name: str, rounds: int, now: float) -> None:
+        """Announce a unicast backup's own address, once an interval. A master that has lost its ARP entry asks only
+        once a second, and its adverts would not arrive in time.
+        """
+        router = self.routers.get(name)
+        if rounds and router is not None and router.plan.peers and router.router.state is State.BACKUP:
+            router.announcements.send((router.place.source,), 1)
+            again = functools.partial(self._announce_source, name, rounds - 1)
+            self.loop.wake(("source", name), now + router.plan.settings.advert_int, again)
 
     def _due(self, name: str, ahead: float, now: float) -> None:
         router = self.routers.get(name)
@@ -423,6 +466,8 @@ class Routers:
             self._wake(each)
         for each in moved:
             self.routers[each].moved(before[each].state)
+            if before[each].state in (State.INIT, State.FAULT):
+                self._announce_source(each, 2, self.loop.now())
         if moved:
             self._report()
             self.returning.moved({each: before[each].state for each in moved})
@@ -458,7 +503,7 @@ class Routers:
 
     def _report(self) -> None:
         states = {name: router.router.state.value for name, router in self.routers.items()}
-        self.tell(messages.States({**states, **self.static_objects.told}))
+        self.tell(messages.States({**states, **self.sysctls.report}))
 
     # notifications
 

@@ -8,8 +8,10 @@ only the interface below while it is down; other frames reach both and are count
 
 from __future__ import annotations
 
+import errno
 import logging
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, List, Optional, Tuple
+import os
+from typing import TYPE_CHECKING, Callable, Collection, Dict, List, Optional, Tuple
 
 from ..link import state as link
 from ..vrrp import ah, packet
@@ -43,8 +45,11 @@ class AdvertSockets:
         self._buffers: Dict[Key, int] = {}
         self._logged_at: Dict[Tuple[str, int], float] = {}
 
-    def arrange(self, routers: Iterable[VirtualRouter], links: link.Links) -> None:
-        """Open the sockets of these routers and join their multicast groups; close all others."""
+    def arrange(self, routers: Collection[VirtualRouter], links: link.Links) -> None:
+        """Open the sockets of these routers and join their multicast groups; close all others.
+
+        Sets each router's `socket_faults`. Another call tries again what has failed.
+        """
         groups: Dict[Key, List[bytes]] = {}
         self._receivers, self._buffers = {}, {}
         there = [router for router in routers if router.place.there]
@@ -59,25 +64,32 @@ class AdvertSockets:
                 self._loop.forget(opened.fileno())
                 opened.close()
                 del self._sockets[key]
-        for key, wanted in groups.items():
-            member = self._open(key, links)
-            if member is not None:
-                try:
-                    member.join(wanted)
-                except OSError as error:
-                    log.error("%s: no membership of the VRRP group: %s", key[0], error.strerror)
+        faults = {key: self._join(key, wanted, links) for key, wanted in groups.items()}
         for router in routers:
             router.socket = self._sockets.get(router.keys[0]) if router.place.there else None
+            own = (*(faults[key] for key in router.keys), _open_sender(router)) if router.place.there else ()
+            router.socket_faults = tuple(filter(None, own))
+
+    def _join(self, key: Key, groups: List[bytes], links: link.Links) -> str:
+        """Open a socket if need be and join these groups; return the fault, '' on success."""
+        where = f" on {key[0]}" if key[0] else ""
+        try:
+            member = self._open(key, links)
+        except OSError as error:
+            return f"no VRRP socket{where}: {_reason(error.errno or 0)}"
+        try:
+            if member is not None:
+                member.join(groups)
+        except OSError as error:
+            return f"no membership of the VRRP group{where}: {error.strerror}"
+        return ""
 
     def _open(self, key: Key, links: link.Links) -> Optional[AdvertSocket]:
+        """None if the interface does not exist. Raises OSError."""
         have, index = self._sockets.get(key), _index(links, key[0])
         if have is not None or index is None:
             return have
-        try:
-            opened = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key] or RECEIVE_BUFFER)
-        except OSError as error:
-            log.error("%s: no VRRP socket: %s", key[0], error.strerror)
-            return None
+        opened = AdvertSocket(key[0], index, *key[1:], buffer=self._buffers[key] or RECEIVE_BUFFER)
         self._sockets[key] = opened
         self._loop.watch(opened.fileno(), _READ, lambda _events: self._read(key))
         return opened
@@ -112,6 +124,17 @@ class AdvertSockets:
         if last is None or now - last >= PERIOD:
             self._logged_at[interface, vrid] = now
             log.info("%s: adverts for the virtual router %d, which is not configured there", interface, vrid)
+
+
+def _open_sender(router: VirtualRouter) -> str:
+    """Open the packet socket for adverts with a virtual MAC; return the fault, '' on success."""
+    plan = router.plan
+    error = router.announcer.open(plan.interface, router.place.index) if plan.own.vmac else None
+    return "" if error is None else f"no packet socket on {plan.interface}: {_reason(error)}"
+
+
+def _reason(error: int) -> str:
+    return os.strerror(error) + (" (it needs CAP_NET_RAW)" if error == errno.EPERM else "")
 
 
 def _index(links: link.Links, name: str) -> Optional[int]:

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Kernel objects that exist as long as the agent runs, in every VRRP state: our own interfaces, static addresses,
-routes and rules, and sysctls.
+routes and rules.
 
-They are set at start, and again when an interface appears or changes or another program removes an address. They are
+They are set at start, and again when an interface appears or changes or another program removes them. They are
 removed when the file no longer has them, and at the end. An existing interface of the same name that is no macvlan or
 ipvlan belongs to another program and is not changed.
 """
@@ -11,11 +11,12 @@ ipvlan belongs to another program and is not changed.
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Dict, FrozenSet, Iterable, Iterator, List, Mapping, Tuple
+from typing import TYPE_CHECKING, Callable, Iterable, Iterator, Sequence
 
-from ..link import settings_io as settings
+from ..link import settings_io
 from ..link import state as link
-from ..link.netlink_io import Batch, Netlink, adjusting, batch
+from ..link.netlink_io import Netlink, adjusting, batch, describe, joining_vrfs
+from .kernel_writer import KernelWriter
 
 if TYPE_CHECKING:
     from ..plan.vrrp import Plan
@@ -23,110 +24,130 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 _OURS = ("macvlan", "ipvlan")
-_MARK = "/proc/sys/net/"  # no vrrp_instance has such a name
-_PASSES = 2  # the interfaces first, then what is on them
 
 
 class StaticObjects:
-    """originals: the sysctls that the previous process changed, with their values. changed: called when that list
-    (`told`) changes, so that the next process gets it. hear: gives the links after the latest changes.
-    """
+    """`read_links` gives the links after the latest changes."""
 
-    def __init__(
-        self,
-        netlink: Netlink,
-        originals: Mapping[str, Tuple[int, int]],
-        changed: Callable[[], None],
-        hear: Callable[[], link.Links],
-    ) -> None:
-        self._netlink, self._changed, self._hear = netlink, changed, hear
-        self._settings = settings.Settings({path[len(_MARK) :]: each for path, each in originals.items()})
-        self._things: Tuple[link.Thing, ...] = ()
-        self._wanted: Mapping[str, int] = {}
-        self._seen: FrozenSet[Tuple[str, int, bool]] = frozenset()
-        self._lasting: FrozenSet[link.Address] = frozenset()
-        self._held: FrozenSet[link.Address] = frozenset()  # those of _lasting that existed at the last check
+    def __init__(self, netlink: Netlink, read_links: Callable[[], link.Links]) -> None:
+        self._writer, self._read_links = KernelWriter(netlink), read_links
+        self._things: tuple[link.Thing, ...] = ()
+        self._routes: tuple[link.Thing, ...] = ()  # the routes and rules that are restored
+        self._seen: frozenset[tuple[str, int, bool, bytes, int]] = frozenset()
+        self._lasting: frozenset[link.Address] = frozenset()
+        self._held: frozenset[link.Address] = frozenset()  # those of _lasting that existed at the last check
 
     def configure(self, plan: Plan, links: link.Links) -> None:
         """Set this plan's objects and remove those that only the previous plan had."""
-        gone = tuple(each for each in self._things if each not in plan.stands)
-        self._apply(batch(gone, link.places(links, _addresses(gone)), remove=True), "keeps")
-        self._things, self._wanted, self._seen = plan.stands, plan.settings, frozenset()
-        self._lasting = plan.lasting
-        self.look(links)
+        wanted = set(plan.stands)
+        self._remove([each for each in self._things if each not in wanted], links)
+        self._things, self._lasting, self._routes = plan.stands, plan.lasting, plan.lasting_routes
+        self._writer.retain(wanted)
+        self.update(self._read_links(), everything=True)
 
-    def look(self, links: link.Links) -> None:
-        """Set again what is missing after an interface appeared or changed."""
-        for _pass in range(_PASSES):
-            seen = frozenset((each.name, each.index, each.up) for each in links.values())
-            devices = self._to_create(links) if seen != self._seen else ()
-            if devices:
-                self._make(devices, links)
-            elif seen != self._seen:
-                others = [each for each in self._things if not isinstance(each, link.Device)]
-                self._apply(batch(others, link.places(links)), "refused")
-            else:
-                break
+    def update(self, links: link.Links, *, everything: bool = False) -> None:
+        """Set again what is missing after an interface appeared or changed, or without that if `everything`."""
+        if not self._things:
+            return
+        seen = frozenset((each.name, each.index, each.up, each.mac, each.master) for each in links.values())
+        if everything or seen != self._seen:
             self._seen = seen
-            links = self._hear()
+            for step in (self._create_devices, self._join_vrfs, self._set_others):
+                if step(links):
+                    links = self._read_links()
         gone = removed_addresses(self._held & self._lasting, links)
         if gone:
             log.warning("%d static addresses were taken away; they are set again", len(gone))
-            self._apply(batch(gone, link.places(links)), "refused")
-            links = self._hear()
+            self._writer.add(batch(gone, link.places(links)))
+            links = self._read_links()
         self._held = present_addresses(self._lasting, links)
-        if self._settings.configure(self._wanted):
-            self._changed()
 
-    def lost(self) -> None:
-        """Routes or rules were removed: the next `look` sets everything again."""
-        self._seen = frozenset()
+    def restore_routes(self, links: link.Links) -> None:
+        """Set the routes and rules that are missing."""
+        if self._routes:
+            self._writer.restore_routes(batch(self._routes, link.places(links)))
+
+    def retry(self, links: link.Links) -> None:
+        """Try again what the kernel refused."""
+        if self._writer.kept:
+            self._remove(list(self._writer.kept), links)
+        if any(not isinstance(each, (link.Route, link.Rule)) for each in self._writer.refused):
+            self.update(links, everything=True)
+
+    def release(self, links: link.Links) -> None:
+        """Remove all objects."""
+        self._remove(self._things, links)
+        self._things = self._routes = ()
+
+    def problems(self, links: link.Links) -> list[str]:
+        """One sentence for each object that the kernel lacks."""
+        names = link.places(links)
+        places: list[tuple[link.Thing, str]] = [
+            (each, each.interface) for each in _addresses(self._things) if each in self._lasting
+        ]
+        places += [(each, hop.interface) for each in self._routes if isinstance(each, link.Route) for hop in each.hops]
+        return self._writer.problems() + [
+            f"the static {describe(thing)} is not set: there is no interface {name}"
+            for thing, name in places
+            if name and name not in names
+        ]
 
     @property
-    def told(self) -> Mapping[str, str]:
-        """The changed sysctls as text for the next process, which `settings_of` reads."""
-        return {f"{_MARK}{path}": f"{was} {now}" for path, (was, now) in self._settings.originals.items()}
+    def _devices(self) -> Iterator[link.Device]:
+        return (each for each in self._things if isinstance(each, link.Device))
 
-    def _to_create(self, links: link.Links) -> Tuple[link.Device, ...]:
-        """Those of our interfaces that are missing or wrong and can be created."""
-        wanted = (each for each in self._things if isinstance(each, link.Device))
-        return tuple(
+    def _create_devices(self, links: link.Links) -> bool:
+        """Create those of our interfaces that are missing or wrong; return whether there were any."""
+        devices = [
             each
-            for each in wanted
+            for each in self._devices
             if not link.is_device_present(links, each)
             and link.named(links, each.base) is not None
             and getattr(link.named(links, each.name), "kind", "macvlan") in _OURS
-        )
-
-    def _make(self, devices: Tuple[link.Device, ...], links: link.Links) -> None:
-        have = link.places(links)
-        self._apply(batch([each for each in devices if each.name in have], have, remove=True), "keeps")
-        self._apply(batch(devices, have), "refused")
-        macvlans = [each for each in devices if each.mac]
-        self._apply(adjusting(macvlans), "refused to set up")
+        ]
+        indexes = link.places(links)
+        self._writer.remove(batch([each for each in devices if each.name in indexes], indexes, remove=True))
+        self._writer.add(batch(devices, indexes))
+        macvlans = [each for each in devices if each.mac and each not in self._writer.refused]
+        self._writer.add(adjusting(macvlans))
         for each in macvlans:
-            path = f"ipv6/conf/{each.name}/accept_ra"
-            if settings.read(path):
-                settings.write(path, 0)  # so that it learns no default route from router advertisements
+            path = f"ipv6/conf/{each.name}/accept_ra"  # so that it learns no default route from router advertisements
+            if settings_io.read(path) and (problem := settings_io.write(path, 0)):
+                log.warning("%s", problem)
+        return bool(devices)
 
-    def _apply(self, wanted: Batch, what: str) -> None:
-        for failure in self._netlink.apply(wanted):
-            log.error("the kernel %s %s", what, failure)
+    def _join_vrfs(self, links: link.Links) -> bool:
+        vrfs = misplaced_devices(self._devices, links)
+        self._writer.add(joining_vrfs(vrfs))
+        return bool(vrfs)
 
-    def release(self, links: link.Links) -> None:
-        """Remove all objects and restore the sysctls."""
-        self._apply(batch(self._things, link.places(links, _addresses(self._things)), remove=True), "keeps")
-        self._settings.configure({})
-        self._things, self._wanted = (), {}
+    def _set_others(self, links: link.Links) -> bool:
+        others = [each for each in self._things if not isinstance(each, link.Device)]
+        self._writer.add(batch(others, link.places(links)))
+        return bool(others)
+
+    def _remove(self, things: Sequence[link.Thing], links: link.Links) -> None:
+        self._writer.remove(batch(things, link.places(links, _addresses(things)), remove=True))
 
 
-def present_addresses(addresses: Iterable[link.Address], links: link.Links) -> FrozenSet[link.Address]:
+def misplaced_devices(devices: Iterable[link.Device], links: link.Links) -> dict[link.Device, int]:
+    """Those of our interfaces that are not in the VRF of the interface below, each with that VRF's index or 0."""
+    by_name = {each.name: each for each in links.values()}
+    vrfs = {name: link.vrf_of(links, each) for name, each in by_name.items()}
+    return {
+        each: vrfs[each.base]
+        for each in devices
+        if vrfs.get(each.name) != vrfs.get(each.base) and link.is_device_present(links, each)
+    }
+
+
+def present_addresses(addresses: Iterable[link.Address], links: link.Links) -> frozenset[link.Address]:
     """Those of the addresses that the kernel has."""
     held = {(each.name, one.address, one.prefixlen) for each in links.values() for one in each.addresses}
     return frozenset(each for each in addresses if (each.interface, each.address, each.prefixlen) in held)
 
 
-def removed_addresses(before: FrozenSet[link.Address], links: link.Links) -> List[link.Address]:
+def removed_addresses(before: frozenset[link.Address], links: link.Links) -> list[link.Address]:
     """Those of the addresses in `before` that are gone from an interface that is up."""
     up = {each.name for each in links.values() if each.flags & link.IFF_UP}
     return [each for each in before - present_addresses(before, links) if each.interface in up]
@@ -134,18 +155,3 @@ def removed_addresses(before: FrozenSet[link.Address], links: link.Links) -> Lis
 
 def _addresses(things: Iterable[link.Thing]) -> Iterator[link.Address]:
     return (each for each in things if isinstance(each, link.Address))
-
-
-def settings_of(told: Mapping[str, str]) -> Mapping[str, Tuple[int, int]]:
-    """The sysctls in the previous process's report: (original, changed) value by path, which starts with _MARK."""
-    found: Dict[str, Tuple[int, int]] = {}
-    for path, words in told.items():
-        if path.startswith(_MARK):
-            was, _space, now = words.partition(" ")
-            found[path] = (int(was), int(now))
-    return found
-
-
-def restore(told: Mapping[str, str]) -> None:
-    """Restore the sysctls that a process which has ended had changed."""
-    settings.Settings({path[len(_MARK) :]: each for path, each in settings_of(told).items()}).configure({})

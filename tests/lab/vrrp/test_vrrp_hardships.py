@@ -111,7 +111,7 @@ def test_an_address_that_the_kernel_refuses_is_said_once(pair) -> None:
         assert wait(lambda: pair.ours.has(VIP), 15) is not None
         time.sleep(4)  # it tries again after 0.5, 1, 2 and 4 s
         said = pair.log().splitlines()
-        assert len([line for line in said if "the kernel refused fd00::99" in line]) == 1
+        assert len([line for line in said if "the kernel refuses fd00::99" in line]) == 1
         assert not [line for line in said if "were taken" in line or "addresses are gone" in line]
     finally:
         pair.ours.sysctl(**{"net/ipv6/conf/eth1/disable_ipv6": 0})

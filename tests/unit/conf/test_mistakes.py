@@ -369,7 +369,7 @@ MISTAKES = [
     ("unusable-address", T, instance("", vip="¶127.0.0.1")),
     ("unusable-address", T, instance("", vip="¶224.0.0.5")),
     ("family-mismatch", T, instance("", vip="10.0.0.1\n    ¶fe80::1")),
-    ("not-link-local", W, instance("", vip="¶2001:db8::1")),
+    ("not-link-local", N, instance("", vip="¶2001:db8::1")),
     ("address-is-source", W, instance("", vip="fe80::1\n    ¶2001:db8::80/64") + SIX),
     ("duplicate-address", W, instance("", vip="10.0.0.1\n    ¶10.0.0.1")),
     ("shared-address", W, instance("") + instance("", "VI_2", vrid=52, vip="¶10.0.0.1")),

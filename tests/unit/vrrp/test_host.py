@@ -14,7 +14,7 @@ from lvs_agent.bfd.session import Config
 from lvs_agent.link import debounce
 from lvs_agent.link.debounce import Delay, Steady
 from lvs_agent.link.guard import Guard
-from lvs_agent.link.state import Address, Hop, Interface, Route, Rule
+from lvs_agent.link.state import Address, Hop, Interface, KernelAddress, Route, Rule
 from lvs_agent.plan import process as plan_process
 from lvs_agent.plan.bfd import BfdPeer
 from lvs_agent.vrrp.pacing import Pace, Pacer
@@ -61,6 +61,8 @@ PLACES: List[Tuple[str, str, str]] = [
     ("", "", ""),
     ("track_src_ip\nmcast_src_ip 10.0.0.9", "", "source address 10.0.0.9 is not there"),
     ("track_src_ip\nmcast_src_ip 10.0.0.1", "", ""),
+    ("mcast_src_ip 10.0.0.9", "", ""),
+    ("unicast_src_ip 10.0.0.9\nunicast_peer {\n 10.0.0.2\n}", "", "source address 10.0.0.9 is not there"),
     ("unicast_fault_no_peer", "", "no unicast_peer"),
     ("use_vmac", "", "interface vrrp.51 is not there"),
 ]
@@ -68,8 +70,6 @@ PLACES: List[Tuple[str, str, str]] = [
 
 @pytest.mark.parametrize(("lines", "before", "fault"), PLACES)
 def test_faults_of_the_place(lines: str, before: str, fault: str) -> None:
-    from lvs_agent.link.state import KernelAddress
-
     links = {1: Interface(1, "eth0", 0x41, bytes(6), 1500, (KernelAddress(ip("10.0.0.1"), 24, 0, 0),))}
     assert read_place(one(lines, before=before), links).faults == ((fault,) if fault else ())
 
@@ -220,10 +220,10 @@ def test_the_rules_of_the_packet_filter() -> None:
     text = Guard(frozenset({ip("10.0.0.2"), ip("10.0.0.1"), ip("fe80::1")}), "mine", 5, counters=True).commands()
     assert text.split("; ", 2)[2] == (
         "add table inet mine; "
-        "add chain inet mine in { type filter hook input priority 5; policy accept; }; "
-        "add rule inet mine in icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept; "
-        "add rule inet mine in ip daddr { 10.0.0.1, 10.0.0.2 } counter drop; "
-        "add rule inet mine in ip6 daddr { fe80::1 } counter drop"
+        "add chain inet mine input { type filter hook input priority 5; policy accept; }; "
+        "add rule inet mine input icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept; "
+        "add rule inet mine input ip daddr { 10.0.0.1, 10.0.0.2 } counter drop; "
+        "add rule inet mine input ip6 daddr { fe80::1 } counter drop"
     )
 
 

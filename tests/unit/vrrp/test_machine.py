@@ -258,8 +258,8 @@ def test_adverts_do_not_drift_with_lateness() -> None:  # S13, T21
 
 def test_after_a_stall_there_is_one_advert_not_many() -> None:  # S26
     router, effects = machine.step(master(replace(V2, garp_master_delay=0.0)), TimerExpired(), T + 100)
-    assert effects == (SendAdvert(100),)
-    assert router.deadline == T + 101
+    assert effects == (SendAdvert(100), Announce(V2.addresses, 5))
+    assert (router.deadline, router.garp_master_at) == (T + 101, T + 101.5)
 
 
 @pytest.mark.parametrize("state", list(State))

@@ -312,5 +312,5 @@ def test_addresses_of_the_other_family_are_refused() -> None:
     ]
 
 
-def test_an_ipv6_instance_without_a_link_local_address_is_warned_about() -> None:
-    assert [level for level, text in said("version 3", "2001:db8::1") if "link-local" in text] == ["warning"]
+def test_an_ipv6_instance_without_a_link_local_address_is_supported() -> None:
+    assert not said("version 3", "2001:db8::1")

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 
 from .. import model
-from ..findings import ERROR, TOLERATED, WARNING, Finding
+from ..findings import ERROR, NOTE, TOLERATED, WARNING, Finding
 from ..model.spec import LISTED, NAMES
 from ..reader.recovery import any_line_sets
 from ..syntax.words import split
@@ -69,6 +69,10 @@ class RuleContext:
     def warning(self, code: str, message: str, block: Any, attribute: str = "", **at: Any) -> None:
         """Report a warning at a keyword of a block."""
         self._find(WARNING, code, message, block, attribute, **at)
+
+    def note(self, code: str, message: str, block: Any, attribute: str = "", **at: Any) -> None:
+        """Report something that works as it is written, at a keyword of a block."""
+        self._find(NOTE, code, message, block, attribute, **at)
 
     def tolerated(
         self,

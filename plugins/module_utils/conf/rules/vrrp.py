@@ -233,8 +233,8 @@ def _families(context: RuleContext, instance: model.VrrpInstance) -> None:
         message = "the first IPv6 address should be link-local (RFC 9568 section 5.2.9)"
         if effective.strict(context.document, instance):  # keepalived reports it as a mistake, but uses the address
             context.tolerated("not-link-local", message, instance, "virtual_ipaddress", item=0, kept=True)
-        else:
-            context.warning("not-link-local", message, instance, "virtual_ipaddress", item=0)
+        else:  # both engines accept it from each other
+            context.note("not-link-local", message, instance, "virtual_ipaddress", item=0)
 
 
 def _unusable(item: model.VirtualAddress) -> str:

@@ -1,0 +1,47 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is wrong in the VRRP process now, beside the faults of its instances. No I/O."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Iterator
+
+from ..link.netlink_io import describe
+from ..problem import CRITICAL, WARNING, Problem
+from ..vrrp.router import State
+from .static_objects import present_addresses
+
+if TYPE_CHECKING:
+    from .routers import Routers
+
+SETTLING_TIME = 1.0
+"""Seconds after a change of state until the kernel's messages about its addresses are sure to be read."""
+
+
+def find(routers: Routers) -> list[Problem]:
+    """All problems."""
+    host = [*routers.static_objects.problems(routers.view.reported), *routers.sysctls.problems()]
+    found = [Problem("vrrp-kernel-differs", CRITICAL, "", text) for text in host]
+    for name, one in routers.routers.items():
+        found += [Problem("vrrp-kernel-differs", CRITICAL, name, text) for text in one.kernel.problems()]
+        if one.router.state is State.MASTER:
+            unsent = (*one.sending.problems(), *one.announcements.problems())
+            found += [Problem("vrrp-cannot-send", WARNING, name, f"({name}) {text}") for text in unsent]
+    return [*found, *_stray_addresses(routers)]
+
+
+def _stray_addresses(routers: Routers) -> Iterator[Problem]:
+    """Virtual addresses that another program set on a backup. They are not removed: an operator may rely on them."""
+    settled = routers.loop.now() - SETTLING_TIME
+    idle = {
+        name: one
+        for name, one in routers.routers.items()
+        if one.router.state in (State.BACKUP, State.FAULT) and one.router.since < settled
+    }
+    busy = (one for name, one in routers.routers.items() if name not in idle)
+    wanted = {*routers.plan.stands, *(each for one in busy for each in one.plan.addresses)}
+    unwanted = {each: name for name, one in idle.items() for each in one.plan.addresses if each not in wanted}
+    for address in sorted(present_addresses(unwanted, routers.view.reported), key=describe):
+        name = unwanted[address]
+        text = f"({name}) {describe(address)} is set although the instance is not MASTER; remove it with `ip addr del`"
+        yield Problem("vrrp-stray-address", CRITICAL, name, text)

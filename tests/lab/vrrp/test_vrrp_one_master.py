@@ -1,0 +1,155 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A director that cannot send or hear is no second master, and the neighbours learn which one is left."""
+
+from __future__ import annotations
+
+import os
+import signal
+import socket
+
+import pytest
+from netns import becomes, seen_during, wait
+from vrrp_pair import instance
+from vrrp_segment import VIP, cable, segment
+
+pytestmark = pytest.mark.netns(limit=300)
+
+
+@pytest.fixture
+def lan():
+    with segment() as hosts:
+        yield hosts
+
+
+def unicast(source: int, peer: int) -> str:
+    return f"unicast_src_ip 10.0.0.{source}\nunicast_peer {{\n10.0.0.{peer}\n}}\n"
+
+
+MUTE = (
+    "add table inet lab; add chain inet lab output { type filter hook output priority 0; };"
+    " add rule inet lab output meta l4proto 112 drop"
+)
+
+
+@pytest.mark.parametrize(("capability", "words"), [("net_raw", "CAP_NET_RAW"), ("net_admin", "CAP_NET_ADMIN")])
+def test_without_a_capability_it_leaves_the_address_to_the_other(lan, capability: str, words: str) -> None:
+    lan.d2.serve(instance(100))
+    becomes(lan.holders, ["d2"])
+    lan.d1.serve(instance(150), "setpriv", f"--bounding-set=-{capability}", f"--inh-caps=-{capability}")
+    assert seen_during(1.5, lambda: tuple(lan.holders())) == {("d2",)}
+    assert lan.d1.state() == "FAULT"
+    assert words in lan.d1.problems()
+
+
+def test_a_refused_membership_is_a_fault_until_it_is_granted(lan) -> None:
+    lan.d1.sysctl(**{"net/ipv4/igmp_max_memberships": 0})
+    lan.d1.serve(instance(150))
+    assert lan.d1.state() == "FAULT"
+    assert "no membership of the VRRP group on eth0" in lan.d1.problems()
+    lan.d1.sysctl(**{"net/ipv4/igmp_max_memberships": 20})
+    becomes(lan.holders, ["d1"])
+    assert not lan.d1.problems()
+
+
+def test_it_waits_for_its_unicast_source(lan) -> None:
+    lan.d2.serve(instance(150, unicast(2, 1)))
+    becomes(lan.holders, ["d2"])
+    lan.d1.batch("addr del 10.0.0.1/24 dev eth0")
+    lan.d1.serve(instance(100, unicast(1, 2)))
+    assert lan.d1.status()["instances"]["VI_1"]["faults"] == ["source address 10.0.0.1 is not there"]
+    lan.d1.batch("addr add 10.0.0.1/24 dev eth0")
+    becomes(lambda: lan.d1.status()["instances"]["VI_1"]["master"], "10.0.0.2")
+    assert "-> MASTER" not in lan.d1.log()
+
+
+def test_a_master_whose_adverts_a_firewall_refuses_yields_but_serves_alone(lan) -> None:
+    lan.d1.serve(instance(150))
+    becomes(lan.holders, ["d1"])
+    lan.d2.serve(instance(100))
+    lan.resolve()
+    lan.d1.run("nft", MUTE)
+    becomes(lambda: (lan.d1.state(), lan.holders(), lan.neighbour()), ("FAULT", ["d2"], lan.d2.mac()))
+    assert seen_during(1.5, lambda: tuple(lan.holders())) == {("d2",)}
+    lan.d1.run("nft", "flush ruleset")
+    becomes(lambda: (lan.holders(), lan.neighbour()), (["d1"], lan.d1.mac()))
+    lan.d1.run("nft", MUTE)
+    becomes(lan.holders, ["d2"])
+    lan.d2.down()
+    becomes(lambda: (lan.holders(), lan.neighbour()), (["d1"], lan.d1.mac()))
+    assert "adverts to 224.0.0.18 cannot be sent" in lan.d1.problems()
+
+
+def test_a_preferred_director_that_cannot_send_does_not_draw_the_clients_away(lan) -> None:
+    lan.d2.serve(instance(100))
+    becomes(lan.holders, ["d2"])
+    lan.resolve()
+    lan.d1.run("nft", MUTE)
+    lan.d1.serve(instance(150))
+    becomes(lan.d1.state, "FAULT")
+    assert (lan.holders(), lan.neighbour()) == (["d2"], lan.d2.mac())
+
+
+def test_after_a_fault_a_unicast_peer_learns_where_to_send(lan) -> None:
+    lan.d2.sysctl(**{"net/ipv4/neigh/eth0/retrans_time_ms": 60_000})
+    lan.d1.serve(instance(150, unicast(1, 2) + "nopreempt"))
+    becomes(lan.holders, ["d1"])
+    lan.d2.serve(instance(100, unicast(2, 1) + "nopreempt"))
+    cable(lan.d1, "down")
+    becomes(lan.holders, ["d2"])
+    for each in (lan.d1, lan.d2):
+        each.batch("neigh flush dev eth0")
+    assert wait(lambda: "INCOMPLETE" in lan.d2.run("ip", "neigh", "show", "10.0.0.1"), 5) is not None
+    cable(lan.d1, "up")
+    becomes(lambda: lan.d1.status()["instances"]["VI_1"]["master"], "10.0.0.2", 3)
+    assert lan.holders() == ["d2"]
+
+
+def test_a_master_that_was_paused_announces_again(lan) -> None:
+    lan.d1.serve(instance(150))
+    becomes(lan.holders, ["d1"])
+    lan.resolve()
+    child = lan.d1.child()
+    for pid in (lan.d1.program.pid, child):
+        os.kill(pid, signal.SIGSTOP)
+    lan.client.batch(f"neigh replace {VIP} lladdr {lan.d2.mac()} dev eth0 nud stale")
+    assert seen_during(0.8, lan.neighbour) == {lan.d2.mac()}
+    for pid in (child, lan.d1.program.pid):
+        os.kill(pid, signal.SIGCONT)
+    becomes(lan.neighbour, lan.d1.mac(), 2)
+
+
+def test_after_a_partition_the_winner_announces_although_the_loser_heard_it_first(lan) -> None:
+    lan.d1.serve(instance(150))
+    becomes(lan.holders, ["d1"])
+    lan.d2.serve(instance(100).replace("advert_int 0.2", "advert_int 30"))
+    becomes(lambda: lan.d2.status()["instances"]["VI_1"]["master"], "10.0.0.1")
+    lan.resolve()
+    cable(lan.d1, "nomaster")
+    becomes(lan.neighbour, lan.d2.mac())
+    cable(lan.d1, "master", "br0")
+    becomes(lambda: (lan.holders(), lan.neighbour()), (["d1"], lan.d1.mac()), 2)
+
+
+def test_a_new_mac_address_is_announced(lan) -> None:
+    lan.d1.serve(instance(150))
+    becomes(lan.holders, ["d1"])
+    lan.resolve()
+    lan.d1.batch("link set eth0 address 02:00:00:00:00:77")
+    becomes(lan.neighbour, "02:00:00:00:00:77", 1)
+
+
+def test_the_router_flag_follows_forwarding(lan) -> None:
+    with lan.client:
+        listener = socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6)
+    listener.settimeout(20)
+
+    def next_flag() -> bool:
+        message = next(data for data in iter(lambda: listener.recv(99), b"") if data[0] == 136)
+        return bool(message[4] & 0x80)
+
+    with listener:
+        lan.d1.serve(instance(150, "garp_master_refresh 1", addresses="fe80::100/64"))
+        assert not next_flag()
+        lan.d1.sysctl(**{"net/ipv6/conf/all/forwarding": 1})
+        assert wait(next_flag, 3) is not None
