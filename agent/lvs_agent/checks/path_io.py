@@ -16,7 +16,9 @@ import struct
 from ipaddress import ip_address
 from typing import Callable, Dict
 
-_NLM_F_REQUEST, _RTM_NEWROUTE, _RTM_GETROUTE = 1, 24, 26
+from ..system import netlink
+
+_RTM_NEWROUTE, _RTM_GETROUTE = 24, 26
 _RTA_DST, _RTA_OIF = 1, 4
 _DEPRECATED = 0x20
 _SETTING = "/proc/sys/net/ipv4/conf/{}/accept_local"
@@ -97,15 +99,11 @@ def _write(name: str, value: str) -> bool:
 def interface(toward: str) -> str:
     """The outgoing interface for an IPv4 address (rtnetlink(7)); '' if there is none."""
     body = struct.pack("=BBBBBBBBI", socket.AF_INET, 32, 0, 0, 0, 0, 0, 0, 0)
-    body += struct.pack("=HH4s", 8, _RTA_DST, socket.inet_aton(toward))
+    request = netlink.frame(
+        _RTM_GETROUTE, netlink.REQUEST, 1, body + netlink.attribute(_RTA_DST, socket.inet_aton(toward))
+    )
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, socket.NETLINK_ROUTE) as sock:
-        sock.send(struct.pack("=IHHII", 16 + len(body), _RTM_GETROUTE, _NLM_F_REQUEST, 1, 0) + body)
-        answer = sock.recv(4096)
-    (kind,) = struct.unpack_from("=H", answer, 4)
-    at = 16 + 12
-    while kind == _RTM_NEWROUTE and at + 4 <= len(answer):
-        size, name = struct.unpack_from("=HH", answer, at)
-        if name == _RTA_OIF:
-            return socket.if_indextoname(struct.unpack_from("=I", answer, at + 4)[0])
-        at += (size + 3) & ~3
-    return ""
+        sock.send(request)
+        answer = next(netlink.messages(sock.recv(4096)))
+    index = netlink.attributes(answer.body[len(body) :]).get(_RTA_OIF) if answer.kind == _RTM_NEWROUTE else None
+    return "" if index is None else socket.if_indextoname(struct.unpack("=I", index)[0])

@@ -18,6 +18,8 @@ from lvs_agent.ipvs import genl, wire
 from lvs_agent.ipvs.stats import Counters, Daemon, DestinationStats, Info, ServiceStats, Timeouts
 from lvs_agent.ipvs.table import F_HASHED, F_PERSISTENT, Destination, Forward, Service, ServiceKey, Tunnel
 
+from ..system import netlink
+
 _BODY = genl.GENL_HEADER.size
 _PAD = 11  # IPVS_STATS_ATTR_PAD
 
@@ -27,7 +29,7 @@ def _layout(*attributes: tuple[int, int, str]) -> tuple[struct.Struct, tuple[int
     parts, headers = [], []
     for kind, size, form in attributes:
         parts.append(f"I{form}{-size % 4}x")
-        headers.append(struct.unpack("=I", genl.ATTRIBUTE.pack(4 + size, kind))[0])
+        headers.append(struct.unpack("=I", netlink.ATTRIBUTE.pack(4 + size, kind))[0])
     return struct.Struct("=" + "".join(parts)), tuple(headers)
 
 
@@ -79,7 +81,7 @@ def _address(family: int, value: memoryview | bytes) -> str:
 
 
 def _nested(body: memoryview, kind: int) -> dict[int, memoryview]:
-    return genl.attributes(_bytes(genl.attributes(body[_BODY:]), kind))
+    return netlink.attributes(_bytes(netlink.attributes(body[_BODY:]), kind))
 
 
 def _netmask(family: int, value: memoryview) -> int:
@@ -144,7 +146,7 @@ def _counters64(view: memoryview) -> Counters:
 
 
 def _walk_counters(view: memoryview) -> Counters:
-    walked = genl.attributes(view)
+    walked = netlink.attributes(view)
     return Counters._make(_number(walked, kind) for kind in range(1, 11))
 
 
@@ -194,7 +196,7 @@ def destination_stats(body: memoryview, family: int) -> DestinationStats:
     if len(body) >= _DEST_OFFSET + _DEST.size:
         values = _DEST.unpack_from(body, _DEST_OFFSET)
         if values[::2] == _DEST_HEADERS:
-            counted = genl.attributes(body[_DEST_OFFSET + _DEST.size :])
+            counted = netlink.attributes(body[_DEST_OFFSET + _DEST.size :])
             counters = _counters(counted, wire.DEST_STATS64, wire.DEST_STATS)
             return DestinationStats(_from_fixed_layout(values), values[19], values[21], values[23], counters)
     found = _nested(body, wire.CMD_ATTR_DEST)
@@ -228,13 +230,13 @@ def daemon(body: memoryview) -> Daemon:
 
 def timeouts(body: memoryview) -> Timeouts:
     """Decode the answer to GET_CONFIG."""
-    found = genl.attributes(body[_BODY:])
+    found = netlink.attributes(body[_BODY:])
     kinds = (wire.CMD_ATTR_TIMEOUT_TCP, wire.CMD_ATTR_TIMEOUT_TCP_FIN, wire.CMD_ATTR_TIMEOUT_UDP)
     return Timeouts(*(_number(found, kind) for kind in kinds))
 
 
 def info(body: memoryview) -> Info:
     """Decode the answer to GET_INFO."""
-    found = genl.attributes(body[_BODY:])
+    found = netlink.attributes(body[_BODY:])
     version = _number(found, 1)
     return Info((version >> 16 & 0xFF, version >> 8 & 0xFF, version & 0xFF), _number(found, 2))

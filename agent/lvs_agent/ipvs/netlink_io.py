@@ -21,6 +21,8 @@ from lvs_agent.ipvs.stats import ServiceStats
 from lvs_agent.ipvs.table import Entry, Service, ServiceKey, Table
 from lvs_agent.ipvs.wire import Command
 
+from ..system import netlink
+
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
@@ -103,7 +105,7 @@ class Ipvs(IpvsSocket):
             last = len(bodies) - 1
             self._socket.send(
                 b"".join(
-                    genl.frame(self.family, genl.REQUEST | (genl.ACK if at == last else 0), first + at, body)
+                    netlink.frame(self.family, netlink.REQUEST | (netlink.ACK if at == last else 0), first + at, body)
                     for at, (_place, body) in enumerate(bodies)
                 )
             )
@@ -160,14 +162,14 @@ class Ipvs(IpvsSocket):
         self._sequence += 2
         question = genl.payload(Command.GET_INFO)
         self._socket.send(
-            genl.frame(self.family, genl.REQUEST, first, body)
-            + genl.frame(self.family, genl.REQUEST, first + 1, question)
+            netlink.frame(self.family, netlink.REQUEST, first, body)
+            + netlink.frame(self.family, netlink.REQUEST, first + 1, question)
         )
         number = 0
         while True:
-            for message in genl.messages(self._receive()):
-                if message.sequence == first and message.kind == genl.ERROR:
-                    number = genl.error(message)
+            for message in netlink.messages(self._receive()):
+                if message.sequence == first and message.kind == netlink.ERROR:
+                    number = netlink.error(message)
                 if message.sequence == first + 1:
                     if number:
                         raise OSError(number, os.strerror(number))
@@ -212,8 +214,8 @@ def batches(changes: Sequence[Change]) -> list[bytes]:
     found = []
     for start in range(0, len(changes), BATCH):
         bodies = [_payload(change, names) for change in changes[start : start + BATCH]]
-        flags = [genl.REQUEST] * (len(bodies) - 1) + [genl.REQUEST | genl.ACK]
-        found.append(b"".join(genl.frame(0, *each) for each in zip(flags, range(1, len(bodies) + 1), bodies)))
+        flags = [netlink.REQUEST] * (len(bodies) - 1) + [netlink.REQUEST | netlink.ACK]
+        found.append(b"".join(netlink.frame(0, *each) for each in zip(flags, range(1, len(bodies) + 1), bodies)))
     return found
 
 

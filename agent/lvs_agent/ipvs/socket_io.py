@@ -13,6 +13,7 @@ import errno
 import os
 import struct
 
+from ..system import netlink
 from . import genl
 
 TYPE_CHECKING = False  # as in genl.py
@@ -96,10 +97,10 @@ class IpvsSocket:
     def _failures_until(self, first: int, last: int) -> Iterator[tuple[int, int]]:
         """(sequence, errno) of the failures up to ``last``, which is always answered."""
         while True:
-            for message in genl.messages(self._receive()):
-                if message.kind != genl.ERROR or not first <= message.sequence <= last:
+            for message in netlink.messages(self._receive()):
+                if message.kind != netlink.ERROR or not first <= message.sequence <= last:
                     continue
-                number = genl.error(message)
+                number = netlink.error(message)
                 if number:
                     yield message.sequence, number
                 if message.sequence == last:
@@ -109,11 +110,11 @@ class IpvsSocket:
         """The bodies of a dump. It is read to its end first, because the kernel refuses a second dump during an
         unfinished one.
         """
-        self._ask(genl.DUMP, body)
+        self._ask(netlink.DUMP, body)
         bodies: list[memoryview] = []
         end: Optional[int] = None
         while end is None:
-            more, end = genl.answers(self._receive(), self._sequence)
+            more, end = netlink.answers(self._receive(), self._sequence)
             bodies += more
         if end:
             raise OSError(end, os.strerror(end))
@@ -121,12 +122,12 @@ class IpvsSocket:
 
     def _ask(self, flags: int, body: bytes) -> None:
         self._sequence += 1
-        self._socket.send(genl.frame(self.family, genl.REQUEST | flags, self._sequence, body))
+        self._socket.send(netlink.frame(self.family, netlink.REQUEST | flags, self._sequence, body))
 
     def _answer(self) -> memoryview:
         """The body of the single answer to the last request."""
         while True:
-            bodies, number = genl.answers(self._receive(), self._sequence)
+            bodies, number = netlink.answers(self._receive(), self._sequence)
             if number:
                 raise OSError(number, os.strerror(number))
             if bodies:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 from lvs_agent.ipvs import genl
 from lvs_agent.ipvs.table import F_PERSISTENT, Destination, Forward, Service, ServiceKey, Tunnel
 
+from ..system import netlink
 from ..text import octets
 
 if TYPE_CHECKING:
@@ -84,11 +85,11 @@ def _u8(kind: int, value: int) -> bytes:
 
 
 def _be16(kind: int, value: int) -> bytes:
-    return genl.attribute(kind, value.to_bytes(2, "big"))
+    return netlink.attribute(kind, value.to_bytes(2, "big"))
 
 
 def _text(kind: int, value: str) -> bytes:
-    return genl.attribute(kind, octets(value) + b"\0")
+    return netlink.attribute(kind, octets(value) + b"\0")
 
 
 def address_bytes(family: int, address: str) -> bytes:
@@ -103,7 +104,7 @@ def _key(key: ServiceKey) -> bytes:
     return (
         _u16(SVC_AF, key.family)
         + _u16(SVC_PROTOCOL, key.protocol)
-        + genl.attribute(SVC_ADDR, address_bytes(key.family, key.address))
+        + netlink.attribute(SVC_ADDR, address_bytes(key.family, key.address))
         + _be16(SVC_PORT, key.port)
     )
 
@@ -118,7 +119,7 @@ def netmask_bytes(service: Service) -> bytes:
 
 def service_name(key: ServiceKey) -> bytes:
     """The nested attribute that identifies a service."""
-    return genl.nested(CMD_ATTR_SERVICE, _key(key))
+    return netlink.nested(CMD_ATTR_SERVICE, _key(key))
 
 
 def service(command: Command, value: Service) -> bytes:
@@ -126,14 +127,14 @@ def service(command: Command, value: Service) -> bytes:
     flags = value.flags | (F_PERSISTENT if value.timeout else 0)
     return genl.payload(
         command,
-        genl.nested(
+        netlink.nested(
             CMD_ATTR_SERVICE,
             _key(value.key),
             _text(SVC_SCHED_NAME, value.scheduler),
             _text(SVC_PE_NAME, value.pe_name) if value.pe_name else b"",
-            genl.attribute(SVC_FLAGS, struct.pack("=II", flags, ALL_FLAGS)),
+            netlink.attribute(SVC_FLAGS, struct.pack("=II", flags, ALL_FLAGS)),
             _u32(SVC_TIMEOUT, value.timeout),
-            genl.attribute(SVC_NETMASK, netmask_bytes(value)),
+            netlink.attribute(SVC_NETMASK, netmask_bytes(value)),
         ),
     )
 
@@ -165,7 +166,7 @@ def destination(command: Command, named: bytes, value: Destination) -> bytes:
     )
     thresholds = _THRESHOLDS.pack(8, DEST_U_THRESH, value.upper, 8, DEST_L_THRESH, value.lower)
     tunnel = _tunnel(value) if value.forward is Forward.TUN else b""
-    return genl.payload(command, named + genl.nested(CMD_ATTR_DEST, head, tunnel, thresholds))
+    return genl.payload(command, named + netlink.nested(CMD_ATTR_DEST, head, tunnel, thresholds))
 
 
 def _tunnel(value: Destination) -> bytes:
@@ -187,11 +188,11 @@ def start_daemon(daemon: Daemon) -> bytes:
         six = ":" in daemon.group
         family = AF_INET6 if six else AF_INET
         optional.append(
-            genl.attribute(DAEMON_MCAST_GROUP6 if six else DAEMON_MCAST_GROUP, inet_pton(family, daemon.group))
+            netlink.attribute(DAEMON_MCAST_GROUP6 if six else DAEMON_MCAST_GROUP, inet_pton(family, daemon.group))
         )
     return genl.payload(
         Command.NEW_DAEMON,
-        genl.nested(
+        netlink.nested(
             CMD_ATTR_DAEMON,
             _u32(DAEMON_STATE, daemon.state),
             _text(DAEMON_MCAST_IFN, daemon.interface),
@@ -203,7 +204,7 @@ def start_daemon(daemon: Daemon) -> bytes:
 
 def stop_daemon(state: int) -> bytes:
     """DEL_DAEMON of the master or the backup daemon."""
-    return genl.payload(Command.DEL_DAEMON, genl.nested(CMD_ATTR_DAEMON, _u32(DAEMON_STATE, state)))
+    return genl.payload(Command.DEL_DAEMON, netlink.nested(CMD_ATTR_DAEMON, _u32(DAEMON_STATE, state)))
 
 
 def set_timeouts(timeouts: Timeouts) -> bytes:

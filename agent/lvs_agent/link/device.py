@@ -11,12 +11,11 @@ from __future__ import annotations
 import struct
 from typing import List, Mapping, Tuple
 
+from ..system.netlink import CREATE, EXCL, REQUEST, attribute, frame, nested
 from ..text import octets
 from .state import IFF_UP, Device, Raised
 
 RTM_NEWLINK, RTM_DELLINK = 16, 17
-_REQUEST, _CREATE_NEW = 0x1, 0x1 | 0x400 | 0x200
-_NESTED = 0x8000
 _ADDRESS, _IFNAME, _LINK, _MASTER, _LINKINFO, _AF_SPEC, _GROUP = 1, 3, 5, 10, 18, 26, 27  # IFLA_*
 _KIND, _DATA = 1, 2  # IFLA_INFO_*
 _AF_INET, _AF_INET6 = 2, 10
@@ -33,55 +32,51 @@ not remove its secondary ones."""
 def create(device: Device, base: int, sequence: int) -> bytes:
     """Create the interface, set down. base: the index of the interface below."""
     if device.mac:
-        data = _attribute(1, struct.pack("=I", device.mode))  # IFLA_MACVLAN_MODE
+        data = attribute(1, struct.pack("=I", device.mode))  # IFLA_MACVLAN_MODE
     else:
-        data = _attribute(1, struct.pack("=H", 0)) + _attribute(2, struct.pack("=H", device.mode))  # L2, and flags
-    info = _attribute(_KIND, octets(device.kind)) + _attribute(_DATA | _NESTED, data)
-    body = _attribute(_LINK, struct.pack("=I", base)) + _attribute(_LINKINFO | _NESTED, info)
+        data = attribute(1, struct.pack("=H", 0)) + attribute(2, struct.pack("=H", device.mode))  # L2, and flags
+    info = attribute(_KIND, octets(device.kind)) + nested(_DATA, data)
+    body = attribute(_LINK, struct.pack("=I", base)) + nested(_LINKINFO, info)
     if device.mac:
-        body += _attribute(_ADDRESS, device.mac)
+        body += attribute(_ADDRESS, device.mac)
     if device.group:
-        body += _attribute(_GROUP, struct.pack("=I", device.group))
-    return _message(RTM_NEWLINK, _CREATE_NEW, device.name, body, sequence)
+        body += attribute(_GROUP, struct.pack("=I", device.group))
+    return _message(RTM_NEWLINK, REQUEST | CREATE | EXCL, device.name, body, sequence)
 
 
 def adjust(device: Device, sequence: int) -> bytes:
     """Disable the IPv6 address that the kernel derives from the MAC, and for a macvlan set INET."""
-    inet6 = _attribute(_INET6_ADDR_GEN_MODE, struct.pack("=B", _GEN_NONE))
-    spec = _attribute(_AF_INET6 | _NESTED, inet6) + _inet(INET) if device.mac else b""
-    return _message(RTM_NEWLINK, _REQUEST, device.name, _attribute(_AF_SPEC | _NESTED, spec), sequence)
+    inet6 = attribute(_INET6_ADDR_GEN_MODE, struct.pack("=B", _GEN_NONE))
+    spec = nested(_AF_INET6, inet6) + _inet(INET) if device.mac else b""
+    return _message(RTM_NEWLINK, REQUEST, device.name, nested(_AF_SPEC, spec), sequence)
 
 
 def configure(name: str, values: Mapping[str, int], sequence: int) -> bytes:
     """Set IPv4 sysctls of an interface, by their names in DEVCONF."""
-    return _message(RTM_NEWLINK, _REQUEST, name, _attribute(_AF_SPEC | _NESTED, _inet(values)), sequence)
+    return _message(RTM_NEWLINK, REQUEST, name, nested(_AF_SPEC, _inet(values)), sequence)
 
 
 def _inet(values: Mapping[str, int]) -> bytes:
-    conf = b"".join(_attribute(DEVCONF[word], struct.pack("=I", value)) for word, value in values.items())
-    return _attribute(_AF_INET | _NESTED, _attribute(_INET_CONF | _NESTED, conf))
+    conf = b"".join(attribute(DEVCONF[word], struct.pack("=I", value)) for word, value in values.items())
+    return nested(_AF_INET, nested(_INET_CONF, conf))
 
 
 def join_vrf(device: Device, vrf: int, sequence: int) -> bytes:
     """Move the interface into the VRF with this index, or with 0 out of its VRF."""
-    return _message(RTM_NEWLINK, _REQUEST, device.name, _attribute(_MASTER, struct.pack("=I", vrf)), sequence)
+    return _message(RTM_NEWLINK, REQUEST, device.name, attribute(_MASTER, struct.pack("=I", vrf)), sequence)
 
 
 def remove(device: Device, sequence: int) -> bytes:
     """Remove the interface, with all its addresses and routes."""
-    return _message(RTM_DELLINK, _REQUEST, device.name, b"", sequence)
+    return _message(RTM_DELLINK, REQUEST, device.name, b"", sequence)
 
 
 def raised(link: Raised, sequence: int, *, down: bool = False) -> bytes:
     """Set an interface up or down."""
-    return _message(RTM_NEWLINK, _REQUEST, link.interface, b"", sequence, flags=(0 if down else IFF_UP, IFF_UP))
+    return _message(RTM_NEWLINK, REQUEST, link.interface, b"", sequence, flags=(0 if down else IFF_UP, IFF_UP))
 
 
 def _message(kind: int, how: int, name: str, body: bytes, sequence: int, flags: Tuple[int, int] = (0, 0)) -> bytes:
-    parts: List[bytes] = [struct.pack("=BxHiII", 0, 0, 0, *flags), _attribute(_IFNAME, octets(name) + b"\0"), body]
+    parts: List[bytes] = [struct.pack("=BxHiII", 0, 0, 0, *flags), attribute(_IFNAME, octets(name) + b"\0"), body]
     payload = b"".join(parts)
-    return struct.pack("=IHHII", 16 + len(payload), kind, how, sequence, 0) + payload
-
-
-def _attribute(kind: int, value: bytes) -> bytes:
-    return struct.pack("=HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+    return frame(kind, how, sequence, payload)

@@ -16,11 +16,11 @@ from pyroute2.netlink.rtnl.fibmsg import fibmsg
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
 from pyroute2.netlink.rtnl.rtmsg import nh, rtmsg
 
+from ..system.netlink import CREATE, EXCL, REPLACE, REQUEST
 from . import device
 from .state import Address, Device, Hop, Raised, Route, Rule, Thing
 
 RTM_NEWADDR, RTM_DELADDR, RTM_NEWROUTE, RTM_DELROUTE, RTM_NEWRULE, RTM_DELRULE = 20, 21, 24, 25, 32, 33
-_REQUEST, _REPLACE, _EXCL, _CREATE = 0x1, 0x100, 0x200, 0x400
 _LINK, _NOWHERE, _ONLINK = 253, 255, 4
 _FOREVER = 0xFFFFFFFF
 
@@ -51,14 +51,14 @@ def message(thing: Thing, indexes: Mapping[str, int], sequence: int, *, remove: 
     if isinstance(thing, Device):
         return device.remove(thing, sequence) if remove else device.create(thing, indexes[thing.base], sequence)
     if isinstance(thing, Address):
-        message, kinds, flags = _address_message(thing, indexes, remove=remove), (RTM_NEWADDR, RTM_DELADDR), _REPLACE
+        message, kinds, flags = _address_message(thing, indexes, remove=remove), (RTM_NEWADDR, RTM_DELADDR), REPLACE
     elif isinstance(thing, Route):
         # as `ip route prepend`: before another route to the same network. The same route twice is still refused
         message, kinds, flags = _route_message(thing, indexes, remove=remove), (RTM_NEWROUTE, RTM_DELROUTE), 0
     else:
-        message, kinds, flags = _rule_message(thing), (RTM_NEWRULE, RTM_DELRULE), _EXCL
+        message, kinds, flags = _rule_message(thing), (RTM_NEWRULE, RTM_DELRULE), EXCL
     message["header"]["type"] = kinds[remove]
-    message["header"]["flags"] = _REQUEST if remove else _REQUEST | _CREATE | flags
+    message["header"]["flags"] = REQUEST if remove else REQUEST | CREATE | flags
     message["header"]["sequence_number"] = sequence
     message.encode()
     return bytes(message.data)

@@ -19,6 +19,7 @@ from typing import AbstractSet, Any, Callable, Dict, FrozenSet, Iterator, List, 
 
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
 
+from ..system import netlink
 from . import device
 from .messages_io import message
 from .state import (
@@ -43,12 +44,9 @@ log = logging.getLogger("lvs-agent")
 RTM_NEWLINK, RTM_DELLINK, RTM_GETLINK, RTM_NEWADDR, RTM_DELADDR, RTM_GETADDR = 16, 17, 18, 20, 21, 22
 RTM_NEWROUTE, RTM_DELROUTE, RTM_NEWRULE, RTM_DELRULE = 24, 25, 32, 33
 RTM_NEWNETCONF = 80
-_NLMSG_ERROR, _NLMSG_DONE = 2, 3
-_REQUEST, _DUMP = 0x1, 0x300
 _SOL_NETLINK, _ROUTE_GROUPS = 270, (7, 8, 11, 19)  # RTNLGRP_IPV4_ROUTE, IPV4_RULE, IPV6_ROUTE, IPV6_RULE
 _BY_KERNEL = 2
 _GROUPS = 0x1 | 0x10 | 0x100 | 0x1800000  # links, IPv4 addresses, IPv6 addresses, sysctls of both families
-_HEADER = struct.Struct("=IHHII")
 _PER_SEND = 128  # messages; the answers fit in the socket's buffer even if the kernel refuses all
 _MAX_QUEUED = 100_000  # messages; more than the monitor's buffer holds
 _PER_TURN = 64  # messages that the monitor reads per loop iteration
@@ -155,11 +153,9 @@ class Netlink:
                 if error.errno != errno.ENOBUFS:
                     raise
                 continue
-            for kind, sequence, body in _split(data):
-                if kind == _NLMSG_ERROR:
-                    number = -struct.unpack_from("=i", body)[0]
-                    if number:
-                        yield sequence, number
+            for answer in netlink.messages(data):
+                if answer.kind == netlink.ERROR and (number := netlink.error(answer)):
+                    yield answer.sequence, number
 
     def close(self) -> None:
         """Give the descriptor back."""
@@ -191,12 +187,12 @@ class Monitor:
         with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, socket.NETLINK_ROUTE) as asking:
             asking.settimeout(5.0)  # the kernel normally answers at once
             for kind in (RTM_GETLINK, RTM_GETADDR):
-                asking.send(_HEADER.pack(_HEADER.size + 16, kind, _REQUEST | _DUMP, 1, 0) + bytes(16))
+                asking.send(netlink.frame(kind, netlink.REQUEST | netlink.DUMP, 1, bytes(16)))
                 done = False
                 while not done:
-                    for answer, _sequence, body in _split(asking.recv(1 << 17)):
-                        done = done or answer in (_NLMSG_DONE, _NLMSG_ERROR)
-                        messages += _messages_of(answer, body)
+                    for answer in netlink.messages(asking.recv(1 << 17)):
+                        done = done or answer.kind in (netlink.DONE, netlink.ERROR)
+                        messages += _messages_of(answer.kind, bytes(answer.body))
         return messages
 
     def messages(self) -> List[LinkEvent]:
@@ -215,8 +211,8 @@ class Monitor:
                     self._discard_queued()
                     raise OverflowError from error
                 raise
-            for kind, _sequence, body in _split(data):
-                found += _messages_of(kind, body)
+            for each in netlink.messages(data):
+                found += _messages_of(each.kind, bytes(each.body))
         return found
 
     def _discard_queued(self) -> None:
@@ -234,17 +230,6 @@ class Monitor:
         self._socket.close()
 
 
-def _split(data: bytes) -> Iterator[Tuple[int, int, bytes]]:
-    """(type, sequence, body) of each message in one datagram."""
-    at = 0
-    while at + _HEADER.size <= len(data):
-        length, kind, _flags, sequence, _port = _HEADER.unpack_from(data, at)
-        if length < _HEADER.size:
-            return
-        yield kind, sequence, data[at + _HEADER.size : at + length]
-        at += (length + 3) & ~3
-
-
 def _messages_of(kind: int, body: bytes) -> List[LinkEvent]:
     decode: Optional[Callable[[int, bytes], Optional[LinkEvent]]] = _DECODERS.get(kind)
     found = decode(kind, body) if decode else None
@@ -252,7 +237,7 @@ def _messages_of(kind: int, body: bytes) -> List[LinkEvent]:
 
 
 def _decoded(message: Any, kind: int, body: bytes) -> Any:
-    decoder = message(_HEADER.pack(_HEADER.size + len(body), kind, 0, 0, 0) + body)
+    decoder = message(netlink.frame(kind, 0, 0, body))
     decoder.decode()
     return decoder
 

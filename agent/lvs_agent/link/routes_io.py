@@ -9,13 +9,11 @@ import struct
 from ipaddress import ip_address
 from typing import Iterator, List, NamedTuple
 
-from .netlink_io import _split
+from ..system import netlink
 
 _RTM_NEWROUTE, _RTM_GETROUTE = 24, 26
-_ERROR, _DONE = 2, 3
-_REQUEST, _DUMP = 0x1, 0x300
 _SOL_NETLINK, _STRICT = 270, 12  # NETLINK_GET_STRICT_CHK: the kernel applies the filter (Linux 4.20)
-_HEADER, _ROUTE, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=8BI"), struct.Struct("=HH")
+_ROUTE = struct.Struct("=8BI")  # rtmsg
 _DST, _PRIORITY, _TABLE = 1, 6, 15  # RTA_*
 
 
@@ -44,15 +42,14 @@ class Routes:
         found: List[Found] = []
         for family in (socket.AF_INET, socket.AF_INET6):
             body = _ROUTE.pack(family, 0, 0, 0, 0, protocol, 0, 0, 0)
-            self._socket.send(_HEADER.pack(_HEADER.size + len(body), _RTM_GETROUTE, _REQUEST | _DUMP, 1, 0) + body)
+            self._socket.send(netlink.frame(_RTM_GETROUTE, netlink.REQUEST | netlink.DUMP, 1, body))
             done = False
             while not done:
-                for kind, _sequence, answer in _split(self._socket.recv(1 << 17)):
-                    if kind == _ERROR and struct.unpack_from("=i", answer)[0]:
-                        number = -struct.unpack_from("=i", answer)[0]
+                for answer in netlink.messages(self._socket.recv(1 << 17)):
+                    if answer.kind == netlink.ERROR and (number := netlink.error(answer)):
                         raise OSError(number, "the kernel does not list its routes")
-                    done = done or kind in (_DONE, _ERROR)
-                    found += decode(kind, answer, protocol)
+                    done = done or answer.kind in (netlink.DONE, netlink.ERROR)
+                    found += decode(answer.kind, bytes(answer.body), protocol)
         return found
 
     def close(self) -> None:
@@ -67,14 +64,8 @@ def decode(kind: int, body: bytes, protocol: int) -> Iterator[Found]:
     family, length, _source, _tos, table, by, _scope, route_type, _flags = _ROUTE.unpack_from(body)
     if by != protocol or length != (32 if family == socket.AF_INET else 128):
         return
-    values, at = {}, _ROUTE.size
-    while at + _ATTRIBUTE.size <= len(body):
-        size, name = _ATTRIBUTE.unpack_from(body, at)
-        if size < _ATTRIBUTE.size:
-            break
-        values[name] = body[at + _ATTRIBUTE.size : at + size]
-        at += (size + 3) & ~3
+    values = netlink.attributes(memoryview(body)[_ROUTE.size :])
     if _DST in values:
         metric = int.from_bytes(values.get(_PRIORITY, b""), "little")
         table = int.from_bytes(values[_TABLE], "little") if _TABLE in values else table
-        yield Found(str(ip_address(values[_DST])), table, route_type, metric)
+        yield Found(str(ip_address(bytes(values[_DST]))), table, route_type, metric)

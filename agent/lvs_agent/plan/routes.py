@@ -16,6 +16,7 @@ from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING, Optional, Tuple, Union
 
 from ..link.state import Hop, Route, Rule
+from ..system.netlink import attribute
 from .names import number
 
 if TYPE_CHECKING:
@@ -30,31 +31,27 @@ def encap(line: Optional[model.Encap]) -> Optional[Tuple[int, bytes]]:
     if line is None:
         return None
     if line.type == "mpls":
-        return _MPLS, _attribute(1, _labels(line.labels or ""))
+        return _MPLS, attribute(1, _labels(line.labels or ""))
     if line.type == "ila":
-        return _ILA, _attribute(1, _locator(line.labels or ""))
+        return _ILA, attribute(1, _locator(line.labels or ""))
     six = line.type == "ip6"
     packed = b""
     if line.id is not None:
-        packed += _attribute(1, _packed_tunnel_address("!Q", line.id))
+        packed += attribute(1, _packed_tunnel_address("!Q", line.id))
     for kind, text in ((2, line.dst), (3, line.src)):
         if text is not None:
             address = ip_address(text)
             if (address.version == 6) is not six:
                 raise ValueError(f"encap {line.type} has no address {text}")
-            packed += _attribute(kind, address.packed)
+            packed += attribute(kind, address.packed)
     hops, service = (line.hoplimit, line.tc) if six else (line.ttl, line.tos)
     if hops is not None:
-        packed += _attribute(4, _packed_tunnel_address("B", hops))
+        packed += attribute(4, _packed_tunnel_address("B", hops))
     if service is not None:
-        packed += _attribute(5, struct.pack("B", number(service, "rt_dsfield")))
+        packed += attribute(5, struct.pack("B", number(service, "rt_dsfield")))
     if line.flags is not None:
-        packed += _attribute(6, _packed_tunnel_address("=H", line.flags))
+        packed += attribute(6, _packed_tunnel_address("=H", line.flags))
     return _IP6 if six else _IP, packed
-
-
-def _attribute(kind: int, value: bytes) -> bytes:
-    return struct.pack("=HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
 
 
 def _packed_tunnel_address(form: str, text: str) -> bytes:

@@ -15,7 +15,8 @@ import hmac
 import struct
 from typing import Tuple, Union
 
-from .packet import PROTOCOL, TOS, TTL, Datagram, Discard, checksum
+from ..system.checksum import checksum
+from .packet import PROTOCOL, TOS, TTL, Datagram, Discard
 
 AH = 51
 _HEADER = struct.Struct("!BBH4sI12s")

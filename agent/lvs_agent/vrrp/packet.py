@@ -14,6 +14,7 @@ import struct
 from dataclasses import dataclass, field
 from typing import FrozenSet, Mapping, NamedTuple, Optional, Tuple, Union
 
+from ..system.checksum import checksum
 from ..text import octets
 
 PROTOCOL = 112  # RFC 9568 5.1.1.4
@@ -144,15 +145,6 @@ class Heard:
 def secret(auth_pass: str) -> bytes:
     """The 8 bytes of PASS in the packet: truncated or zero padded, as in keepalived."""
     return octets(auth_pass)[:8].ljust(8, b"\0")
-
-
-def checksum(data: bytes) -> int:
-    """The Internet checksum (RFC 1071) of `data`; 0 if `data` includes its correct checksum."""
-    if len(data) & 1:
-        data += b"\0"
-    total: int = sum(struct.unpack(f"!{len(data) // 2}H", data))
-    total = (total & 0xFFFF) + (total >> 16)
-    return ~(total + (total >> 16)) & 0xFFFF
 
 
 def pseudo_header(source: bytes, destination: bytes, length: int) -> bytes:

@@ -14,8 +14,8 @@ import pytest
 
 from lvs_agent.config import load, prepared_table, prepared_table_io
 from lvs_agent.ipc import handover_file
-from lvs_agent.ipvs import genl
 from lvs_agent.parent import run_options, start
+from lvs_agent.system import netlink
 
 MAIN = """\
 global_defs {
@@ -87,7 +87,7 @@ def accept(path) -> None:
 def test_the_same_start_sends_the_table(place):
     assert prepared_table_io.send(words(place.path))
     (batch,) = place.kernel.batches
-    assert len(list(genl.messages(batch))) == 2  # one service, one real server
+    assert len(list(netlink.messages(batch))) == 2  # one service, one real server
     told = handover_file.last_report("checker", handover_file.path_of(str(place.path / "control.sock")))
     assert told == {"services": '[[2, 6, "192.0.2.1", 80, 0]]', "prepared": "yes"}
 

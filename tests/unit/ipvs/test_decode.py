@@ -15,18 +15,19 @@ from lvs_agent.ipvs import decode, genl, listing, restore, save, wire
 from lvs_agent.ipvs.diff import diff
 from lvs_agent.ipvs.stats import Daemon, Info, ServiceStats, Timeouts
 from lvs_agent.ipvs.table import table
+from lvs_agent.system import netlink
 
 from . import vectors
 
 KERNEL = vectors.kernel()
-ANSWERS = [[m for d in datagrams for m in genl.messages(d)] for datagrams in KERNEL["dests"]]
-DESTINATIONS = [message for answer in ANSWERS for message in answer if message.kind != genl.DONE]
-SERVICES = [m for d in KERNEL["services"][0] for m in genl.messages(d) if m.kind != genl.DONE]
+ANSWERS = [[m for d in datagrams for m in netlink.messages(d)] for datagrams in KERNEL["dests"]]
+DESTINATIONS = [message for answer in ANSWERS for message in answer if message.kind != netlink.DONE]
+SERVICES = [m for d in KERNEL["services"][0] for m in netlink.messages(d) if m.kind != netlink.DONE]
 
 
 def one(kind):
     ((datagram,),) = KERNEL[kind]
-    (message,) = genl.messages(datagram)
+    (message,) = netlink.messages(datagram)
     return message
 
 
@@ -36,7 +37,7 @@ def stats():
     for message, answer in zip(SERVICES, ANSWERS):
         entry = decode.service_stats(message.body)
         family = entry.service.key.family
-        rows = tuple(decode.destination_stats(m.body, family) for m in answer if m.kind != genl.DONE)
+        rows = tuple(decode.destination_stats(m.body, family) for m in answer if m.kind != netlink.DONE)
         found.append(ServiceStats(entry.service, entry.counters, rows))
     return found
 
@@ -56,10 +57,10 @@ def test_service_without_counters_is_the_same():
 
 @pytest.mark.parametrize("message", DESTINATIONS, ids=range(len(DESTINATIONS)))
 def test_fixed_layout_and_walk_agree(message):
-    found = genl.attributes(genl.attributes(message.body[4:])[wire.CMD_ATTR_DEST])
+    found = netlink.attributes(netlink.attributes(message.body[4:])[wire.CMD_ATTR_DEST])
     # Another order of attributes, as another kernel may send them, is no longer the fixed layout.
-    turned = b"".join(genl.attribute(kind, bytes(found[kind])) for kind in reversed(list(found)))
-    body = memoryview(bytes(message.body[:4]) + genl.nested(wire.CMD_ATTR_DEST, turned))
+    turned = b"".join(netlink.attribute(kind, bytes(found[kind])) for kind in reversed(list(found)))
+    body = memoryview(bytes(message.body[:4]) + netlink.nested(wire.CMD_ATTR_DEST, turned))
     assert decode._DEST.unpack_from(message.body, 8)[::2] == decode._DEST_HEADERS
     assert decode._DEST.unpack_from(body, 8)[::2] != decode._DEST_HEADERS
     assert decode.destination(body, AF_INET) == decode.destination(message.body, AF_INET)
@@ -90,7 +91,7 @@ def test_rates_are_ipvsadms_columns():
 
 @pytest.mark.parametrize("message", DESTINATIONS, ids=range(len(DESTINATIONS)))
 def test_counters_are_those_that_pyroute2_reads(message):
-    read = ipvs.ipvsmsg(genl.frame(message.kind, 0, 1, bytes(message.body)))
+    read = ipvs.ipvsmsg(netlink.frame(message.kind, 0, 1, bytes(message.body)))
     read.decode()
     names = ("CONNS", "INPKTS", "OUTPKTS", "INBYTES", "OUTBYTES", "CPS", "INPPS", "OUTPPS", "INBPS", "OUTBPS")
     theirs = read.get_attr("IPVS_CMD_ATTR_DEST").get_attr("IPVS_DEST_ATTR_STATS64")
@@ -108,20 +109,20 @@ def test_counters_of_the_busy_service():
 
 def test_counters_of_32_bits_where_the_kernel_has_no_others():
     body = DESTINATIONS[0].body
-    found = genl.attributes(genl.attributes(body[4:])[wire.CMD_ATTR_DEST])
-    old = b"".join(genl.attribute(k, bytes(v)) for k, v in found.items() if k != wire.DEST_STATS64)
-    read = decode.destination_stats(memoryview(bytes(4) + genl.nested(wire.CMD_ATTR_DEST, old)), AF_INET)
+    found = netlink.attributes(netlink.attributes(body[4:])[wire.CMD_ATTR_DEST])
+    old = b"".join(netlink.attribute(k, bytes(v)) for k, v in found.items() if k != wire.DEST_STATS64)
+    read = decode.destination_stats(memoryview(bytes(4) + netlink.nested(wire.CMD_ATTR_DEST, old)), AF_INET)
     assert read == decode.destination_stats(body, AF_INET)
 
 
 def test_daemons():
     (datagrams,) = KERNEL["daemons"]
-    assert [decode.daemon(m.body) for d in datagrams for m in genl.messages(d)] == [
+    assert [decode.daemon(m.body) for d in datagrams for m in netlink.messages(d)] == [
         Daemon(1, "v0", 7, 1472, "224.0.0.81", 8848, 1),
         Daemon(2, "v0", 8, 1400, "224.0.0.99", 9000, 3),
     ]
     printed = vectors.text("ipvsadm-L-daemon.txt").splitlines()
-    assert [listing.daemon(decode.daemon(m.body)) for d in datagrams for m in genl.messages(d)] == printed
+    assert [listing.daemon(decode.daemon(m.body)) for d in datagrams for m in netlink.messages(d)] == printed
 
 
 def test_settings():
@@ -132,10 +133,10 @@ def test_settings():
 
 def test_family_and_error():
     assert genl.family_id(one("family").body) == SERVICES[0].kind
-    assert (one("error").kind, genl.error(one("error"))) == (genl.ERROR, 3)
+    assert (one("error").kind, netlink.error(one("error"))) == (netlink.ERROR, 3)
 
 
-@pytest.mark.parametrize("body", [b"", b"\5\1\0\0", b"\5\1\0\0\3\0\2\0", b"\5\1\0\0" + genl.nested(2)])
+@pytest.mark.parametrize("body", [b"", b"\5\1\0\0", b"\5\1\0\0\3\0\2\0", b"\5\1\0\0" + netlink.nested(2)])
 def test_nonsense_is_a_value_error(body):
     with pytest.raises(ValueError):
         decode.destination(memoryview(body), AF_INET)
@@ -146,4 +147,4 @@ def test_nonsense_is_a_value_error(body):
 @pytest.mark.parametrize("length", [0, 15, 21])
 def test_length_that_does_not_fit(length):
     with pytest.raises(ValueError):
-        list(genl.messages(struct.pack("=IHHII", length, 2, 0, 1, 0) + bytes(4)))
+        list(netlink.messages(struct.pack("=IHHII", length, 2, 0, 1, 0) + bytes(4)))

@@ -9,6 +9,7 @@ import errno
 import pytest
 
 from lvs_agent.ipvs import genl
+from lvs_agent.system import netlink
 
 from . import vectors
 
@@ -30,12 +31,12 @@ EMPTY = next(answer for answer in KERNEL["dests"] if len(answer) == 1)
     ],
 )
 def test_answers(datagram, sequence, wanted):
-    bodies, end = genl.answers(datagram, sequence)
+    bodies, end = netlink.answers(datagram, sequence)
     assert (len(bodies), end) == wanted
 
 
 def test_answer_begins_with_its_command():
-    bodies, end = genl.answers(FULL[0], 1)
+    bodies, end = netlink.answers(FULL[0], 1)
     assert (end, {body[0] for body in bodies}) == (None, {5})
 
 

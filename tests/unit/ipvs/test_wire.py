@@ -14,6 +14,7 @@ from lvs_agent.ipvs import genl, restore, wire
 from lvs_agent.ipvs.stats import STATE_BACKUP, STATE_MASTER, Daemon, Timeouts
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, Tunnel
 from lvs_agent.ipvs.wire import Command
+from lvs_agent.system import netlink
 
 from . import vectors
 
@@ -32,8 +33,8 @@ def only(command):
 
 def tree(message):
     """The nested attributes of a request: {kind: {kind: bytes}}."""
-    outer = genl.attributes(memoryview(message)[4:])
-    return {kind: {k: bytes(v) for k, v in genl.attributes(value).items()} for kind, value in outer.items()}
+    outer = netlink.attributes(memoryview(message)[4:])
+    return {kind: {k: bytes(v) for k, v in netlink.attributes(value).items()} for kind, value in outer.items()}
 
 
 def entry(line):
@@ -157,7 +158,7 @@ def test_stopped_daemon_is_named_by_its_state(state):
 def test_pyroute2_reads_a_destination():
     destination = Destination("10.0.0.2", 8080, Forward.TUN, 7, 9, 3, Tunnel.GUE, 6080, 1)
     body = wire.destination(Command.NEW_DEST, wire.service_name(WEB), destination)
-    message = ipvs.ipvsmsg(genl.frame(30, genl.REQUEST, 5, body))
+    message = ipvs.ipvsmsg(netlink.frame(30, netlink.REQUEST, 5, body))
     message.decode()
     assert (message["cmd"], message["header"]["type"], message["header"]["sequence_number"]) == (5, 30, 5)
     service, read = message.get_attr("IPVS_CMD_ATTR_SERVICE"), message.get_attr("IPVS_CMD_ATTR_DEST")

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from socket import AF_INET6, IPPROTO_ICMP, IPPROTO_ICMPV6
 from typing import TYPE_CHECKING, Optional
 
+from ...system.checksum import checksum
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
@@ -69,13 +70,3 @@ class _Echo(Exchange):
     def silence(self) -> Outcome:
         """No echo."""
         return Outcome(False, "echo not answered")
-
-
-def checksum(data: bytes) -> int:
-    """RFC 1071: the ones' complement of the ones' complement sum of the 16-bit words."""
-    total: int = sum(struct.unpack(f"!{len(data) // 2}H", data[: len(data) // 2 * 2]))
-    if len(data) % 2:
-        total += data[-1] << 8
-    while total >> 16:
-        total = (total & 0xFFFF) + (total >> 16)
-    return ~total & 0xFFFF
