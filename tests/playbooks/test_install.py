@@ -15,6 +15,7 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 GALAXY = "namespace: lvs\nname: cluster\nversion: 1.0.0\nreadme: README.md\nauthors: [lvs.cluster authors]\n"
+GALAXY += "build_ignore: [.ansible]\n"
 
 
 @pytest.mark.parametrize("page", ["README.md", "docs/quickstart.md"])
@@ -26,11 +27,15 @@ def test_from_a_checkout(tmp_path, page):
     shutil.copy(ROOT / "ansible.cfg", checkout)
     (checkout / "galaxy.yml").write_text(GALAXY)
     (checkout / "README.md").touch()
+    link = checkout / ".ansible/collections/ansible_collections/lvs/cluster"  # as after `make demo`
+    link.parent.mkdir(parents=True)
+    link.symlink_to(checkout)
     environment = {"HOME": str(home), "PATH": f"{Path(sys.executable).parent}:{os.defpath}", "LC_ALL": "C.UTF-8"}
     done = subprocess.run(
         ["sh", "-c", command],
         cwd=checkout, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
-    installed = [path.relative_to(tmp_path).parent.as_posix() for path in tmp_path.rglob("MANIFEST.json")]
+    installed = [path.relative_to(tmp_path).parent.as_posix() for path in home.rglob("MANIFEST.json")]
+    assert (link / "galaxy.yml").exists()
     assert installed == ["home/.ansible/collections/ansible_collections/lvs/cluster"]
