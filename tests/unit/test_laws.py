@@ -78,10 +78,8 @@ def does_io(path: pathlib.Path) -> bool:
     return inside.parts[0] in ("notify", "control") or str(inside) in IO_FILES
 
 
-@pytest.mark.parametrize("path", FILES, ids=lambda p: str(p.relative_to(ROOT)))
+@pytest.mark.parametrize("path", [p for p in FILES if not does_io(p)], ids=lambda p: str(p.relative_to(ROOT)))
 def test_logic_has_no_clock_socket_or_loop(path: pathlib.Path) -> None:
-    if does_io(path):
-        return
     found: List[str] = []
     for module, names, line in imports(path):
         top = module.split(".")[0]

@@ -229,11 +229,12 @@ ANYTHING = (
 )  # what follows them is ignored, as keepalived does, with a warning
 
 
-@pytest.mark.parametrize(("block", "word"), [(b, w) for b, w in WORDS if entry_of(b, w).mode == "line"])
+@pytest.mark.parametrize(
+    ("block", "word"),
+    [(b, w) for b, w in WORDS if entry_of(b, w).mode == "line" and not isinstance(entry_of(b, w).kind, NUMBERS)],
+)
 def test_every_word_refuses_something(block: str, word: str) -> None:
     kind = entry_of(block, word).kind
-    if isinstance(kind, NUMBERS):
-        return
     if isinstance(kind, ANYTHING):
         found = read(placed(block, [f"{word} two words"]), "k.conf").findings
         assert "extra-words" in [one.code for one in found if one.line == line_number(block)]

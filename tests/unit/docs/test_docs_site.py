@@ -20,15 +20,14 @@ EXAMPLES = [
     pytest.param(found[1], id=f"{path.relative_to(SITE)}:{number}")
     for path in sorted(SITE.rglob("*.md"))
     for number, found in enumerate(BLOCK.finditer(path.read_text()))
+    if re.search(r"^ *lvs_cluster:", found[1], re.MULTILINE)  # not an inventory, or a play
 ]
 
 
 @pytest.mark.parametrize("text", EXAMPLES)
 def test_an_example_passes(text):
     said = yaml.safe_load(re.sub(r"\{\{ vault_\w+ \}\}", "geheim" * 6, text))
-    description = said.get("lvs_cluster") if isinstance(said, dict) else None
-    if description is None:
-        return  # an inventory, or a play
+    description = said["lvs_cluster"]
     known = inventory(description)
     mades, documents = {}, {}
     for host in ("d1", "d2"):
