@@ -30,6 +30,7 @@ them on to the children that declare to hear them:
     any child -> parent    Ready, States, Reloaded, StatusPart, Answer, Pong
     vrrp <-> parent        Prepared, Released; Begin
     facts                  Journal, VrrpStates, BfdStates, MastershipRequests: kept, and given to a child at its start
+    checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp
     vrrp -> peers          Returning, TakingOver
     peers -> vrrp          Returned, GiveWay, Advertise, Announce
     peers <-> checker      AskSettled; Settled

@@ -15,7 +15,6 @@ import gc
 import json
 import logging
 import random
-import resource
 import select
 import time
 from functools import partial
@@ -51,12 +50,14 @@ from ..ipvs.netlink_io import Ipvs, load_module
 from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
+from ..notify.supervision import Supervision
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
 from ..plan import process as plan_process
 from ..plan import runnable
 from ..pool import events as pool_events
 from ..pool import state as pool_state
+from ..system import open_files_io
 from ..system.title_io import rename
 from ..system.watched_files_io import read
 from . import snmp_events
@@ -66,6 +67,7 @@ from .kernel_table_io import RECONCILE, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
 from .notices import Changed, Notices, default_user
+from .problems import list_problems
 from .sync_daemons import SyncDaemons
 
 if TYPE_CHECKING:
@@ -128,9 +130,7 @@ def run(
     planned: an existing plan; blocks of the document that are unchanged since are not planned again. has_snmp: whether
     a document needs the SNMP process, which alone hears this child's events.
     """
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if soft != hard:
-        resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    open_files_io.raise_limit()
     gc.disable()
     loop = Loop()
     # It forks before the plan is made: later it would keep the old copy of each page that this process then changes.
@@ -160,6 +160,7 @@ def run(
         loop,
         reload,
         checker.status,
+        problems=lambda: list_problems(checker.runner.context, len(checker.plan.checks)),
         handlers={
             messages.Journal: lambda message: checker.drains.open(message.path),
             messages.Request: answer,
@@ -173,7 +174,9 @@ def run(
         first={messages.Journal, messages.VrrpStates},
         without_parent=handover.outliving(loop, channel.kept, AFTER_ADDRESSES),
     )
+    checker.table.on_reach = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
+    Supervision(loop, scripts)
     channel.send(messages.States(checker.handover()))
     freeze_heap()
     channel.send(messages.Ready())

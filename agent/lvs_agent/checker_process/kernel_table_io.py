@@ -34,6 +34,9 @@ class KernelTable:
         """What the kernel refused at the last update, one text per change."""
         self.away = ""
         """Why the table cannot be accessed; '' when it can."""
+        self.on_reach: Callable[[str], None] = lambda _error: None
+        """Called with the error when the table proves to be out of reach, and with '' when it is in reach."""
+        self._reported: str | None = None
         self.to_remove: Set[ServiceKey] = set()
         """Services that only an earlier configuration has, until the kernel has removed them."""
 
@@ -61,6 +64,7 @@ class KernelTable:
 
     def dump(self, keys: Optional[List[ServiceKey]] = None) -> Optional[Table]:
         """The kernel's table, or only these services; None if it cannot be accessed, which is logged once."""
+        is_new = self.ipvs is None
         try:
             if self.ipvs is None:
                 with inside(self._namespace()):
@@ -68,11 +72,19 @@ class KernelTable:
             table = self.ipvs.dump(keys)
         except OSError as error:
             self.lost(error)
+            if is_new:  # one error on a socket that has worked is no reason to give up the addresses
+                self._report(self.away)
             return None
+        self._report("")
         if self.away:
             log.info("the kernel's table is back in reach")
             self.away = ""
         return table
+
+    def _report(self, error: str) -> None:
+        if error != self._reported:
+            self._reported = error
+            self.on_reach(error)
 
     def lost(self, error: OSError) -> None:
         """Close the socket after an error; the next dump opens another."""

@@ -8,6 +8,8 @@ import json
 from json.encoder import encode_basestring_ascii as _quoted
 from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, Optional, Tuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
+
 from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.track_file import FileCheck
 from ..control import events
@@ -95,13 +97,15 @@ def _check(check: Any, state: State, last: Optional[Last], now: float) -> str:
 
 
 def _target(check: Any) -> str:
-    """The target of a check: an address and port, a command, a file, or a BFD session."""
+    """An address and port, a file, a BFD session, or a command without its arguments, which may be passwords."""
     end = getattr(check, "endpoint", None)
     if end is not None:
         return str(end.name)
     if isinstance(check, BfdCheck):
         return check.instance
-    return check.path if isinstance(check, FileCheck) else " ".join(check.argv)
+    return (
+        check.path if isinstance(check, FileCheck) else " ".join([check.argv[0], *(MASK for _word in check.argv[1:])])
+    )
 
 
 def describe(service: Service, effect: pool_events.Effect) -> Tuple[object, ...]:

@@ -8,12 +8,14 @@ import errno
 import logging
 from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Optional
 
+from ..system import open_files_io
 from ..system.watched_files_io import Texts
 from .connecting_io import Connecting
 from .outcome import Conversation, Outcome
 from .path_io import Paths
 from .protocols.tcp import ACCEPTED
 from .scheduler import State
+from .slots import Slots
 
 if TYPE_CHECKING:
     import ssl
@@ -41,6 +43,9 @@ class Context:
         self.runs = 0
         self.not_made: Dict[str, int] = {}
         """The attempts that could not be made, by errno name; they gave no verdict."""
+        self.failing: dict[Key, str] = {}
+        """The checks whose last attempt could not be made, and why."""
+        self.slots = Slots(open_files_io.read_limit())
         self.forbidden: Optional[Callable[[str], Optional[str]]] = None
         """Returns why root must not run a script, or None (enable_script_security); unset: root runs all scripts."""
         self.bfd_sessions: Mapping[str, int] = {}
@@ -58,6 +63,7 @@ class Context:
     def forget(self, key: Key) -> None:
         """Forget a check that was removed."""
         self._warned.pop(key, None)
+        self.failing.pop(key, None)
 
     def forget_certificates(self) -> None:
         """Read the files for TLS again at their next use."""

@@ -1,15 +1,17 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MISC_CHECK: runs a script in its own session, watches it by a pidfd, and ends it at its time limit."""
+"""MISC_CHECK: runs a script in its own session, watches it by a pidfd or by polling, and ends it at its time limit."""
 
 from __future__ import annotations
 
+import errno
 import os
 import select
 import signal
 import subprocess
 from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional
 
+from ..system.processes_io import open_pidfd
 from ..system.run_as import run_as
 from .outcome import Outcome
 from .protocols.misc import TERM_PATIENCE
@@ -22,6 +24,11 @@ if TYPE_CHECKING:
 
 REAP_EVERY = 1.0
 """Seconds between two checks whether a killed script has ended."""
+
+POLL_INTERVAL = 0.02
+"""Seconds between two checks whether a script has ended, where there is no pidfd."""
+_EXHAUSTED = (errno.EMFILE, errno.ENFILE, errno.EAGAIN, errno.ENOMEM)
+"""Errors that say that this host lacks something, and nothing about the server."""
 
 _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC")
 """Variables that scripts do not inherit: they are for the dynamic loader and the service manager."""
@@ -53,15 +60,28 @@ class ScriptTask(Task):
                 check.argv, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
                 start_new_session=True, cwd="/", env=_environment(), **identity,
             )  # fmt: skip
-            self.pidfd = os.pidfd_open(self.process.pid)
         except (OSError, KeyError, ValueError, subprocess.SubprocessError) as error:
-            # A script that cannot be run or watched is a failed check.
-            self.abandon()
-            self.end(Outcome(False, f"{check.argv[0]}: {error}"))
+            if isinstance(error, OSError) and error.errno in _EXHAUSTED:
+                self.put_off(error)
+            else:  # a script that cannot be run is a failed check
+                self.end(Outcome(False, f"{check.argv[0]}: {error}"))
             return
         self.ending = False
-        self.loop.watch(self.pidfd, select.EPOLLIN, self.ended)
         self.loop.wake(self, now + check.timeout, self.late)
+        pidfd = open_pidfd(self.process.pid)
+        if pidfd is None:
+            self._poll(now)
+        else:
+            self.pidfd = pidfd
+            self.loop.watch(pidfd, select.EPOLLIN, self.ended)
+
+    def _poll(self, now: float) -> None:
+        if self.process is None:
+            return
+        if self.process.poll() is None:
+            self.loop.wake((self, "poll"), now + POLL_INTERVAL, self._poll)
+        else:
+            self.ended(0)
 
     def _forbidden(self, identity: Mapping[str, Any]) -> Optional[str]:
         """Why this script must not run as root; None if it may, or if another user runs it."""
@@ -85,7 +105,11 @@ class ScriptTask(Task):
         """Send SIGTERM at the time limit, then SIGKILL."""
         if self.process is None:
             return
-        _signal_group(self.process.pid, signal.SIGKILL if self.ending else signal.SIGTERM)
+        if self.ending:  # its end is not awaited: it may hang in the kernel, and the check would never fail
+            self.abandon()
+            self.end(self.check.timed_out())
+            return
+        _signal_group(self.process.pid, signal.SIGTERM)
         self.ending = True
         self.loop.wake(self, now + TERM_PATIENCE, self.late)
 

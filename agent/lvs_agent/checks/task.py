@@ -64,6 +64,7 @@ class Task:
     def wait(self) -> None:
         """Set the timer for the next attempt."""
         self.started = None
+        self.context.slots.release(self)
         self.loop.wake(self, math.ceil(self.state.due * PER_SECOND) / PER_SECOND, self._due)
 
     def _due(self, now: float) -> None:
@@ -71,8 +72,11 @@ class Task:
         if suspended is not None and suspended(self.key):
             self.state = put_off(self.schedule, self.state, now)
             self.wait()
-        else:
+        elif self.context.slots.acquire(self, self._take_turn):
             self.start(now)
+
+    def _take_turn(self) -> None:
+        self.loop.wake(self, self.loop.now(), self._due)
 
     def resume(self) -> None:
         """Run the check at once after a suspension, because its verdict may be out of date."""
@@ -87,6 +91,8 @@ class Task:
         after = self.state = judge(self.schedule, before, outcome.ok, started, now)
         self.last = _last((outcome, now, now - started))
         self.context.runs += 1
+        if self.context.failing:
+            self.context.failing.pop(self.key, None)
         self.wait()
         if self.context.on_attempt is not None:
             self.context.on_attempt(self.key, after, outcome)
@@ -102,10 +108,12 @@ class Task:
     def put_off(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
         self.context.complain(self.check.name, error)
+        self.context.failing[self.key] = f"{self.check.name}: {error}"
         self.state = put_off(self.schedule, self.state, self.loop.now())
         self.wait()
 
     def retire(self) -> None:
         """Remove the check."""
         self.abandon()
+        self.context.slots.release(self)
         self.loop.wake(self, None, self.start)

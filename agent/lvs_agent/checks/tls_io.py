@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import ssl
+import sysconfig
 import time
 from typing import TYPE_CHECKING, Optional
 
@@ -114,12 +115,21 @@ class TlsConversation(Conversation):
         return step[1]
 
 
+def _use_system_ciphers(made: ssl.SSLContext) -> None:
+    try:
+        made.set_ciphers("PROFILE=SYSTEM")  # the crypto policy of Enterprise Linux
+    except ssl.SSLError:
+        made.set_ciphers("DEFAULT")
+
+
 def context(tls: Tls) -> ssl.SSLContext:
     """Make a client context from the settings, as keepalived does from its SSL block.
 
     Raises OSError or ssl.SSLError if a file is unreadable or invalid.
     """
     made = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if sysconfig.get_config_var("PY_SSL_DEFAULT_CIPHERS") == 1:  # this Python has narrowed OpenSSL's list
+        _use_system_ciphers(made)
     if not tls.verify:
         made.check_hostname = False
         made.verify_mode = ssl.CERT_NONE

@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import ipvs
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import checks, ignored
 
 from ..plan.parent import VRRP_PARTS
+from ..system import md5
 from ..text import octets
 from . import prepared_table
 from . import trial_plans as planning
@@ -175,6 +176,8 @@ def _plan_failure(path: str, text: str, config_id: Optional[str], error: Excepti
     column = len(line) - len(line.lstrip()) + 1
     message = f"lvs-agent fails at this line: {type(error).__name__}: {error}"
     help_text = "a mistake of lvs-agent, please report it; until it is mended, write the line another way"
+    if isinstance(error, md5.Unavailable):
+        message, help_text = str(error), "check this server in another way, such as by status_code, regex or MISC_CHECK"
     finding = conf.Finding(conf.ERROR, "unsupported", message, help_text, path, number, column, line)
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import masking  # noqa: PLC0415 - as good as never
 

@@ -13,10 +13,12 @@ Nothing is imported here that the start does not need to send the table, not eve
 
 from __future__ import annotations
 
-try:
-    from _blake2 import blake2b  # hashlib takes longer, because it loads OpenSSL
+import sys
+
+try:  # hashlib takes longer, because it loads OpenSSL; builds for FIPS mode have nothing else
+    sha256 = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256").sha256
 except ImportError:
-    from hashlib import blake2b
+    from hashlib import sha256
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -26,7 +28,7 @@ if TYPE_CHECKING:
 
     from ..plan.checks import Plan
 
-FORMAT = b"lvs-agent prepared table 1\n"
+FORMAT = b"lvs-agent prepared table 2\n"
 """The beginning of the file. The number changes with the form of what follows."""
 MOST = 256 << 20
 """The largest file in bytes; 10,000 real servers take 1.5 MB."""
@@ -55,7 +57,7 @@ class Prepared:
 
 def digest(content: Optional[bytes]) -> str:
     """The answer for a file with this content; None: there is no file."""
-    return "" if content is None else blake2b(content, digest_size=_SIZE).hexdigest()
+    return "" if content is None else str(sha256(content).hexdigest())
 
 
 def listing(names: Iterable[str]) -> str:
@@ -69,7 +71,7 @@ def pack(prepared: Prepared) -> bytes:
     texts = (prepared.identity, inputs, prepared.left, prepared.report)
     parts = [*(text.encode("utf-8", "surrogateescape") for text in texts), *prepared.batches]
     body = b"".join(len(part).to_bytes(4, "little") + part for part in parts)
-    return FORMAT + blake2b(body, digest_size=_SIZE).digest() + body
+    return FORMAT + bytes(sha256(body).digest()) + body
 
 
 def unpack(data: bytes) -> Prepared:
@@ -77,7 +79,7 @@ def unpack(data: bytes) -> Prepared:
     if not data.startswith(FORMAT):
         raise Damaged("it has another format")
     start = len(FORMAT) + _SIZE
-    if blake2b(data[start:], digest_size=_SIZE).digest() != data[len(FORMAT) : start]:
+    if sha256(data[start:]).digest() != data[len(FORMAT) : start]:
         raise Damaged("its digest is wrong")
     parts, at = [], start
     while at < len(data):

@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..plan import process as plan_process
 from ..plan.parent import VRRP_PARTS
+from ..system import md5
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -64,7 +65,19 @@ def plans(
         from ..plan import mail as plan_mail  # noqa: PLC0415 - as above
 
         plan_mail.office(document)
-    return plan_checks.plan(document, script_user, before)
+    planned = plan_checks.plan(document, script_user, before)
+    if not md5.is_available():
+        _refuse_md5(planned)
+    return planned
+
+
+def _refuse_md5(planned: plan_checks.Plan) -> None:
+    """Raise md5.Unavailable for the first check that needs MD5."""
+    for _schedule, check in planned.checks.values():
+        if check.name == "RADIUS_CHECK":
+            md5.require(check.name)
+        if any(url.digest for url in getattr(check, "urls", ())):
+            md5.require("digest")
 
 
 def ignored(document: model.Document) -> List[str]:

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 import json
 import os
-import select
 import signal
-import time
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping
+
+from ..system import processes_io
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -141,17 +141,11 @@ def _alive(told: Any) -> Dict[str, Orphan]:
 def end(orphan: Orphan, *, keep: bool) -> None:
     """End a child and wait for its end. keep: by SIGKILL, so that its settings stay in the kernel; else gracefully."""
     try:
-        watched = os.pidfd_open(orphan.pid) if hasattr(os, "pidfd_open") else -1
         os.kill(orphan.pid, signal.SIGKILL if keep else signal.SIGTERM)
+        os.kill(orphan.pid, signal.SIGCONT)  # a stopped process would not see SIGTERM
     except ProcessLookupError:
         return
-    if watched >= 0:
-        select.select([watched], [], [], EXIT_TIMEOUT)
-        os.close(watched)
-    else:
-        limit = time.monotonic() + EXIT_TIMEOUT
-        while born(orphan.pid) == orphan.born and time.monotonic() < limit:
-            time.sleep(0.002)
+    processes_io.wait_for_end(orphan.pid, EXIT_TIMEOUT)
 
 
 def outliving(loop: Loop, path: str, longer: float = 0.0) -> Callable[[], None]:

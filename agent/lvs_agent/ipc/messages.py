@@ -140,6 +140,20 @@ class VrrpStates(Fact):
 
 
 @dataclass(frozen=True)
+class Impaired(Fact):
+    """Why this director cannot forward or judge; empty if it can. The parent makes it of the checker's state."""
+
+    reason: str
+
+
+@dataclass(frozen=True)
+class TableState(Message):
+    """From the checker to the parent: why the kernel's IPVS table is out of reach; empty if it is not."""
+
+    error: str
+
+
+@dataclass(frozen=True)
 class BfdStates(Fact):
     """The known states of BFD sessions by name: 1 up, 0 down."""
 

@@ -47,6 +47,8 @@ MOST = 180_000
 MOST_WAITING = 10_000
 """The most scripts that may wait in all queues; each queue always keeps its latest one."""
 FAREWELL = b"farewell"
+PING = b"ping"
+"""The helper sends it back."""
 _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC")
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 _SOON = 1.5  # seconds for a script that others wait for while the agent ends
@@ -125,6 +127,10 @@ class Helper:
             data = self._owner.recv(MOST)
         except ConnectionError:  # the owner left a result unread; its last jobs can still be read after this error
             data = self._owner.recv(MOST)
+        if data == PING:
+            with contextlib.suppress(OSError):
+                self._owner.send(PING)
+            return True
         if data and data != FAREWELL:
             self._take(pickle.loads(data))  # noqa: S301 - from our own parent
             return True

@@ -12,12 +12,12 @@ import contextlib
 import logging
 import os
 import pickle
-import select
 import socket
 from collections import deque
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Deque, List, Tuple
 
+from ..system import processes_io
 from .helper import (
     DEFAULT_USER,
     FAREWELL,
@@ -25,6 +25,7 @@ from .helper import (
     MOST,
     MOST_WAITING,
     NOT_STARTED,
+    PING,
     TIMED_OUT,
     Forbidden,
     Helper,
@@ -34,6 +35,14 @@ from .helper import (
 log = logging.getLogger("lvs-agent")
 
 __all__ = ["DEFAULT_USER", "NOT_STARTED", "TIMED_OUT", "Job", "Scripts"]
+
+
+@dataclass
+class Awaited:
+    """A script whose result is awaited, and the seconds until its timeout."""
+
+    program: str
+    seconds_left: float
 
 
 class Scripts:
@@ -48,6 +57,13 @@ class Scripts:
         self._waiting: Deque[Tuple[bytes, bool]] = deque()  # and whether its result is awaited
         self._dropped = 0
         self.pid = 0
+        self.supervised = False
+        """Whether supervision.py watches the helper."""
+        self.pongs = 0
+        """Counts the helper's answers to pings, and its replacements."""
+        self.awaited: dict[str, Awaited] = {}
+        self._pinged = False
+        self._unread: deque[bytes] = deque(maxlen=MOST_WAITING)  # notifications sent after the unanswered ping
         self._open_sockets()
         if not late:
             self.launch()
@@ -73,11 +89,27 @@ class Scripts:
 
     def revive(self) -> None:
         """Replace a helper that has ended; the results of its running jobs are lost."""
+        jobs = [data for data in self._unread if not pickle.loads(data).keep]  # noqa: S301 - our own
+        self._waiting.extendleft((data, False) for data in reversed(jobs))
+        self._take_pong()
+        self.awaited.clear()
         self._socket.close()
         with contextlib.suppress(OSError):
             os.waitpid(self.pid, os.WNOHANG)
         self._open_sockets()
         self.launch()
+
+    def ping(self) -> None:
+        """Ask the helper for a sign of life, unless one is awaited already."""
+        if not self._pinged:
+            with contextlib.suppress(OSError):  # it is behind or gone; the next job or round tries again
+                self._socket.send(PING)
+                self._pinged = True
+
+    def _take_pong(self) -> None:
+        self.pongs += 1
+        self._pinged = False
+        self._unread.clear()
 
     def fileno(self) -> int:
         """The descriptor for the event loop: readable when there are results; watch for writable while `pending`."""
@@ -97,6 +129,8 @@ class Scripts:
         if len(data) > MOST:
             trouble = f"with its words it has {len(data)} bytes, {MOST} are the most"
             data = pickle.dumps(replace(job, argv=job.argv[:1], trouble=trouble))
+        if job.ident and job.timeout:
+            self.awaited[job.ident] = Awaited(job.argv[0], job.timeout)
         self._waiting.append((data, bool(job.ident)))
         if len(self._waiting) > MOST_WAITING:
             self._drop_one()
@@ -115,14 +149,19 @@ class Scripts:
     def flush(self) -> None:
         """Send as many waiting jobs as the helper accepts now."""
         while self._waiting:
+            data, is_awaited = self._waiting[0]
+            if self.supervised and not is_awaited:
+                self.ping()  # if this stays unanswered, the job was not read, and the next helper gets it
             try:
-                self._socket.send(self._waiting[0][0])
+                self._socket.send(data)
             except BlockingIOError:
                 return
             except OSError as error:
                 log.error("the helper that runs scripts is gone (%s)", error.strerror)
                 return  # the jobs wait for the next helper
             self._waiting.popleft()
+            if self._pinged and not is_awaited:
+                self._unread.append(data)
         self._dropped = 0
 
     def results(self) -> List[Tuple[str, int]]:
@@ -139,7 +178,11 @@ class Scripts:
                     data = b""
                 if not data:
                     raise EOFError
+                if data == PING:
+                    self._take_pong()
+                    continue
                 found.append(pickle.loads(data))  # noqa: S301 - from our own fork
+                self.awaited.pop(found[-1][0], None)
         return found
 
     def close(self) -> None:
@@ -153,12 +196,7 @@ class Scripts:
 
     def wait(self) -> None:
         """After `close`, wait until the helper and its scripts have ended."""
-        try:
-            ended = os.pidfd_open(self.pid)
-        except OSError:
-            return
-        select.select([ended], [], [], LEAVE + 3.0)
-        os.close(ended)
+        processes_io.wait_for_end(self.pid, LEAVE + 3.0)
 
 
 def _close_all_but(kept: int) -> None:

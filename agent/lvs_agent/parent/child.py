@@ -92,6 +92,11 @@ class Child:
         """Whether it was started for the first time and is not ready yet."""
         return self.wanted and not self.ready and not self.record.total
 
+    @property
+    def is_loading(self) -> bool:
+        """Whether it is starting, or has not applied the last document yet."""
+        return not self.ready or bool(self._unconfirmed)
+
     def fork(
         self,
         document: Any,

@@ -48,7 +48,7 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
 
     to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums)
     to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver)
-    to_vrrp = (m.MastershipRequests, m.Returned, m.GiveWay, m.Advertise, m.Announce, m.TrackedChecks)
+    to_vrrp = (m.Impaired, m.MastershipRequests, m.Returned, m.GiveWay, m.Advertise, m.Announce, m.TrackedChecks)
     return (
         ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True),
         ChildKind("bfd", _bfd, _has_bfd_alone),

@@ -7,6 +7,7 @@ answers on the control socket, and notifies the service manager. It sets no addr
 killed, the children stop gracefully unless a new parent takes over in time (ipc/handover_file.py).
 
 Signals are keepalived's: HUP reloads, TERM and INT stop; the signals for data, statistics and JSON write the status.
+Long because signals, requests and the children's messages meet only here.
 """
 
 from __future__ import annotations
@@ -29,15 +30,17 @@ from ..loop import Loop
 from ..monitoring.dumps.files_io import Dumps
 from ..monitoring.http_io import Listener
 from ..plan.parent import ParentSettings
+from ..problem import WARNING, Problem
 from ..system import pid_files, systemd_io
 from ..system import signal_numbers as signums
 from ..system.title_io import Title, rename
-from . import observers, settings_io, watchdog
+from . import ability, observers, restart, settings_io
 from . import status as parent_status
 from .child import Child, ChildKind, tell_bug
 from .handover import Handover
 from .relay import Relay
 from .supervisor import Hooks, Supervisor
+from .watchdog import Watchdog
 
 if TYPE_CHECKING:
     from ..config.load import Config
@@ -53,6 +56,8 @@ SOCKET_LOOK = 2.0
 """Seconds between two checks whether the control socket still exists."""
 PREPARE_AFTER = 1.0
 """Seconds after a start or reload until the table for the next start is written, so that the children come first."""
+PREPARE_TIMEOUT = 600
+"""Seconds after which the process that writes that table is ended."""
 PAUSE = 0.2
 """Seconds to wait after an unhandled exception in the parent, because it may recur at once."""
 
@@ -73,7 +78,7 @@ class Parent:
         self.loaded_at = time.time()
         self.reloads = {"accepted": 0, "refused": 0}
         self.last_refusal: List[str] = []
-        self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status)
+        self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status, self._list_problems)
         self.status = self.statuses.ask
         self.dumps = Dumps(self.status, lambda: self.config.document, callbacks.services, options.status_file)
         self.handover = Handover(self.loop, path_of(options.socket_path), self.children, lambda: self.config.sha256)
@@ -89,6 +94,8 @@ class Parent:
         self.supervisor = Supervisor(self.loop, options, self.children, self.handover, hooks, facts)
         self.life, self.title = callbacks.life(config.document), Title()
         self.timetable = settings_io.Timetable(self.loop, self.reload)
+        self.watchdog = Watchdog(self.loop, self.children.values(), lambda: self.life.advert_int, self._report_ability)
+        self._table_error, self._impaired = "", ""
         self._restarting = False
         self._socket_error = ""  # why there is no control socket, '' if there is one
 
@@ -113,9 +120,7 @@ class Parent:
         self._apply_roles()
         gc.enable()
         self.handover.end_idle()
-        period = systemd_io.watchdog_period()
-        if period is not None:
-            watchdog.start(self.loop, self.children.values(), period)
+        self.watchdog.start()
         self._turn()
         if self._restarting:
             return BECOME
@@ -143,6 +148,8 @@ class Parent:
                 log.warning("the control socket %s was deleted and is made again", self.server.path)
                 self.handover.write_handover()
             self._socket_error = ""
+            if self.handover.error:
+                self.handover.write_handover()
         except OSError as error:
             if str(error) != self._socket_error:
                 self._socket_error = str(error)
@@ -178,9 +185,22 @@ class Parent:
         names = ", ".join(c.name for c in self.children.values() if c.wanted) or "nothing to run in this file"
         systemd_io.notify("READY=1", f"STATUS=serving: {names}")
 
+    def _report_ability(self) -> None:
+        """Tell the children when this director becomes unable to forward or judge, and able again."""
+        checkers = [child for child in self.children.values() if child.kind.fills_table and child.wanted]
+        if not checkers:
+            self._table_error = ""
+        reason = "".join(ability.diagnose_checker(child, self.loop.now()) for child in checkers) or self._table_error
+        if reason != self._impaired and not self.stopping:
+            self._impaired = reason
+            self.supervisor.pass_on(messages.Impaired(reason))
+
     def _on_message(self, child: Child, message: messages.Message) -> None:
         if isinstance(message, messages.Ready):
             self._report_ready()
+        elif isinstance(message, messages.TableState):
+            self._table_error = message.error and f"it has no IPVS table ({message.error})"
+            self._report_ability()
         elif isinstance(message, messages.Released):
             self._stop_table()
         elif isinstance(message, messages.StatusPart):
@@ -228,6 +248,7 @@ class Parent:
         try:
             self._after_fork()
             os.nice(19)
+            signal.alarm(PREPARE_TIMEOUT)
             self._callbacks.prepare_table(self.config)
         except Exception as error:  # noqa: BLE001 - the next start does without
             tell_bug("parent", error)
@@ -320,9 +341,13 @@ class Parent:
         """
         refused = self.reloads["refused"]
         findings = self.reload()
-        ok = self.reloads["refused"] == refused
-        answer({"ok": ok, "findings": findings})
-        if ok and not self.stopping:
+        if self.reloads["refused"] != refused:
+            answer({"ok": False, "findings": findings})
+            return
+        restart.when_loaded(self.loop, self.children.values(), self.handover, findings, answer, self._become)
+
+    def _become(self) -> None:
+        if not self.stopping:
             log.info("restarting")
             self._restarting = True
             self.loop.stop()
@@ -372,6 +397,16 @@ class Parent:
         }
         watchers = observers.watchers(self.children.values(), self.exposition, self.options.pid_file)
         return parent_status.report(config, self.children.values(), watchers, self.loop.now())
+
+    def _list_problems(self) -> list[Problem]:
+        problems = []
+        if self.handover.error:
+            text = f"{self.handover.error}; lvs-agent restart is refused until there is room"
+            problems.append(Problem("state-not-saved", WARNING, self.handover.path, text))
+        if self._socket_error:
+            text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
+            problems.append(Problem("no-control-socket", WARNING, self.options.socket_path, text))
+        return problems
 
     def _expose(self, take: Callable[[str], None]) -> None:
         def told(answer: str) -> None:

@@ -9,6 +9,7 @@ children do not. A keepalived is searched among the processes of this network na
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import os
 import re
@@ -62,8 +63,9 @@ class Lock:
         except OSError:
             asked = _FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
             return int(_FLOCK.unpack(fcntl.fcntl(self._file, fcntl.F_GETLK, asked))[4]) or -1
-        os.ftruncate(self._file, 0)
-        os.pwrite(self._file, octets("\0".join(identity)), 0)
+        with contextlib.suppress(OSError):  # the lock holds on a full file system too
+            os.ftruncate(self._file, 0)
+            os.pwrite(self._file, octets("\0".join(identity)), 0)
         return 0
 
     def whose(self) -> List[str]:
@@ -104,7 +106,8 @@ def agent(socket_path: str, identity: Identity) -> Tuple[int, List[str]]:
         return 0, []
     other = lock.take(identity)
     if other:
-        return other, lock.whose()
+        written = lock.whose()
+        return other, written if any(written) else list(identity._replace(namespace=namespace(str(other))))
     try:  # an older version without the lock
         other = int(unix.ask({"command": "ping"}, socket_path, 1.0)["pid"])
     except (OSError, ValueError, KeyError, TypeError):
@@ -115,7 +118,10 @@ def agent(socket_path: str, identity: Identity) -> Tuple[int, List[str]]:
 def follow(socket_path: str, patience: float = 5.0) -> None:
     """Take over the lock from the process that forked this one and is about to end."""
     identity, ends = Identity(namespace()), time.monotonic() + patience
-    lock = Lock(socket_path)
+    try:
+        lock = Lock(socket_path)
+    except OSError:
+        return  # a read-only folder: the agent serves without the lock, as `agent` has decided
     said = lock.whose()
     while lock.take(Identity(*said) if len(said) == len(identity) else identity) and time.monotonic() < ends:
         time.sleep(0.01)

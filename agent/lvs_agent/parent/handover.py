@@ -35,6 +35,8 @@ class Handover:
         """The last report of its checker, even if that has ended: its services and the settings it changed."""
         self._advertises: Optional[handover_file.Orphan] = None
         """The old VRRP process, which is ended when ours is ready."""
+        self.error = ""
+        """Why the handover file was not written the last time; empty if it was."""
 
     def read(self) -> None:
         """Read the previous parent's handover file."""
@@ -108,7 +110,11 @@ class Handover:
         try:
             handover_file.write(self.path, self._sha256(), children)
         except OSError as error:
-            log.warning("cannot write %s: %s; a restart will not be without a gap", self.path, error.strerror)
+            before, self.error = self.error, f"cannot write {self.path}: {error.strerror}"
+            if self.error != before:
+                log.warning("%s; a restart will not be without a gap", self.error)
+        else:
+            self.error = ""
 
 
 def _end(name: str, orphan: handover_file.Orphan, *, keep: bool) -> None:

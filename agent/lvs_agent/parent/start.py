@@ -270,7 +270,10 @@ def _enter_namespace(name: str) -> bool:
 
 def _life(document: model.Document) -> life.ParentSettings:
     alone = replace(document, vrrp_instances=(), vrrp_sync_groups=(), vrrp_scripts=(), virtual_servers=())
-    return life.plan(runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document))
+    settings = life.plan(
+        runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document)
+    )
+    return replace(settings, advert_int=min((each.advert_int or 1.0 for each in document.vrrp_instances), default=1.0))
 
 
 def _detach() -> None:

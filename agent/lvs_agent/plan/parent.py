@@ -42,6 +42,8 @@ class ParentSettings:
     patience: float = STOP_TIMEOUT
     pid_name: Optional[str] = None
     name: str = "lvs-agent"
+    advert_int: float = 1.0
+    """The shortest one of the file, in seconds."""
 
 
 def plan(document: model.Document, script_user: Optional[model.UserGroup] = None) -> ParentSettings:

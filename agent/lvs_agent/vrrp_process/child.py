@@ -24,9 +24,11 @@ from ..link import state as link
 from ..link.netlink_io import Monitor, Netlink, batch
 from ..loop import Loop
 from ..notify.scripts import Scripts
+from ..notify.supervision import Supervision
 from ..plan import runnable
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
+from ..system import open_files_io
 from ..system.title_io import rename
 from . import problems, status
 from .routers import Routers
@@ -44,6 +46,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
 
     keep: leave addresses, routes and rules in the kernel.
     """
+    open_files_io.raise_limit()
     gc.disable()  # objects made before it serves live as long as the process
     plan = plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning))
     loop = Loop()
@@ -58,6 +61,10 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
         routers.begin(handed=message.after_another)
         channel.send(messages.Ready())
 
+    def report_overdue(programs: list[str]) -> None:
+        reason = f"the result of {', '.join(programs)} is overdue" if programs else ""
+        routers.last_resort.report("scripts", reason)
+
     follow_parent(
         channel,
         loop,
@@ -65,6 +72,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
         lambda: {**status.report(routers), "process": {"pid": os.getpid(), **scheduling}},
         handlers={
             messages.Begin: begin,
+            messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
             messages.Stop: lambda message: stays.append(message.keep),
             messages.Returned: lambda message: routers.returning.returned(switch=message.switch),
             messages.GiveWay: lambda message: routers.returning.give_way(gives=message.gives),
@@ -74,11 +82,12 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
             messages.TrackedChecks: routers.tracking.on_checks,
         },
-        first={messages.MastershipRequests, messages.TrackedChecks},
-        problems=lambda: problems.find(routers),
+        first={messages.Impaired, messages.MastershipRequests, messages.TrackedChecks},
+        problems=lambda: [*problems.find(routers), *routers.last_resort.list_problems()],
         without_parent=handover_file.outliving(loop, channel.kept),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
+    Supervision(loop, scripts, report_overdue)
     freeze_heap()
     # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.
     scheduling = real_time(plan.process)

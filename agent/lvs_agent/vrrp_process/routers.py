@@ -43,6 +43,7 @@ from ..vrrp.socket_io import Announcer
 from . import carry_over
 from .instance import VirtualRouter
 from .kernel_view import KernelView
+from .last_resort import LastResort
 from .mastership import Mastership, Ports
 from .notices import Notices
 from .packet_filter import Filter
@@ -100,6 +101,14 @@ class Routers:
             Ports(self.routers, self._groups, lambda name: self.members.get(name, (name,)), self._deliver, tell, asked),
         )
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
+        self.last_resort = LastResort(
+            loop,
+            self.routers,
+            lambda name: self.members.get(name, (name,)),
+            self._deliver,
+            lambda name: name in self.mastership.mastership_requests,
+            self._ability_changed,
+        )
         self._gathering = False  # whether changed verdicts are being collected
         self.gone = False  # while instances stop that a reload removed
         self.reloads = 0
@@ -364,7 +373,14 @@ class Routers:
             self._deliver(router.plan.name, FaultRaised(cause))
 
     def _effective(self, router: VirtualRouter) -> Tuple[int, Tuple[str, ...]]:
-        return track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
+        priority, faults = track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
+        return self.last_resort.limit(router, priority), faults
+
+    def _ability_changed(self) -> None:
+        for name, router in list(self.routers.items()):
+            self._apply_tracking(router)
+            if not self.last_resort.reasons and router.router.state is State.BACKUP:
+                self.returning.hold(name)
 
     def _track_interfaces(self) -> None:
         """Pass the state of tracked interfaces to the tracking."""
@@ -406,7 +422,8 @@ class Routers:
 
     def _on_advert(self, router: VirtualRouter, heard: packet.Heard, now: float) -> None:
         advert, name = heard.advert, router.plan.name
-        event = _advert_received(advert.priority, advert.interval / 100, heard.source)
+        priority = advert.priority or self.last_resort.interpret(router.router, advert.priority)
+        event = _advert_received(priority, advert.interval / 100, heard.source)
         router.sending.hear(
             heard.source if router.plan.peers else router.plan.group, advert.priority, event.interval, now
         )

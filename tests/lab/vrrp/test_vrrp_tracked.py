@@ -130,9 +130,11 @@ def test_a_timer_served_late_is_noticed_and_the_process_has_real_time_priority(p
     status = pair.status()
     assert status["process"]["scheduler"] == "SCHED_FIFO 10"
     assert status["process"]["memory"] == "locked"
+    pair.program.send_signal(signal.SIGSTOP)  # the whole host stalls; a running parent would replace its child
     os.kill(status["process"]["pid"], signal.SIGSTOP)
     time.sleep(1.6)  # the stall under test: more than 0.5 s beyond the next advert
     os.kill(status["process"]["pid"], signal.SIGCONT)
+    pair.program.send_signal(signal.SIGCONT)
     assert wait(lambda: "its own timer was served" in pair.log(), 2) is not None
     status = pair.status()
     assert status["instances"]["VI_1"]["counters"]["late_timer"] >= 1

@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 MOST_HEADER = 65536
 """The longest header in bytes."""
 
-_EMPTY = hashlib.md5(usedforsecurity=False)
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
 _LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*([0-9]+)[ \t]*(?=\r\n)", re.IGNORECASE)
 
@@ -100,7 +99,7 @@ class HttpConversation(Conversation):
         self._header: Optional[bytes] = b""
         self._status = 0
         self._left: Optional[int] = None
-        self._digest = _EMPTY.copy() if url.digest else None
+        self._digest = hashlib.md5(usedforsecurity=False) if url.digest else None
         self._body = b""
 
     def opened(self) -> Step:

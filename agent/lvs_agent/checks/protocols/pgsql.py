@@ -19,6 +19,7 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Dict, Optional
 
+from ...system import md5
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
 
@@ -165,7 +166,7 @@ class _Session(Conversation):
             self._buffer = self._buffer[size + 1 :]
             try:
                 more, outcome = self._message(kind, content)
-            except (ScramError, struct.error) as error:
+            except (ScramError, struct.error, md5.Unavailable) as error:
                 more, outcome = b"", Outcome(False, f"login: {error}")
             say += more
             if outcome is not None:
@@ -201,6 +202,7 @@ class _Session(Conversation):
         if how == _CLEAR:
             return message(b"p", octets(passwd) + b"\0")
         if how == _MD5:
+            md5.require("the server's login method")
             inner = hashlib.md5(octets(f"{passwd}{self._login}"), usedforsecurity=False).hexdigest()
             return message(
                 b"p",

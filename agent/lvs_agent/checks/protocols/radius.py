@@ -14,6 +14,7 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Optional
 
+from ...system import md5
 from ...text import octets
 from ..outcome import Exchange, Outcome
 
@@ -109,7 +110,7 @@ def _attribute(kind: int, value: bytes) -> bytes:
 
 def _signed(data: bytes, place: int, secret: bytes) -> bytes:
     """Replace the 16 zeros at this offset by the packet's Message-Authenticator."""
-    return data[:place] + hmac.new(secret, data, "md5").digest() + data[place + 16 :]
+    return data[:place] + md5.hmac(secret, data) + data[place + 16 :]
 
 
 def _find(data: bytes, kind: int) -> int:

@@ -1,0 +1,27 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The problems that only the checker knows; monitoring/problems.py finds the others in its status."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Iterator
+
+from ..problem import CRITICAL, WARNING, Problem
+
+if TYPE_CHECKING:
+    from ..checks.context_io import Context
+
+
+def list_problems(context: Context, checks: int) -> Iterator[Problem]:
+    """checks: how many the file has."""
+    slots = context.slots
+    if checks > slots.capacity:
+        text = (
+            f"the limit of {slots.open_files} open files lets {slots.capacity} of {checks} checks run at once, so dead"
+            f" servers may be found late ({len(slots.waiting)} checks wait now); raise LimitNOFILE or ulimit -n"
+        )
+        yield Problem("open-files-limit", WARNING, "", text)
+    if context.failing:
+        reason = next(iter(context.failing.values()))
+        text = f"{len(context.failing)} checks cannot be made on this host, and keep their last results: {reason}"
+        yield Problem("checks-not-made", CRITICAL, "", text)

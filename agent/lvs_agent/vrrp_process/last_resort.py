@@ -1,0 +1,114 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes a director that cannot forward or judge the last resort: it yields to any other, and serves if there is none.
+
+Its routers have priority 1, so that any other preempts them. For those with nopreempt or preempt_delay, a MASTER also
+offers its addresses by a standby (vrrp/planned.py), and keeps them if nobody takes over. An impaired BACKUP declines
+the offer of an impaired MASTER, so that the addresses stay where they are if no director is able.
+"""
+
+from __future__ import annotations
+
+import logging
+from typing import TYPE_CHECKING, Callable, Mapping
+
+from ..problem import CRITICAL, Problem
+from ..vrrp.events import Event, PlannedEnd, PlannedStandBy
+from ..vrrp.planned import STANDBY
+from ..vrrp.router import OWNER, Router, State
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from .instance import VirtualRouter
+
+log = logging.getLogger("lvs-agent")
+
+PRIORITY = 1
+CHECK_INTERVAL = 0.1
+"""Seconds between two checks of the routers while this director is impaired."""
+FIRST_OFFER = 1.5
+"""Advert intervals before the first offer, so that the others have heard priority 1."""
+OFFER_INTERVAL = 10.0
+"""Seconds from an offer that nobody took to the next one."""
+
+
+class LastResort:
+    """The impairments of this director, and the offers of its routers."""
+
+    def __init__(
+        self,
+        loop: Loop,
+        routers: Mapping[str, VirtualRouter],
+        members: Callable[[str], tuple[str, ...]],
+        deliver: Callable[[str, Event], None],
+        is_requested: Callable[[str], bool],
+        on_change: Callable[[], None],
+    ) -> None:
+        """members: gives those of an instance's group, at least itself. is_requested: whether an operator's request
+        holds for an instance. on_change: called when the director becomes impaired or able.
+        """
+        self._loop, self._routers, self._members, self._deliver = loop, routers, members, deliver
+        self._is_requested, self._on_change = is_requested, on_change
+        self.reasons: dict[str, str] = {}
+        """Why this director is impaired, by the source of the report."""
+        self._due: dict[VirtualRouter, float] = {}
+        self._offering: set[VirtualRouter] = set()
+
+    def report(self, source: str, reason: str) -> None:
+        """Take a source's present reason; empty if it has none."""
+        if self.reasons.get(source, "") == reason:
+            return
+        was_impaired = bool(self.reasons)
+        if reason:
+            self.reasons[source] = reason
+            log.error("this director yields to any other: %s", reason)
+        else:
+            log.info("no longer true: %s", self.reasons.pop(source))
+        if was_impaired != bool(self.reasons):
+            self._on_change()
+            self._check(self._loop.now())
+
+    def limit(self, router: VirtualRouter, priority: int) -> int:
+        """The priority that a router may have. The owner's addresses are the host's own, and cannot move."""
+        return PRIORITY if self.reasons and router.plan.settings.priority != OWNER else priority
+
+    def interpret(self, router: Router, priority: int) -> int:
+        """The priority that a received advert counts for: an impaired master's offer is a sign of life here."""
+        declines = self.reasons and router.state is State.BACKUP and router.master_priority == PRIORITY
+        return PRIORITY if priority == 0 and declines else priority
+
+    def list_problems(self) -> list[Problem]:
+        """One problem for each reason."""
+        return [
+            Problem("last-resort", CRITICAL, source, f"this director has priority 1 and yields to any other: {reason}")
+            for source, reason in self.reasons.items()
+        ]
+
+    def _check(self, now: float) -> None:
+        leaders = {one: name for name, one in self._routers.items() if self._members(name)[0] == name}
+        self._due = {one: due for one, due in self._due.items() if self.reasons and one.router.state is State.MASTER}
+        self._offering &= set(self._routers.values())
+        for name, one in list(self._routers.items()):
+            if one in self._offering:
+                self._finish_offer(name, one, now)
+            elif self.reasons and one in leaders:
+                self._offer(name, one, now)
+        self._loop.wake("last resort", now + CHECK_INTERVAL if self.reasons or self._offering else None, self._check)
+
+    def _offer(self, name: str, one: VirtualRouter, now: float) -> None:
+        group = [self._routers[member].router for member in self._members(name)]
+        if any(r.state is not State.MASTER or r.planned is not None or r.settings.priority == OWNER for r in group):
+            return
+        longest = max(router.settings.advert_int for router in group)
+        if now >= self._due.setdefault(one, now + FIRST_OFFER * longest):
+            self._offering.add(one)
+            self._deliver(name, PlannedStandBy())
+
+    def _finish_offer(self, name: str, one: VirtualRouter, now: float) -> None:
+        group = [self._routers[member].router for member in self._members(name)]
+        if any(router.farewells is not None for router in group):
+            return
+        self._offering.discard(one)
+        self._due[one] = now + OFFER_INTERVAL
+        if any(router.planned == STANDBY for router in group) and not self._is_requested(name):
+            self._deliver(name, PlannedEnd(waiting=True))

@@ -1,0 +1,181 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stuck processes, a restart with a changed file, and hosts that lack room, descriptors, pidfds or hashes."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+from plain_directors import SERVICE, VIP, Segment, instance
+
+pytestmark = pytest.mark.netns(limit=300)
+LINK = "global_defs {\n @lvs_agent peer 10.9.0.2\n @lvs_agent peer_key " + "k" * 40 + "\n}\n"
+
+
+@pytest.fixture
+def segment():
+    made = Segment()
+    yield made
+    made.close()
+
+
+def service(*checks: str) -> str:
+    """A virtual server with a real server for each check."""
+    servers = (f"real_server 10.9.0.50 {1000 + n} {{\n {check}\n }}\n" for n, check in enumerate(checks))
+    return f"virtual_server {VIP} 80 {{\n delay_loop 1\n lvs_method NAT\n protocol TCP\n {''.join(servers)} }}\n"
+
+
+def servers(director) -> list[dict]:
+    return director.status()["checker"]["services"][0]["servers"]
+
+
+def test_a_stuck_vrrp_process_is_replaced_and_one_director_has_the_address(segment) -> None:
+    master, backup = segment.add(), segment.add()
+    backup.launch(instance(100))
+    master.up(instance(150))
+    master.expect(lambda: backup.is_ready() and segment.holders() == [master])
+    os.kill(master.pid("vrrp"), signal.SIGSTOP)
+    master.expect(lambda: "vrrp child does not answer (stopped" in master.log(), 3)
+    master.expect(lambda: master.is_ready() and segment.holders() == [master])
+    assert "process-died" in master.problems()
+
+
+def test_every_other_stuck_child_is_replaced(segment) -> None:
+    director = segment.add()
+    director.up(LINK + instance(150) + SERVICE)
+    stuck = {name: director.pid(name) for name in ("checker", "peers")}
+    for pid in stuck.values():
+        os.kill(pid, signal.SIGSTOP)
+    director.expect(lambda: not any(os.path.exists(f"/proc/{pid}") for pid in stuck.values()))
+    director.expect(director.is_ready)
+    assert director.status()["processes"]["vrrp"]["deaths"] == 0
+
+
+def test_a_stuck_helper_is_replaced_and_loses_no_notification(segment) -> None:
+    director = segment.add()
+    healthy, notified = director.folder / "healthy", director.folder / "notified"
+    healthy.touch()
+    script = f'vrrp_script s {{\n script "/usr/bin/test -e {healthy}"\n user root\n}}\n'
+    lines = f'track_script {{\n s\n }}\n notify_backup "/usr/bin/touch {notified}" root'
+    director.up(script + instance(150, lines))
+    director.expect(lambda: director.has(VIP) and notified.exists())
+    notified.unlink()
+    vrrp = director.pid("vrrp")
+    (helper,) = Path(f"/proc/{vrrp}/task/{vrrp}/children").read_text().split()
+    other = segment.add()
+    other.up(instance(100))
+    os.kill(int(helper), signal.SIGSTOP)
+    assert director.ask("standby", names=[], seconds=60)["ok"]
+    director.expect(notified.exists)
+    healthy.unlink()
+    director.expect(lambda: "vrrp-fault" in director.problems())
+
+
+def test_a_restart_with_a_changed_file_moves_nothing(segment) -> None:
+    master, backup = segment.add(), segment.add()
+    master.up(instance(150, "nopreempt"))
+    master.expect(lambda: master.has(VIP))
+    backup.up(instance(100, "nopreempt"))
+    changes = master.folder / "changes"
+    master.start("ip", "monitor", "address", log=str(changes))
+    for delay in (6, 7):
+        before = master.pid("vrrp")
+        master.conf.write_text(instance(150, f"nopreempt\n garp_master_delay {delay}"))
+        assert master.run(*master.command("restart")) == "restarting\n"
+        master.expect(lambda old=before: master.is_ready() and master.pid("vrrp") != old)
+    assert master.status()["vrrp"]["instances"]["A"]["state"] == "MASTER"
+    assert f"inet {VIP}" not in "".join(line for line in changes.read_text().splitlines() if "Deleted" in line)
+    assert "-> MASTER" not in backup.log()
+
+
+def test_it_serves_with_a_full_run_and_says_so(segment) -> None:
+    director = segment.add()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4k", "full", director.state], check=True)
+    (director.state / "filler").write_bytes(bytes(4096))
+    director.up(instance(150))
+    director.expect(lambda: director.has(VIP))
+    assert director.problems() == {"state-not-saved"}
+    assert "serves here already" in director.run(*director.command("run", "-nl", "-f", str(director.conf)), check=False)
+    assert "No space left" in director.ask("restart")["error"]
+    (director.state / "filler").unlink()
+    subprocess.run(["mount", "-o", "remount,size=1m", director.state], check=True)
+    director.expect(lambda: not director.problems())
+
+
+def test_it_serves_detached_with_a_read_only_run(segment) -> None:
+    director = segment.add()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "ro", "fixed", director.state], check=True)
+    director.conf.write_text(instance(150))
+    pid_file = director.folder / "pid"
+    director.run(*director.command("run", "-f", str(director.conf), "-p", str(pid_file)))
+    try:
+        director.expect(lambda: director.has(VIP))
+    finally:
+        if pid_file.exists():
+            os.kill(int(pid_file.read_text()), signal.SIGTERM)
+    director.expect(lambda: not director.has(VIP) and not pid_file.exists())
+
+
+def test_checks_wait_for_a_descriptor(segment) -> None:
+    director = segment.add()
+    director.batch("neighbour add 10.9.0.50 lladdr 02:00:00:00:00:50 dev eth0")  # so that connections time out
+    limited = ("prlimit", "--nofile=256:256", "setpriv", "--bounding-set=-sys_resource")
+    director.up(service(*["TCP_CHECK {\n connect_timeout 1\n retry 0\n }"] * 700), limited)
+    director.expect(lambda: any(not each["alive"] for each in servers(director)))
+    assert director.ask("drain", server="10.9.0.50:1000", floor=0)["ok"]
+    director.expect(lambda: not any(each["alive"] for each in servers(director)))
+    assert director.status()["checker"]["counters"]["not_made"] == {}
+    assert "open-files-limit" in director.problems()
+
+
+RESTRICTED = """
+import _blake2, hashlib, hmac, os, runpy, sys
+def refuse(*arguments, **options):
+    raise ValueError("disabled for FIPS")
+del os.pidfd_open
+hashlib.md5 = hashlib.blake2b = _blake2.blake2b = refuse
+sys.argv = sys.argv[1:]
+runpy.run_module("lvs_agent", run_name="__main__")
+"""
+
+
+def restricted(director, *words: str) -> list[str]:
+    """The command on a Python without pidfd_open, MD5 and BLAKE2."""
+    command = list(director.command(*words))
+    command[3:4] = ["-c", RESTRICTED]
+    return command
+
+
+def test_scripts_run_without_pidfds_and_their_arguments_stay_secret(segment) -> None:
+    director = segment.add()
+    checks = (f'MISC_CHECK {{\n misc_path "/usr/bin/{name} --password=s3cret"\n }}' for name in ("true", "false"))
+    director.conf.write_text(instance(150) + service(*checks))
+    command = restricted(director, "run", "-nl", "-f", str(director.conf))
+    program = director.start(*command, log=str(director.folder / "log"))
+    director.expect(director.is_ready)
+    director.expect(lambda: [each["checks"][0].get("ok") for each in servers(director)] == [True, False])
+    assert "s3cret" not in json.dumps(director.status())
+    assert director.stop(program) == 0
+    assert "bug" not in director.log()
+
+
+@pytest.mark.parametrize(
+    ("check", "line"),
+    [
+        ("HTTP_GET {\n url {\n path /\n digest " + "0" * 32 + "\n }\n }", 9),
+        ("@lvs_agent RADIUS_CHECK {\n@lvs_agent secret s\n@lvs_agent login l\n@lvs_agent passwd p\n@lvs_agent }", 6),
+    ],
+    ids=["digest", "radius"],
+)
+def test_what_needs_md5_says_so_at_its_line(segment, check, line) -> None:
+    director = segment.add()
+    director.conf.write_text(service(check))
+    output = director.run(*restricted(director, "check", str(director.conf))[:-2], check=False)
+    (finding,) = (each for each in output.splitlines() if "needs MD5" in each)
+    assert finding.startswith(f"{director.conf}:{line}:")
+    assert "bug" not in output
