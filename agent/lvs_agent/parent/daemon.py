@@ -190,7 +190,8 @@ class Parent:
         checkers = [child for child in self.children.values() if child.kind.fills_table and child.wanted]
         if not checkers:
             self._table_error = ""
-        reason = "".join(ability.diagnose_checker(child, self.loop.now()) for child in checkers) or self._table_error
+        reason = "".join(ability.diagnose_checker(child, self.loop.now()) for child in checkers)
+        reason = reason or ("" if self.life.ipvs_optional else self._table_error)
         if reason != self._impaired and not self.stopping:
             self._impaired = reason
             self.supervisor.pass_on(messages.Impaired(reason))

@@ -42,6 +42,7 @@ class ParentSettings:
     patience: float = STOP_TIMEOUT
     pid_name: Optional[str] = None
     name: str = "lvs-agent"
+    ipvs_optional: bool = False
     advert_int: float = 1.0
     """The shortest one of the file, in seconds."""
 
@@ -72,6 +73,7 @@ def plan(document: model.Document, script_user: Optional[model.UserGroup] = None
         patience=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob),
         pid_name=instance if own_folder else None,
         name=glob.process_name or "lvs-agent",
+        ipvs_optional=bool(glob.ipvs_optional),
     )
 
 

@@ -65,15 +65,18 @@ def test_the_address_stays_where_it_is_if_no_director_is_able(segment) -> None:
     assert [counters(each)["transitions"] for each in (first, second)] == before
 
 
-def test_it_returns_when_it_is_able_again(segment) -> None:
+@pytest.mark.parametrize(
+    "rest", ["", "global_defs {\n @lvs_agent ipvs_optional\n}" + SERVICE], ids=["none", "optional"]
+)
+def test_it_returns_when_it_needs_no_table(segment, rest) -> None:
     preferred, other = segment.add(), segment.add()
     other.launch(instance(100))
     preferred.up(UNREACHABLE_TABLE + instance(150) + SERVICE)
     preferred.expect(lambda: segment.holders() == [other])
-    preferred.conf.write_text(UNREACHABLE_TABLE + instance(150))
+    preferred.conf.write_text(UNREACHABLE_TABLE + instance(150) + rest)
     assert preferred.ask("reload")["ok"]
     preferred.expect(lambda: segment.holders() == [preferred])
-    assert preferred.problems() == set()
+    assert "last-resort" not in preferred.problems()
 
 
 def test_a_checker_that_dies_again_and_again_is_a_reason(segment) -> None:

@@ -17,7 +17,10 @@ pytestmark = pytest.mark.netns(limit=900)
 
 VIP, SERVER = "10.9.0.80", "10.9.0.11"
 FLAPS = 3
-CONF = """vrrp_instance V4 {{
+CONF = """global_defs {{
+    @lvs_agent ipvs_optional
+}}
+vrrp_instance V4 {{
     interface eth0
     virtual_router_id 54
     priority {priority}

@@ -63,6 +63,9 @@ class GlobalDefs(Declared):
         "interval in seconds for checking which other hosts have the addresses or send adverts",
         agent=True,
     )
+    ipvs_optional: Optional[bool] = key(
+        Flag(), "keep the VRRP priorities without IPVS, where virtual servers only run checks and scripts", agent=True
+    )
     socket_group: Optional[str] = key(
         Word(), "group whose members may use the control socket (default: only root)", agent=True
     )
