@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
@@ -171,7 +172,10 @@ def _plan_failure(path: str, text: str, config_id: Optional[str], error: Excepti
         except Exception:  # noqa: BLE001 - as above
             return True
 
-    number = planning.line_at_fault(text, fails)
+    keyword = (
+        re.search(rf"^[^#!\n]*\b{error.what}\b", text, re.MULTILINE) if isinstance(error, md5.Unavailable) else None
+    )
+    number = text.count("\n", 0, keyword.end()) + 1 if keyword else planning.line_at_fault(text, fails)
     line = text.split("\n")[number - 1]
     column = len(line) - len(line.lstrip()) + 1
     message = f"lvs-agent fails at this line: {type(error).__name__}: {error}"

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
     from ..plan.checks import Plan
 
-FORMAT = b"lvs-agent prepared table 2\n"
+FORMAT = b"lvs-agent prepared table 1\n"
 """The beginning of the file. The number changes with the form of what follows."""
 MOST = 256 << 20
 """The largest file in bytes; 10,000 real servers take 1.5 MB."""

@@ -24,6 +24,10 @@ def hmac(key: bytes, data: bytes) -> bytes:
 class Unavailable(ValueError):  # noqa: N818 - reads well in `raise` and `except`
     """The system does not compute MD5 at all."""
 
+    def __init__(self, what: str) -> None:
+        super().__init__(f"{what} needs MD5, which this system refuses (FIPS mode)")
+        self.what = what
+
 
 def is_available() -> bool:
     """Whether this system computes MD5."""
@@ -37,4 +41,4 @@ def is_available() -> bool:
 def require(what: str) -> None:
     """Raise Unavailable, naming `what`, if this system does not compute MD5."""
     if not is_available():
-        raise Unavailable(f"{what} needs MD5, which this system refuses (FIPS mode)")
+        raise Unavailable(what)

@@ -118,7 +118,7 @@ def test_a_tls_server_name_that_cannot_be_sent_is_a_failed_check(loop, name: str
     assert outcome.text.startswith("cannot be asked: ")
 
 
-def test_a_script_that_cannot_be_watched_is_a_failed_check_and_ended(loop, monkeypatch):
+def test_a_script_without_a_pidfd_is_judged_and_ended_all_the_same(loop, monkeypatch):
     pids = []
 
     def no_descriptor(pid: int) -> int:
@@ -126,8 +126,9 @@ def test_a_script_that_cannot_be_watched_is_a_failed_check_and_ended(loop, monke
         raise OSError(errno.EMFILE, "Too many open files")
 
     monkeypatch.setattr(os, "pidfd_open", no_descriptor)
-    outcome = verdict(loop, MiscCheck(("/bin/sleep", "60"), 5.0))
-    assert (outcome.ok, outcome.text) == (False, "/bin/sleep: [Errno 24] Too many open files")
+    outcome = verdict(loop, MiscCheck(("/bin/sleep", "60"), 1.0))
+    assert (outcome.ok, outcome.text) == (False, "/bin/sleep: no end within 1 s")
+    assert verdict(loop, MiscCheck(("/bin/true",), 5.0)).ok
     assert wait_for_the_end_of(loop, pids[0])
 
 
