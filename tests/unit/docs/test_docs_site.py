@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,7 @@ EXAMPLES = [
     pytest.param(found[1], id=f"{path.relative_to(SITE)}:{number}")
     for path in sorted(SITE.rglob("*.md"))
     for number, found in enumerate(BLOCK.finditer(path.read_text()))
-    if re.search(r"^ *lvs_cluster:", found[1], re.MULTILINE)  # not an inventory, or a play
+    if re.search(r"^lvs_cluster:", textwrap.dedent(found[1]), re.MULTILINE)  # not an inventory, or a play
 ]
 
 
