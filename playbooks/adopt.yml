@@ -8,8 +8,6 @@
   hosts: all
   gather_facts: false
   any_errors_fatal: true
-  vars:
-    adopt_folder: "{{ adopt_dest | default(lookup('ansible.builtin.env', 'PWD') ~ '/adopted') }}"
   tasks:
     - name: Read the settings of each host
       lvs.cluster.cluster_host_info:
@@ -20,7 +18,7 @@
       lvs.cluster.cluster_adopt:
         views: >-
           {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['adopt_found', 'host']))) }}
-        dest: "{{ adopt_folder }}"
+        dest: "{{ adopt_dest | default('adopted') }}"
         force: "{{ adopt_force | default(false) }}"
       register: adopt_made
       run_once: true
@@ -42,12 +40,14 @@
           - -m
           - ansible
           - playbook
-          - --inventory={{ adopt_folder }}/inventory.yml
+          - --inventory={{ adopt_made.dest }}/inventory.yml
           - --check
           - --diff
           - "{{ playbook_dir }}/site.yml"
       environment:
         ANSIBLE_NOCOLOR: "1"
+        ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "1"
+        ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default # its summary is read below
       delegate_to: localhost
       vars:
         ansible_connection: local
@@ -65,12 +65,26 @@
       run_once: true
       when: adopt_site is not skipped
 
+    - name: Check that the preview ran on every host
+      ansible.builtin.assert:
+        that: adopt_site.rc == 0 and adopt_missed | length == 0
+        fail_msg: >-
+          the site play refuses the description, or did not reach every host{{ ' (' ~ adopt_missed | join(', ') ~ ')' if
+          adopt_missed else '' }}; see above. It gets only the new inventory, not this command's options such as -u or -K
+        quiet: true
+      vars:
+        adopt_missed: >-
+          {{ (adopt_made.directors + adopt_made.real_servers)
+          | difference(adopt_site.stdout | regex_findall('(?m)^([!-~]+) +: ok=[0-9]+ +changed=[0-9]+ +unreachable=0 +failed=0')) }}
+      run_once: true
+      when: adopt_site is not skipped
+
     - name: Check that no service would change
       ansible.builtin.assert:
-        that:
-          - adopt_made.tables.values() | flatten | length == 0
-          - adopt_site is skipped or adopt_site.rc == 0
-        success_msg: "the site play would change no service and no server in any table: ansible-playbook -i {{ adopt_folder }}/inventory.yml lvs.cluster.site"
-        fail_msg: the description differs from what serves now, or the site play refuses it; see above
+        that: adopt_made.tables.values() | flatten | length == 0
+        success_msg: >-
+          {{ 'the site play was not previewed; the description' if adopt_site is skipped else 'the site play' }} would change no
+          service and no server in any table: ansible-playbook -i {{ adopt_made.dest }}/inventory.yml lvs.cluster.site
+        fail_msg: the description differs from what serves now; see above
         quiet: false
       run_once: true

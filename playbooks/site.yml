@@ -74,8 +74,8 @@
           | selectattr('director_looked.differs', 'contains', 'file') | map(attribute='inventory_hostname') | list }}
 
 - name: Prepare the real servers, including directors that are also real servers
-  hosts: "{{ hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers') }}:{{
-    hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  hosts: "{{ ([hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list
+    + [hostvars[groups['all'][0]].lvs_directors_group | default('directors')]) | join(':') }}"
   gather_facts: false
   max_fail_percentage: 0
   tags: real_servers

@@ -31,7 +31,7 @@ class ActionModule(ActionBase):
         hostvars = (task_vars or {})["hostvars"]
         try:
             made = adopt.adopt(args["views"], lambda host: hostvars[host])
-            folder = pathlib.Path(args["dest"])
+            folder = pathlib.Path(args["dest"]).absolute()
             before = {path: _text(folder / path) for path in made.files}
             changed = [path for path, text in made.files.items() if before[path] != text]
             others = [path for path in changed if before[path] is not None]
@@ -47,6 +47,7 @@ class ActionModule(ActionBase):
             return result
         result.update(
             changed=bool(changed),
+            dest=str(folder),
             files=[str(folder / path) for path in made.files],
             findings=made.findings,
             tables=made.tables,
@@ -60,7 +61,7 @@ class ActionModule(ActionBase):
                     "after": made.files[path],
                 }
                 for path in changed
-                if not path.startswith("host_vars/")  # a director's own file may have passwords
+                if not path.startswith(("host_vars/", "files/"))  # a director's own files may have passwords
             ],
         )
         return result
@@ -68,7 +69,7 @@ class ActionModule(ActionBase):
 
 def _text(path: pathlib.Path) -> str | None:
     try:
-        return path.read_text(encoding="utf-8")
+        return path.read_bytes().decode("utf-8", "replace")
     except FileNotFoundError:
         return None
 

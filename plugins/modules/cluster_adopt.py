@@ -48,6 +48,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+dest:
+  description: The absolute path of the folder.
+  type: str
+  returned: success
+  sample: /home/ops/adopted
 files:
   description: The files that were written.
   type: list

@@ -48,6 +48,12 @@ host:
       description: The text of each file, by path.
       type: dict
       returned: always
+    keepalived:
+      description:
+        - keepalived's file with its includes, scripts, key files, options and drop-ins, and what was left out.
+        - V(none) if there is no such file.
+      type: dict
+      returned: always
     running:
       description: The names of the running daemons of these tools.
       type: list
@@ -91,7 +97,7 @@ import platform
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
-from ansible_collections.lvs.cluster.plugins.module_utils.host import other_tools
+from ansible_collections.lvs.cluster.plugins.module_utils.host import keepalived_setup, other_tools
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
 
 
@@ -106,12 +112,17 @@ def main() -> None:
         status, out, _error = module.run_command([program, *words[1:]])  # type: ignore[no-untyped-call]
         return str(out) if status == 0 else ""
 
+    try:
+        setup = keepalived_setup.read_setup()
+    except OSError as error:
+        module.fail_json(msg=f"keepalived's setup cannot be read: {error}. Run the play as root, with --become")
     files = other_tools.files()
     addresses = other_tools.held(said("ip", "-o", "address", "show"))
     virtual = {one.address for one in addresses if one.link in LINKS and one.address not in ("127.0.0.1", "::1")}
     found = {
         "node": platform.node(),
         "files": files,
+        "keepalived": setup,
         "running": other_tools.running(),
         # without this check, ipvsadm would load the kernel module
         "table": said("ipvsadm", "-S", "-n") if os.path.exists("/proc/net/ip_vs") else "",

@@ -46,9 +46,10 @@ options:
       - How the fault looks to the other director. It determines how long the interruption may last.
       - V(silent) means that the advertisements stop. V(graceful) means that the master announces its end. V(planned)
         means that the new master has the address before the old one removes it. V(server) means that a real server
-        fails. V(none) means that nothing should be interrupted.
+        fails, V(service) that the service fails which the master tracks.
+        V(none) means that nothing should be interrupted.
     type: str
-    choices: [silent, graceful, planned, server, none]
+    choices: [silent, graceful, planned, server, service, none]
     required: true
   target:
     description: The hosts on which the failure was caused.

@@ -16,19 +16,22 @@ import re
 import typing as t
 
 import yaml
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.adopt_keepalived import adopt_director
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
 
 View = t.Mapping[str, t.Any]
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
 CONNECTION = (
     "ansible_host", "ansible_port", "ansible_user", "ansible_connection", "ansible_python_interpreter",
-    "ansible_become", "ansible_ssh_args", "ansible_ssh_common_args",
+    "ansible_become", "ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_private_key_file",
+    "ansible_become_method", "ansible_become_user",
 )  # fmt: skip
 """The connection variables that are copied to the new inventory. Passwords are not copied."""
 _LOCAL = ("127.0.0.1", "::1")
-_AUTH = re.compile(r"^\s*(?:@\S+\s+)?(?:auth_pass|password|passwd|secret|key)\s", re.MULTILINE)
 
 
 class Adopted(t.NamedTuple):
@@ -46,7 +49,7 @@ class Adopted(t.NamedTuple):
 class _Cluster(t.NamedTuple):
     """The cluster as the directors' files describe it. documents: the configuration of each director. shared and own:
     the variables for all hosts and for single hosts. servers and services: the addresses of real servers and of
-    services.
+    services. files: scripts and the like, by their path in the folder.
     """
 
     documents: dict[str, t.Any]
@@ -54,6 +57,7 @@ class _Cluster(t.NamedTuple):
     own: dict[str, str]
     servers: set[str]
     services: set[str]
+    files: t.Mapping[str, str] = {}
 
 
 def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[str, t.Any]]) -> Adopted:
@@ -81,6 +85,11 @@ def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[st
         host: [one for _link, one, _length in _host_addresses(view) if one not in floating]
         for host, view in views.items()
     }
+    findings += [
+        f"{host} has a keepalived.conf, but keepalived does not run there: it is not adopted as a director"
+        for host, view in views.items()
+        if host not in directors and KEEPALIVED in view["files"]
+    ]
     real_servers = [
         host
         for host, view in views.items()
@@ -105,9 +114,8 @@ def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[st
     tables = {
         host: _changes(cluster.documents[host], views[host]["table"]) for host in directors if host in cluster.documents
     }
-    return Adopted(
-        {path: f"---\n{text}" for path, text in files.items() if text}, findings, tables, directors, real_servers
-    )
+    written = {path: f"---\n{text}" for path, text in files.items() if text}
+    return Adopted({**written, **cluster.files}, findings, tables, directors, real_servers)
 
 
 def _changes(document: t.Any, table: str) -> list[str]:
@@ -122,7 +130,7 @@ def _changes(document: t.Any, table: str) -> list[str]:
 
 def _has_configuration(view: View) -> bool:
     """Whether the host has files that define services. A keepalived.conf that no running engine uses does not count."""
-    return any(path != KEEPALIVED or {"keepalived", "lvs-agent"} & set(view["running"]) for path in view["files"])
+    return _runs_keepalived(view) or any(path != KEEPALIVED for path in view["files"])
 
 
 def _virtual(view: View) -> list[str]:
@@ -150,40 +158,51 @@ def _plain(value: t.Any) -> t.Any:
 
 
 def _from_keepalived(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster | None:
-    """The cluster of directors that run keepalived or lvs-agent. Each director keeps its own file, byte for byte."""
-    texts = {
-        host: views[host]["files"][KEEPALIVED]
+    """The cluster of directors that run keepalived or lvs-agent. Each director keeps its own files, byte for byte."""
+    adopted = {
+        host: adopt_director(host, views[host]["node"].partition(".")[0], _setup(views[host]))
         for host in directors
-        if KEEPALIVED in views[host]["files"] and {"keepalived", "lvs-agent"} & set(views[host]["running"])
+        if _runs_keepalived(views[host])
     }
-    if not texts:
+    if not adopted:
         return None
     servers: set[str] = set()
     services: set[str] = set()
-    documents = {host: read(text, f"{host}:{KEEPALIVED}").served for host, text in texts.items()}
-    for host, text in texts.items():
-        for block in documents[host].virtual_servers:
+    for host, director in adopted.items():
+        for block in director.document.virtual_servers:
             servers |= {server.address for server in block.real_servers}
             services |= {block.address} if block.address else set()
-        if _AUTH.search(text):
-            findings.append(f"host_vars/{host}.yml has passwords of its keepalived.conf: ansible-vault encrypt it")
+        findings += director.findings
         if "ldirectord" in views[host]["running"]:
             findings.append(
                 f"{host}: ldirectord runs beside keepalived: lvs-agent convert has its services for the file"
             )
-    left = [host for host in directors if host not in texts]
+    left = [host for host in directors if host not in adopted]
     if left:
         findings.append(f"{', '.join(left)}: no keepalived runs there, while it does on others: say what it is to run")
-    engine = "agent" if all("lvs-agent" in views[host]["running"] for host in texts) else "keepalived"
-    own = {host: f"director_config: {_unsafe(text)}" for host, text in texts.items()}
-    return _Cluster(documents, f"director_engine: {engine}\n", own, servers, services)
+    engine = "agent" if all("lvs-agent" in views[host]["running"] for host in adopted) else "keepalived"
+    documents = {host: director.document for host, director in adopted.items()}
+    own = {host: director.variables for host, director in adopted.items()}
+    files = {path: text for director in adopted.values() for path, text in director.files.items()}
+    return _Cluster(documents, f"director_engine: {engine}\n", own, servers, services, files)
 
 
-def _unsafe(text: str) -> str:
-    """The text as a YAML value that Ansible does not template."""
-    if re.search(r"[^\n\t\x20-\x7e\u00a0-\ud7ff]", text) or not text.endswith("\n") or text.endswith("\n\n"):
-        return f"!unsafe {json.dumps(text)}\n"
-    return "!unsafe |2\n" + "".join(line if line == "\n" else f"  {line}" for line in text.splitlines(keepends=True))
+def _runs_keepalived(view: View) -> bool:
+    has_file = KEEPALIVED in view["files"] or bool(view.get("keepalived"))
+    return has_file and bool({"keepalived", "lvs-agent"} & set(view["running"]))
+
+
+def _setup(view: View) -> Setup:
+    """The host's setup. The result of an earlier cluster_host_info has only the main file."""
+    setup: Setup = view.get("keepalived") or {
+        "path": KEEPALIVED,
+        "content": view["files"][KEEPALIVED],
+        "includes": {},
+        "files": {},
+        "left": {},
+        "users": [],
+    }
+    return setup
 
 
 def _from_other_tools(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster:

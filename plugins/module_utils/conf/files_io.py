@@ -89,7 +89,7 @@ class Opener:
         OSError."""
         folder = os.path.dirname(os.path.abspath(including) if os.path.exists(including) else self._main)
         found: list[str] = []
-        for alternative in _alternatives(pattern):
+        for alternative in expand_braces(pattern):
             path = os.path.join(folder, alternative)
             wild = glob.has_magic(alternative)
             if wild:
@@ -131,7 +131,7 @@ def _text(path: str) -> str:
     return read_text(path)
 
 
-def _alternatives(pattern: str) -> Iterator[str]:
+def expand_braces(pattern: str) -> Iterator[str]:
     """The patterns that result when the braces in a pattern are expanded."""
     start = pattern.find("{")
     end = pattern.find("}", start)
@@ -151,4 +151,4 @@ def _alternatives(pattern: str) -> Iterator[str]:
         yield pattern
         return
     for part in parts:
-        yield from _alternatives(pattern[:start] + part + pattern[last:])
+        yield from expand_braces(pattern[:start] + part + pattern[last:])

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, includes
 
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
@@ -20,16 +21,21 @@ if t.TYPE_CHECKING:
 class Described(t.NamedTuple):
     """text: the file, or None if there are errors. errors and notes: findings as text, each with its path in the YAML.
     origins: the place in the YAML that each line comes from. None if the description was already a text.
+    lines: for a text with includes, the file that each line comes from.
     """
 
     text: str | None
     errors: list[str]
     notes: list[str]
     origins: mapping.Origins | None = None
+    lines: t.Sequence[includes.Line] = ()
 
     def shown(self, finding: Finding, host: str = "") -> str:
         """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
         director."""
+        if finding.column and 0 < finding.line <= len(self.lines):
+            line = self.lines[finding.line - 1]
+            return replace(finding, file=f"{host}:{line.file}" if host else line.file, line=line.number).render()
         if self.origins is None or not finding.column:
             return finding.render()
         return f"{host}: {self.origins.moved(finding).render()}" if host else self.origins.moved(finding).render()
@@ -37,12 +43,24 @@ class Described(t.NamedTuple):
 
 def described(config: t.Any, path: str) -> Described:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
+    if includes.has_includes(config):
+        return _joined(config, None, path)
     return _written(derive.Derived(config, [], {}), path)
 
 
 def of_host(said: t.Any, host: str, inventory: Inventory, path: str) -> Described:
     """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
+    if includes.has_includes(said):
+        return _joined(said, host.split(".", 1)[0], path)
     return _written(derive.derive(said, host, inventory, path), path)
+
+
+def _joined(description: t.Mapping[str, object], config_id: str | None, path: str) -> Described:
+    try:
+        lines = includes.join(description, config_id)
+    except ValueError as error:
+        return Described(None, [f"{path}: error[include-not-read]: {error}"], [])
+    return Described(includes.text_of(lines), [], [], lines=lines)
 
 
 def _written(derived: derive.Derived, path: str) -> Described:

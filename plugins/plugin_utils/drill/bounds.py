@@ -41,9 +41,10 @@ def master_down_interval(vrrp: Vrrp) -> float:
     return 3 * vrrp.advert_int + skew_time(vrrp)
 
 
-KINDS = ("silent", "graceful", "planned", "server", "none")
+KINDS = ("silent", "graceful", "planned", "server", "service", "none")
 """How a fault looks to the other director: the adverts stop; the master sends an advert with priority 0; the new master
-has the address before the old one removes it; a real server fails; or nothing should change."""
+has the address before the old one removes it; a real server fails; the service that the master tracks fails;
+or nothing should change."""
 
 
 def bound(kind: str, vrrp: Optional[Vrrp], check: Optional[float] = None) -> Bound:
@@ -66,6 +67,19 @@ def bound(kind: str, vrrp: Optional[Vrrp], check: Optional[float] = None) -> Bou
     if kind == "graceful":
         return Bound(skew, f"skew_time = {how}")
     return Bound(master_down_interval(vrrp), f"3 x {vrrp.advert_int:g} s + skew_time, skew_time = {how}")
+
+
+def tracked_bound(vrrp: Vrrp | None, detection: float | None, *, weighted: bool) -> Bound:
+    """The longest interruption when a tracked service dies. detection: seconds until the master counts it as failed.
+
+    With a weight the master only lowers its priority, and the backup waits as if the adverts had stopped.
+    """
+    takeover = bound("silent" if weighted else "graceful", vrrp)
+    if detection is None:
+        return Bound(None, "the master tracks no check or script, so the time until it gives up is not known")
+    if takeover.seconds is None:
+        return takeover
+    return Bound(detection + takeover.seconds, f"fall x interval + {takeover.formula}")
 
 
 def announced_bound(kind: str, hold_time: Optional[float], check: Optional[float] = None) -> Bound:

@@ -61,11 +61,27 @@ def bound(
         for instance in document.vrrp_instances
         if any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
     ]
+    if kind == "service":
+        return _tracked_bound(documents, instances, found.vrrp)
     if any(instance.active_active for instance in instances):
         return bounds.shared_bound(kind, found.check)
     if not instances and any(effective.global_defs(document).announce_table for document in documents):
         return bounds.announced_bound(kind, hold_time, found.check)
     return bounds.bound(kind, found.vrrp, found.check)
+
+
+def _tracked_bound(
+    documents: list[model.Document], instances: list[model.VrrpInstance], vrrp: bounds.Vrrp | None
+) -> bounds.Bound:
+    """Which of the tracked checks and scripts notices the failure is not known, so the slowest one counts."""
+    lines = {line.name: line for each in instances for line in (*each.track_check, *each.track_script)}
+    blocks: list[model.VrrpTrackCheck | model.VrrpScript] = []
+    for document in documents:
+        blocks += [block for block in document.vrrp_track_checks if block.name in lines]
+        blocks += [block for block in document.vrrp_scripts if block.name in lines]
+    weighted = any(lines[block.name].weight or (block.weight and block.weight.weight) for block in blocks)
+    detection = max(((block.fall or 1) * (block.interval or 1.0) for block in blocks), default=None)
+    return bounds.tracked_bound(vrrp, detection, weighted=weighted)
 
 
 def _vrrp_settings(document: model.Document, instance: model.VrrpInstance) -> bounds.Vrrp:

@@ -43,6 +43,9 @@ argument_specs:
           - >-
             Another configuration for this director instead of O(lvs_cluster): the same kind of description,
             or the text of its C(keepalived.conf).
+          - >-
+            A text with C(include) lines is given as a mapping: C(content) is the text, and C(includes) has the text of
+            each included file by its path. The director gets them joined into one file.
           - Required unless O(lvs_cluster) is set or O(director_state=absent).
         type: raw
       director_engine:

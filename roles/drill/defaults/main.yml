@@ -19,6 +19,7 @@ drill_udp_port: 0
 drill_mark_port: 8749
 drill_engine: "{{ director_engine | default('agent') }}"
 drill_real_server_unit: nginx
+drill_service_unit: haproxy
 drill_target: ""
 drill_hold: 10
 drill_before: 3

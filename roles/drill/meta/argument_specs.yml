@@ -17,7 +17,7 @@ argument_specs:
         description:
           - V(takeover), V(standby), V(stop), V(kill), V(freeze), V(link_down), V(one_way_loss), V(partition),
             V(reboot), V(real_server_killed), V(real_server_slow), V(all_real_servers), V(reload_under_load),
-            V(clock_step), V(check_storm), V(withdraw), or one of O(drill_extra_scenarios).
+            V(clock_step), V(check_storm), V(withdraw), V(service_killed), or one of O(drill_extra_scenarios).
         type: str
         required: true
       drill_confirm:
@@ -103,6 +103,10 @@ argument_specs:
         description: The systemd unit of the service on the real servers.
         type: str
         default: nginx
+      drill_service_unit:
+        description: The systemd unit of the service on the directors, for the scenario V(service_killed).
+        type: str
+        default: haproxy
       drill_target:
         description: The host on which to cause the failure, instead of the one that the scenario chooses.
         type: str

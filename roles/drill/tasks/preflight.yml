@@ -53,6 +53,13 @@
     quiet: true
   run_once: true
 
+- name: Check that a scenario for real servers has one
+  ansible.builtin.assert:
+    that: drill_what.where not in ('real_server', 'real_servers') or drill_target | length > 0 or drill_real_servers | length > 0
+    fail_msg: "{{ drill_scenario }} needs real servers, and the inventory has none. For a floating address, use service_killed"
+    quiet: true
+  run_once: true
+
 - name: Check that one of several serving directors can be selected
   ansible.builtin.assert:
     that: drill_target in drill_holders if drill_target else drill_probe_address | length > 0

@@ -113,6 +113,16 @@ drill_scenarios:
     leaves: true
     do: ["systemctl --no-block reboot"]
     undo: []
+  service_killed:
+    title: The service that the master tracks is killed
+    kind: service
+    where: master
+    modes: [vrrp]
+    do: ["systemctl kill -s KILL {{ drill_service_unit | quote }}; systemctl stop {{ drill_service_unit | quote }}"]
+    undo:
+      - systemctl reset-failed {{ drill_service_unit | quote }} || true
+      - systemctl start {{ drill_service_unit | quote }}
+      - systemctl start {{ drill_unit }} # a check script may have stopped it
   real_server_killed:
     title: A real server is killed
     kind: server

@@ -342,7 +342,8 @@ class Expander:
             self.places.error(line.place, "missing-value", "include needs the name of a file", column=column)
             return
         if self.opener is None:
-            self.places.error(line.place, "include-not-read", "files cannot be included here", column=column)
+            remedy = "give the text as `content`, and the included files as `includes`"
+            self.places.error(line.place, "include-not-read", "files cannot be included here", remedy, column=column)
             return
         try:
             found = self.opener(pattern, self._files[-1], variant)

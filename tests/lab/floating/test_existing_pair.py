@@ -1,0 +1,74 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A hand-written pair is adopted, switched to the agent and back under load, and fails over under both engines."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+from cluster import Cluster
+from director_plays import LOAD, engine, serve
+from existing_pair import FILES, PAIR, VIP, holders, run, write
+from netns import wait
+
+pytestmark = pytest.mark.hosts
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with tempfile.TemporaryDirectory(prefix="pair") as folder:
+        made = Cluster.up(Path(folder, "lab"), PAIR, ttl=2400)
+        try:
+            for name, priority in (("d1", "110"), ("d2", "100")):
+                serve(made, name)
+                write(made, name, {path: text.replace("PRIORITY", priority) for path, text in FILES.items()})
+                made.ssh(name, "systemctl enable --now keepalived")
+            assert wait(lambda: holders(made) == ["d1"], 30, 0.5) is not None
+            yield made
+        finally:
+            made.down()
+
+
+def test_adopt_carries_everything_and_its_preview_runs(cluster):
+    folder = cluster.folder.parent
+    done = run(cluster, folder, "ansible-playbook -i lab/inventory.ini lvs.cluster.adopt -e adopt_dest=adopted")
+    assert done.returncode == 0, done.stdout
+    assert done.stdout.count("PLAY RECAP") == 2
+    assert "Could not match" not in done.stdout
+    assert "madeup12" not in done.stdout
+    assert "vrrp_instance VI_1" in (folder / "adopted/host_vars/d2.yml").read_text()
+    for path in [path for path in FILES if not path.endswith(("keepalived.conf", "web.conf"))]:
+        assert (folder / f"adopted/files/d1{path}").read_text() == FILES[path]
+
+
+@pytest.mark.parametrize("name", ["agent", "keepalived"])
+def test_a_switch_loses_no_request_and_the_check_moves_the_address(cluster, name):
+    folder = cluster.folder.parent
+    load = subprocess.Popen(cluster.inside(["python3", str(LOAD), "20", VIP, "80", str(folder / "load")]))
+    try:
+        done = run(
+            cluster, folder, f"ansible-playbook -i adopted/inventory.yml lvs.cluster.site -e director_engine={name}"
+        )
+    finally:
+        load.terminate()
+        load.wait(30)
+    assert done.returncode == 0, done.stdout
+    assert "Could not match" not in done.stdout
+    requests = json.loads((folder / "load").read_text())
+    print(name, requests)
+    assert (requests["asked"] > 0, requests["failed"]) == (True, {})
+    assert [engine(cluster, host) for host in cluster.hosts] == [name, name]
+    assert wait(lambda: holders(cluster) == ["d1"], 30, 0.5) is not None
+    assert wait(lambda: cluster.ssh("d1", "cat /run/vip.state").stdout == "MASTER east\n", 10, 0.5) is not None
+    if name == "agent":
+        assert "ip_vs" not in cluster.ssh("d1", "cat /proc/modules").stdout
+
+    cluster.ssh("d1", "systemctl stop load")
+    assert wait(lambda: holders(cluster) == ["d2"], 20, 0.3) is not None
+    assert cluster.run(["curl", "-s", "-m", "10", f"http://{VIP}/"]).stdout.strip() == "d2"
+    cluster.ssh("d1", "systemctl start load; systemctl start keepalived")
+    assert wait(lambda: holders(cluster) == ["d1"], 30, 0.5) is not None
