@@ -21,6 +21,7 @@ ENGINES = (
     "SYSLOG_IDENTIFIER=Keepalived",
     "SYSLOG_IDENTIFIER=Keepalived_vrrp",
     "SYSLOG_IDENTIFIER=Keepalived_healthcheckers",
+    "SYSLOG_IDENTIFIER=lvs-guard",
     "UNIT=lvs-agent.service",
     "UNIT=keepalived.service",
 )

@@ -12,7 +12,9 @@ import math
 from typing import TYPE_CHECKING
 
 from . import holders
+from .events import REVERTED
 from .keepalived_lines import ENDED
+from .kills import KILLED
 from .times import clock, lasted
 
 if TYPE_CHECKING:
@@ -154,7 +156,11 @@ def _captured(other: str, move: holders.Move, patience: float, past: Past) -> st
 def _reloaded(hosts: tuple[str, ...], since: float, at: float, past: Past) -> str:
     """The directors that reloaded their files shortly before. This may not be the cause, so only the time is given."""
     found = [past.last(host, "reloaded", at=at, within=at - since + NEAR) for host in hosts]
-    return "".join(f". {one.host} had reloaded its file at {clock(one.at)}" for one in found if one)
+    changes = [one for host in hosts for one in past.between(host, "change", since - NEAR, at)]
+    reverts = [
+        f". {one.host} had reverted a change at {clock(one.at)}" for one in changes if one.fields["what"] == REVERTED
+    ]
+    return "".join([*(f". {one.host} had reloaded its file at {clock(one.at)}" for one in found if one), *reverts])
 
 
 def _after_resignation(move: holders.Move, patience: float, past: Past) -> str:
@@ -166,6 +172,8 @@ def _after_resignation(move: holders.Move, patience: float, past: Past) -> str:
             left = holders.move(one, past.routers)
             if left.router != move.router or left.after not in ("FAULT", "INIT"):
                 continue
+            if left.reason.startswith(KILLED):
+                return f"{span.host} stopped being master at {clock(end)}: {left.reason}"
             why = _PLAIN.get(left.reason, left.reason) or left.after
             if move.at - end <= FAREWELL + slack or left.reason.startswith(ENDED):  # it sends no last advert then
                 return f"{span.host} stepped down at {clock(end)}: {why}"

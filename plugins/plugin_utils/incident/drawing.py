@@ -27,7 +27,7 @@ TURNS = 5
 """The number of times that the text below a diagram gives for one of its rows."""
 _STEPS = (0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800, 21600, 43200)
 _DAY = 86400.0
-_MOMENTS = {"reloaded": "reload", "change": "change", "start": "start", "clock": "clock set"}
+_MOMENTS = {"reloaded": "reload", "change": "change", "start": "start", "killed": "killed", "clock": "clock set"}
 
 
 def pictures(report: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:

@@ -25,6 +25,7 @@ _SUBJECTS: t.Mapping[str, tuple[str, ...]] = {
     "kernel": (),
     "drain": (),
     "reloaded": (),
+    "change": (),
     "reload-refused": (),
     "child-died": (),
     "vrrp-state": (),

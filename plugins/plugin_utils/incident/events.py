@@ -17,6 +17,8 @@ import typing as t
 from .clocks import Clock, Dates, steps
 from .keepalived_lines import Translator, plain
 
+REVERTED = "taken back"
+"""What became of a change that was reverted."""
 WARNING = 4
 """The syslog level up to which unknown lines are shown."""
 
@@ -39,6 +41,7 @@ class Log(t.NamedTuple):
     before: list[Event]
 
 
+_REVERTING = "reverting the change"
 _LINES: tuple[tuple[str, re.Pattern[str]], ...] = (
     (
         "advert-refused",
@@ -81,6 +84,9 @@ def _of_entry(host: str, at: float, entry: t.Mapping[str, t.Any], translate: Tra
     if "event" in entry:
         fields = {name: plain(name, value) for name, value in entry["fields"].items()}
         return [Event(at, host, entry["event"], text, fields, level)]
+    if entry["by"] == "lvs-guard" and text.startswith(_REVERTING):
+        change = {"what": REVERTED, "reasons": [text[len(_REVERTING) :].strip(": ")], "difference": []}
+        return [Event(at, host, "change", text, change, level)]
     if entry["by"] == "systemd":
         return [Event(at, host, "unit", text, {}, level)]
     if entry["by"].startswith("Keepalived"):

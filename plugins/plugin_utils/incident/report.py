@@ -13,7 +13,7 @@ import json
 import typing as t
 import zlib
 
-from . import capture_events, causes, events, holders, packets, rows
+from . import capture_events, causes, events, holders, kills, packets, reloads, rows
 from .clocks import Clock
 from .event_index import Past
 from .times import clock, lasted
@@ -25,6 +25,8 @@ LEAST = 0.3
 less."""
 MOST_SPANS = 1000
 """The largest number of rows in each table, except that of the events."""
+_NOTABLE = ("killed", "server-removed", "drain", "quorum-down", "vrrp-addresses-taken", "table-refused")
+"""The further kinds of events without which the summary would claim that nothing happened."""
 
 
 def unpacked(log: str) -> dict[str, t.Any]:
@@ -84,7 +86,7 @@ def report(
     logs = {host: unpacked(answer["log"]) for host, answer in answers.items()}
     clocks = {host: Clock(**answer["clock"]) for host, answer in answers.items()}
     routers = holders.Routers({host: log["routers"] for host, log in logs.items()})
-    read = {host: _within(events.of_host(host, log, clocks[host]), since, until) for host, log in logs.items()}
+    read = {host: _within(_read_events(host, log, clocks[host]), since, until) for host, log in logs.items()}
     files = [*files, *(one for host, log in logs.items() for one in _on_host(host, log, clocks[host]))]
     names = capture_events.Names({host: log.get("addresses", ()) for host, log in logs.items()}, routers)
     captures, captured = _captures(files, since, until, names)
@@ -123,6 +125,12 @@ def report(
         },
     }
     return {**made, "summary": summary(made)}
+
+
+def _read_events(host: str, log: t.Mapping[str, t.Any], clock_of: Clock) -> events.Log:
+    """The events of one host, with those that only several lines together prove."""
+    happened, before = events.of_host(host, log, clock_of)
+    return events.Log(reloads.mark_reverts(reloads.mark_removals(kills.mark_kills(before, happened))), before)
 
 
 def _on_host(host: str, log: t.Mapping[str, t.Any], clock_of: Clock) -> list[CaptureFile]:
@@ -179,14 +187,14 @@ def _outages(happened: t.Iterable[events.Event]) -> list[dict[str, t.Any]]:
     out: dict[tuple[str, str, str], dict[str, t.Any]] = {}
     found: list[dict[str, t.Any]] = []
     for one in happened:
-        if one.kind not in ("server-up", "server-down"):
+        if one.kind not in ("server-up", "server-down", "server-removed"):
             continue
         service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
         key = (one.host, service, server)
         if one.kind == "server-down" and key not in out:
             out[key] = {"service": service, "server": server, "host": one.host, "begin": round(one.at, 3), "end": None}
             found.append(out[key])
-        elif one.kind == "server-up" and key in out:
+        elif one.kind != "server-down" and key in out:
             out.pop(key)["end"] = round(one.at, 3)
     return found
 
@@ -246,6 +254,10 @@ def summary(made: t.Mapping[str, t.Any]) -> list[str]:
     said += [f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in took[:5]]
     broken = [one for one in made["events"] if one["kind"] in ("reload-refused", "child-died")]
     said += [f"{one['host']} at {clock(one['at'])}: {one['cause'] or one['what']}" for one in broken[:5]]
+    notable = [one for one in made["events"] if one["kind"] in _NOTABLE or one["what"].endswith(" was reverted")]
+    if not took:  # then no other line would say that a master was lost
+        notable += [one for one in made["events"] if one["kind"] == "vrrp-state" and "no longer master" in one["what"]]
+    said += [f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in notable[:10]]
     servers = sorted({one["server"] for one in made["outages"]})
     if servers:
         shown = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import explain
 
 from . import causes, holders
-from .events import WARNING, Event
+from .events import REVERTED, WARNING, Event
 from .times import clock, lasted
 
 if t.TYPE_CHECKING:
@@ -24,9 +24,13 @@ LONGEST = 400
 _SERVER = ("server-up", "server-down")
 _QUORUM = ("quorum-up", "quorum-down")
 _RANKS: tuple[tuple[str, ...], ...] = (
-    ("vrrp-state", "start", "clock", "change", "reloaded", "reload-refused", "child-died", "bug", "stopped"),
+    (
+        *("vrrp-state", "start", "clock", "change", "reloaded", "reload-refused", "child-died", "bug", "stopped"),
+        *("killed", "released"),
+    ),
     (
         *_SERVER,
+        "server-removed",
         *(*_QUORUM, "server-held", "server-free", "sorry-server", "drain", "mastership-request"),
         *("mastership-request-over", "mastership-request-ended", "segment-finding", "vrrp-addresses-taken"),
         *("advert-refused", "timer-late", "table-repaired", "table-refused"),
@@ -92,7 +96,7 @@ def _subject(one: Event) -> tuple[str, ...]:
         return "quorum", said.get("virtual_server", "")
     if one.kind == "vrrp-state":
         return one.kind, said.get("vrrp_instance", "")
-    if one.kind in ("start", "clock", "change"):
+    if one.kind in ("start", "clock", "change", "killed"):
         return one.kind, str(one.at)
     if one.kind in ("advert-refused", "timer-late"):
         return one.kind, said.get("vrrp_instance", "")
@@ -135,6 +139,16 @@ def _description(one: Event, past: Past) -> tuple[str, str]:
     if one.kind in _SERVER:
         word = "is up" if one.kind == "server-up" else "is down"
         return f"{said.get('real_server')} of {said.get('virtual_server')} {word}", causes.of_server(one, past)
+    if one.kind == "server-removed":
+        return (
+            f"{said.get('real_server')} was removed from {said.get('virtual_server')}",
+            "the new file does not have it",
+        )
+    if one.kind == "killed":
+        process = said["engine"] if said["whole"] else f"the parent process of {said['engine']}"
+        return f"{process} on {one.host} was killed ({said['signal']})", ""
+    if one.kind == "released":
+        return f"{one.host} released the addresses of its killed engine", ""
     if one.kind == "start":
         if said["last"] is None:
             return f"{one.host} started", ""
@@ -147,7 +161,8 @@ def _description(one: Event, past: Past) -> tuple[str, str]:
             f"at some time since {clock(said['since'])}",
         )
     if one.kind == "change":
-        return f"the configuration of {one.host} was {said['what']}", "; ".join(said["reasons"])
+        what = "reverted" if said["what"] == REVERTED else said["what"]
+        return f"the configuration of {one.host} was {what}", "; ".join(said["reasons"])
     if one.kind == "reload-refused":
         mistake = _mistake(one, past)
         return one.text.rstrip(":"), mistake.text.splitlines()[0] if mistake else ""
