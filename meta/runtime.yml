@@ -9,6 +9,8 @@ action_groups:
     - cluster_check
     - cluster_findings
     - cluster_host_info
+    - cluster_probe
+    - cluster_verdict
     - director_announce
     - director_commit
     - director_engine

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # ansible-playbook lvs.cluster.segment -e segment_address=192.0.2.80 [-e segment_interface=eth0] [-e segment_client=192.0.2.10]
 # Checks the network segment from all hosts at once, and changes nothing. It finds out which hosts have the addresses and which
-# hosts send VRRP advertisements. For real servers behind NAT, listed with their gateways in segment_gateways, it also checks
-# the route of their answers to segment_client. It fails if something is wrong.
+# hosts send VRRP advertisements. It also checks the way back of the real servers behind NAT: those of the cluster's
+# description, and those that segment_gateways lists with their gateways, for the client segment_client. It fails if
+# something is wrong, and says what it did not check.
 # With -e segment_capture=10 it first captures for ten seconds on each host what directors say to each other and who answers
 # for the addresses. The files are in reports/captures on the controller, or in segment_dest.
 - name: Find the directors
@@ -53,13 +54,43 @@
       register: segment_judged
       run_once: true
 
+    - name: Read the cluster's description, if there is one
+      lvs.cluster.cluster_check:
+      register: segment_check
+      failed_when: false
+      run_once: true
+
+    - name: Follow the answers of the real servers
+      when: segment_check.expected is defined
+      block:
+        - name: Examine the host
+          lvs.cluster.cluster_probe:
+            expected: "{{ segment_check.expected }}"
+          register: segment_probed
+
+        - name: Compare the reports of the hosts
+          lvs.cluster.cluster_verdict:
+            expected: "{{ segment_check.expected }}"
+            results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'segment_probed'))) }}"
+            ignore: "{{ lvs_ignore_findings | default([]) }}"
+          register: segment_verdict
+          run_once: true
+
     - name: Report what is wrong and how to fix it
+      vars:
+        segment_bypasses: "{{ segment_verdict.findings | default([]) | selectattr('code', 'eq', 'no-way-back') | list }}"
+        segment_unchecked: >-
+          {{ segment_verdict.unchecked | join(', ') if segment_verdict.unchecked is defined
+          else '' if segment_ways and segment_client is defined else 'real servers, without a valid description' }}
       ansible.builtin.assert:
-        that: segment_judged.findings == []
+        that: segment_judged.findings + segment_bypasses == []
         success_msg: >-
           nothing is wrong; {% for address, hosts in segment_judged.holders.items() %}{{ address }} is at
-          {{ hosts | join(' and ') or 'nobody' }}{{ '; ' if not loop.last }}{% endfor %}
+          {{ hosts | join(' and ') or 'nobody' }}{{ '; ' if not loop.last }}{% endfor
+          %}{{ '; not checked: the path of the clients on ' ~ segment_unchecked if segment_unchecked }}
         fail_msg: >-
           {% for finding in segment_judged.findings %}{{ finding.code }}{{ ' on ' ~ finding.host if finding.host }}:
-          {{ finding.what }}. Mend: {{ finding.mend }}. {% endfor %}{{ 'nothing is wrong' if not segment_judged.findings }}
+          {{ finding.what }}. Mend: {{ finding.mend }}. {% endfor %}{% for finding in segment_bypasses
+          %}route-back on {{ finding.host }}: {{ finding.cause }}. Mend: {{ finding.remedy }}. {% endfor
+          %}{{ 'nothing is wrong' if not segment_judged.findings + segment_bypasses }}
       run_once: true

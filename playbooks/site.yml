@@ -23,6 +23,9 @@
       register: site_check
       run_once: true
 
+- name: Check the hosts before any of them changes
+  ansible.builtin.import_playbook: plays/preflight.yml
+
 - name: Look at the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
   gather_facts: false
@@ -127,3 +130,6 @@
         real_server_phase: remove
         real_server_clusters: "{{ site_check.real_servers[inventory_hostname] }}"
       when: site_directors_all or real_server_state | default('present') == 'absent'
+
+- name: Report whether the clusters serve
+  ansible.builtin.import_playbook: plays/verdict.yml

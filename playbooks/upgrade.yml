@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Installs another version of the agent, or another engine (-e director_engine=keepalived or -e director_engine=agent), on all
 # directors, one by one. Directors that hold no virtual address are changed first. Each director watches the change and
-# reverts it if service gets worse; the play then stops. Real servers are not changed.
+# reverts it if service gets worse; the play then stops. Real servers are not changed. An address moves only to a director that
+# can serve it. If there is none, the play stops.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
 
@@ -10,19 +11,22 @@
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
   gather_facts: false
   max_fail_percentage: 0
+  vars_files: [vars/health.yml]
   tasks:
+    - name: Gather the facts that the descriptions use
+      ansible.builtin.import_tasks: tasks/facts.yml
+
     - name: Check every director's configuration
       lvs.cluster.cluster_check:
-      register: upgrade_check
+      register: site_check
       run_once: true
 
-    - name: Find the directors that hold virtual addresses
-      lvs.cluster.director_info:
-      register: upgrade_director
+    - name: Run the preflight
+      ansible.builtin.import_tasks: tasks/preflight.yml
 
     - name: Put the directors in order
       ansible.builtin.group_by:
-        key: "lvs_now_{{ 'masters' if upgrade_director.director.holds else 'backups' }}"
+        key: "lvs_now_{{ 'backups' if inventory_hostname in health_preflight.backups else 'masters' }}"
       changed_when: false
 
 - name: Upgrade the directors that hold no address
@@ -40,42 +44,71 @@
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
+  vars_files: [vars/health.yml]
   vars:
     upgrade_agent: /usr/local/sbin/lvs-agent # the full path, because sudo's secure_path may not contain the directory
-    upgrade_cluster: "{{ upgrade_check.clusters.values() | select('contains', inventory_hostname) | flatten }}"
-    upgrade_other: >-
-      {{ upgrade_cluster | intersect(groups['lvs_now_backups'] | default([])) | first | default(inventory_hostname) }}
-    upgrade_mover: "{{ upgrade_other if director_engine | default('agent') == 'agent' else inventory_hostname }}"
-    upgrade_word: "{{ 'takeover' if upgrade_mover == upgrade_other else 'standby' }}"
-    upgrade_moves: >-
-      {{ upgrade_other != inventory_hostname and upgrade_director.director.engine != director_engine | default('agent') }}
+    upgrade_cluster: "{{ site_check.clusters.values() | select('contains', inventory_hostname) | flatten }}"
   pre_tasks:
-    - name: Move the addresses to another director
+    - name: Examine the directors as they are now
+      lvs.cluster.cluster_probe:
+        expected: "{{ health_expected }}"
+        host: "{{ item }}"
+        engine: "{{ director_engine | default('agent') }}"
+        wait: true
+      loop: "{{ upgrade_cluster }}"
+      delegate_to: "{{ item }}"
+      ignore_unreachable: true
+      register: upgrade_probed
+
+    - name: Find a director that can serve the addresses
+      lvs.cluster.cluster_verdict:
+        step: handover
+        expected: "{{ health_expected }}"
+        results: "{{ dict(upgrade_cluster | zip(upgrade_probed.results)) }}"
+        ignore: "{{ health_ignored }}"
+      register: upgrade_handover
+
+    - name: Move the addresses to that director
       ansible.builtin.command:
-        argv: ["{{ upgrade_agent }}", "{{ upgrade_word }}", --for, "300"]
-      delegate_to: "{{ upgrade_mover }}"
+        argv: "{{ [upgrade_agent, item.command, '--for', '300', '--'] + item.instances }}"
+      loop: "{{ upgrade_handover.moves }}"
+      loop_control:
+        label: "{{ item.instances | join(' ') }} to {{ item.successor }}"
+      delegate_to: "{{ item.host }}"
       register: upgrade_moved
       changed_when: upgrade_moved.rc == 0
       failed_when: false
-      when: upgrade_moves
 
     - name: Warn if the addresses did not move
       ansible.builtin.debug:
         msg: >-
-          WARNING: {{ upgrade_agent }} {{ upgrade_word }} on {{ upgrade_mover }} did not move the addresses, an ordinary
-          failover follows.
-          {{ upgrade_moved.stderr | default(upgrade_moved.stdout, true) | default(upgrade_moved.msg | default(''), true) }}
-      when: upgrade_moved.rc | default(0) != 0
+          WARNING: {{ upgrade_agent }} {{ failure.item.command }} on {{ failure.item.host }} did not move the addresses, an
+          ordinary failover follows.
+          {{ failure.stderr | default(failure.stdout, true) | default(failure.msg | default(''), true) }}
+      loop: "{{ upgrade_moved.results | selectattr('rc', 'defined') | selectattr('rc') | list }}"
+      loop_control:
+        loop_var: failure
+        label: "{{ failure.item.host }}"
   roles:
     - role: lvs.cluster.director
   post_tasks:
     - name: Return to the priorities of the file
       ansible.builtin.command:
-        argv: ["{{ upgrade_agent }}", takeover, --end]
-      delegate_to: "{{ upgrade_other }}"
-      register: upgrade_ended
+        argv: "{{ [upgrade_agent, 'takeover', '--end', '--'] + item.instances }}"
+      loop: "{{ upgrade_handover.moves | selectattr('command', 'eq', 'takeover') | list }}"
+      loop_control:
+        label: "{{ item.host }}"
+      delegate_to: "{{ item.host }}"
       changed_when: false
       failed_when: false
-      when:
-        - upgrade_moves
-        - upgrade_word == 'takeover'
+
+- name: Report whether the clusters serve
+  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  gather_facts: false
+  vars_files: [vars/health.yml]
+  vars:
+    health_changed: true
+  tasks:
+    - name: Examine the directors and report
+      ansible.builtin.import_tasks: tasks/examine.yml
+      when: not ansible_check_mode

@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, inventory, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 
 
 class ActionModule(ActionBase):
@@ -65,6 +66,7 @@ class ActionModule(ActionBase):
                 directors=directors,
                 local_nodes=check.local_nodes(out.documents, known),
                 real_servers=memberships,
+                expected=survey.describe_clusters(out.documents, known) if args["directors"] is None else {},
             )
         return result
 

@@ -61,6 +61,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+expected:
+  description: What the directors of each cluster expect of the hosts, for M(lvs.cluster.cluster_probe).
+  type: dict
+  returned: success
 findings:
   description: The warnings as text, by host name.
   type: dict

@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 FOLDER = Path(__file__).parents[2] / "playbooks"
-NAMES = ("drain", "drill", "rollback", "segment", "upgrade")
+NAMES = ("drain", "drill", "rollback", "segment", "upgrade", "verify")
 CLUSTER = {
     "vrrp_instances": [
         {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["192.0.2.80/24"]}
@@ -83,7 +83,7 @@ def test_groups_with_names_of_their_own(tmp_path):
     status, said = run(tmp_path, tmp_path / "play.yml", "lbs", **names)
     assert status == 0, said
     assert [f"<{part.split('>')[0]}>" for part in said.split("<")[1:]] == expected
-    assert len(expected) == len(NAMES)
+    assert len(expected) == len(NAMES) + 1, "upgrade has a second play, for its verdict"
 
 
 DEAD = {

@@ -89,7 +89,7 @@ def test_site_takes_from_real_servers_what_no_director_can_send(tmp_path, played
     real = {"r1": kept, "r2": {**kept, "real_server_state": "absent"}, "r3": {"real_server_settled": {"kept": []}}}
     groups = {"real_servers": {"hosts": real}, "directors": {"hosts": {"d1": {}, "d2": {}}}}
     groups["lvs_settled"] = {"hosts": {host: {} for host in played}}
-    last = SITE[-1]
+    last = next(one for one in SITE if one["name"].startswith("Remove settings"))
     (task,) = last["tasks"]
     say = {"ansible.builtin.debug": {"msg": "taken from {{ inventory_hostname }}"}, "when": task["when"]}
     output = play(tmp_path, groups, [ANYBODY, {"hosts": last["hosts"], "vars": last["vars"], "tasks": [say]}])
@@ -97,44 +97,34 @@ def test_site_takes_from_real_servers_what_no_director_can_send(tmp_path, played
     assert re.findall(r"taken from (\w+)", output) == expected
 
 
-def test_upgrade_moves_addresses_to_a_director_of_the_same_cluster(tmp_path):
+def test_upgrade_changes_the_backups_of_the_preflight_first(tmp_path):
+    """tests/unit/health/test_handover.py has which directors these are, and who takes the addresses."""
     order = next(task for one in UPGRADE for task in one.get("tasks", ()) if "ansible.builtin.group_by" in task)
-    turns = next(one for one in UPGRADE if one.get("hosts") == "lvs_now_masters")
-    say = {"ansible.builtin.debug": {"msg": "{{ inventory_hostname }} -> {{ upgrade_other }} {{ upgrade_moves }}"}}
-    later = {"hosts": turns["hosts"], "vars": {**turns["vars"], "director_engine": "keepalived"}, "tasks": [say]}
-    plays = [{"hosts": "directors", "tasks": [order]}, later]
-    output = play(tmp_path, asked("upgrade_director", {"upgrade_check": known()}), plays)
-    others = {host: (other, moves) for host, other, moves in re.findall(r"(\w+) -> (\w+) (\w+)", output)}
-    assert others == {
-        "u1": ("u2", "True"),
-        "t2": ("t1", "True"),
-        "a1": ("a1", "False"),
-        "a2": ("a2", "False"),
-        "o1": ("o1", "False"),
-        "x1": ("x1", "False"),
-    }
+    say = {"ansible.builtin.debug": {"msg": "turn of {{ inventory_hostname }}"}}
+    turns = [{"hosts": one["hosts"], "serial": 1, "tasks": [say]} for one in UPGRADE if "roles" in one]
+    groups = {"directors": {"hosts": {"d1": {}, "d2": {}}, "vars": {"health_preflight": {"backups": ["d2"]}}}}
+    output = play(tmp_path, groups, [{"hosts": "directors", "tasks": [order]}, *turns])
+    assert re.findall(r"turn of (\w+)", output) == ["d2", "d1"]
 
 
 def test_upgrade_says_when_the_addresses_did_not_move(tmp_path):
     turns = next(one for one in UPGRADE if one.get("hosts") == "lvs_now_masters")
-    there = {"upgrade_check": {"clusters": {"default": ["d1", "d2"]}}, "upgrade_director": told("holds")}
     agent = str(tmp_path / "lvs-agent")  # not there
     here = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    groups = {
-        "all": {"vars": here},
-        "lvs_now_backups": {"hosts": {"d2": {}}},
-        "lvs_now_masters": {"hosts": {"d1": there}},
-    }
-    for engine, word in (("agent", "takeover on d2"), ("keepalived", "standby on d1")):
-        there["upgrade_director"]["director"]["engine"] = {"agent": "keepalived", "keepalived": "agent"}[engine]
-        said = {**turns["vars"], "upgrade_agent": agent, "director_engine": engine}
-        output = play(tmp_path, groups, [{"hosts": turns["hosts"], "vars": said, "tasks": turns["pre_tasks"]}])
-        assert f"WARNING: {agent} {word} did not move the addresses" in " ".join(output.split())
+    groups = {"all": {"vars": here}, "lvs_now_backups": {"hosts": {"d2": {}}}, "lvs_now_masters": {"hosts": {"d1": {}}}}
+    moves = [
+        {"host": host, "command": command, "instances": ["VI_1"], "successor": "d2"}
+        for host, command in (("d2", "takeover"), ("d1", "standby"))
+    ]
+    variables = {"upgrade_agent": agent, "upgrade_handover": {"moves": moves}}
+    output = play(tmp_path, groups, [{"hosts": turns["hosts"], "vars": variables, "tasks": turns["pre_tasks"][-2:]}])
+    for words in ("takeover on d2", "standby on d1"):
+        assert f"WARNING: {agent} {words} did not move the addresses" in " ".join(output.split())
 
 
 def test_upgrade_runs_the_agent_that_the_role_installs():
     turns = next(one for one in UPGRADE if one.get("hosts") == "lvs_now_masters")
     assert turns["vars"]["upgrade_agent"] == layout.LAUNCHER
-    runs = [task["ansible.builtin.command"]["argv"][0] for task in turns["pre_tasks"] + turns["post_tasks"]
+    runs = [task["ansible.builtin.command"]["argv"].split(",")[0] for task in turns["pre_tasks"] + turns["post_tasks"]
             if "ansible.builtin.command" in task]  # fmt: skip
-    assert runs == ["{{ upgrade_agent }}"] * 2
+    assert runs == ["{{ [upgrade_agent"] * 2

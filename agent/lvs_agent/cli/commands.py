@@ -109,6 +109,9 @@ COMMANDS: Dict[str, Command] = {
         "[FILE]",
         "look for hosts that also have the virtual addresses; exit status 1 if there is a fault.",
     ),
+    "doctor": Command(
+        "cli.doctor", "main", "[FILE]", "name what keeps this host from serving, with the remedies; changes nothing."
+    ),
     "genhash": Command(
         "checks.genhash",
         "main",

@@ -24,7 +24,11 @@ SHARED = ("text.py",) + tuple(
     f"segment/{name}.py"
     for name in ("findings", "frames", "listener", "local_findings", "loop", "observe", "socket_io")
 )
-"""Shared files besides the configuration language: the handling of text, and the observation of the network segment."""
+SHARED += ("host/ipvs_table.py", *(f"health/{name}.py" for name in ("director_checks", "engine_state", "expectations")))
+SHARED += tuple(
+    f"health/{name}.py" for name in ("facts_io", "host_io", "records", "ruleset", "ruleset_iptables", "ruleset_nft")
+)
+"""Shared files besides the configuration language: text, the observation of the segment, and the checks of doctor."""
 WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl", "voluptuous-0.16.0-py3-none-any.whl")
 _UNUSED = ("fixtures/", "tests/", "io/")
 """Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""

@@ -91,7 +91,8 @@ def test_absent_leaves_a_director_alone_that_was_never_ours(cluster, before, pla
 
 
 def test_a_first_change_that_is_taken_back_leaves_it_as_it_was(cluster, before, play):
-    run = play("site", "--limit", "d1", director_config=config(80, "10.8.0.11", interface="eth9"))
+    wrong = config(80, "10.8.0.11", interface="eth9")
+    run = play("site", "--limit", "d1", director_config=wrong, lvs_ignore_findings=["no-such-interface"])
     assert not run.good
     assert "eth9" in run.output, run.output
     assert looked(cluster)[:4] == before[1]

@@ -140,12 +140,13 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
 
 
 def test_the_second_play_changes_nothing(cluster):
-    """An unchanged play runs one module on each host, because each module costs several ssh commands."""
+    """An unchanged play runs two modules on each host, because each module costs several ssh commands."""
     play = Play(cluster, "-vvv", persistence_timeout=0)
     assert play.good, play.output
     assert play.changes == NOTHING, play.output
     modules = re.findall(r"Using module file \S+/(\w+)\.py", play.output)
-    assert Counter(modules) == {"director_look": 2, "real_server": 2}
+    assert Counter(modules) == {"cluster_probe": 4, "director_look": 2, "real_server": 2}
+    assert f"{VIP}: held by d1; backup: d2" in play.output, "the verdict uses the reports of the preflight"
 
 
 @pytest.mark.long

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`lvs-agent doctor`: names what keeps this host from serving its file. The play's preflight has the same checks."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.health import (
+    director_checks,
+    engine_state,
+    expectations,
+    facts_io,
+    host_io,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
+
+from ..control import unix
+from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, read
+from .operate import asking, served_file
+
+if TYPE_CHECKING:
+    from ..config.load import Config
+
+_SCRIPT_REMEDY = "make the script exist, begin with #!, and belong to root: chown root: FILE; chmod 755 FILE"
+_FILE_REMEDIES = {
+    "missing-script": _SCRIPT_REMEDY,
+    "unusable-script": _SCRIPT_REMEDY,
+    "no-packet-filter": "install nftables",
+}
+"""The findings of `lvs-agent check` that are faults of the host and not of the file."""
+
+
+def main(arguments: list[str]) -> int:
+    """Run `lvs-agent doctor`; exit status 0 no finding, 1 warnings, 2 errors, 3 cannot be examined."""
+    parser = asking("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
+    parser.add_argument("file", nargs="?", help="the one that the running agent serves, else keepalived's")
+    parser.add_argument("--json", action="store_true", help="the findings as JSON")
+    options = parser.parse_args(arguments)
+    if os.geteuid():
+        print("lvs-agent: doctor needs root to read the firewall: run it with sudo", file=sys.stderr)
+        return UNREADABLE
+    config = read(options.file or served_file(options.socket))
+    if config is None:
+        return UNREADABLE
+    if config.errors:
+        print_findings(config, "text")
+        return ERRORS
+    try:
+        findings = examine_host(config, options.socket)
+    except host_io.ProbeError as error:
+        print(f"lvs-agent: {error}", file=sys.stderr)
+        return UNREADABLE
+    if options.json:
+        print(json.dumps([finding._asdict() for finding in findings], indent=1))
+    else:
+        print("\n".join(finding.name_subject().render() for finding in findings) or "no fault was found on this host")
+    return ERRORS if any(finding.level == ERROR for finding in findings) else WARNED if findings else OK
+
+
+def examine_host(config: Config, socket_path: str) -> list[Finding]:
+    """All findings, errors first. Raises host_io.ProbeError."""
+    expected = expectations.derive(config.document)
+    if expected["namespace"] and host_io.run("ip", "netns", "identify") != f"{expected['namespace']}\n":
+        raise host_io.ProbeError(
+            f"the file has a namespace: run `ip netns exec {expected['namespace']} lvs-agent doctor`"
+        )
+    facts = facts_io.collect_facts(expected, host_io.read_links())
+    findings = director_checks.check_director(expected, facts)
+    findings += [
+        Finding(ERROR, one.code, f"{one.file}:{one.line}: {one.message}", _FILE_REMEDIES[one.code])
+        for one in config.findings
+        if one.code in _FILE_REMEDIES
+    ]
+    if not facts.engines:
+        cause = "neither lvs-agent nor keepalived runs"
+        findings.append(Finding(WARNING, "no-engine", cause, "systemctl enable --now lvs-agent"))
+    elif "lvs-agent" in facts.engines:
+        try:
+            findings += engine_state.check_status(unix.ask({"command": "status"}, socket_path).get("status"))
+        except (OSError, ValueError):
+            findings += engine_state.check_status(None)
+    return sorted(findings, key=lambda finding: finding.level != ERROR)

@@ -1,0 +1,20 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The last step of site.yml.
+# If the play changed nothing, the reports of the preflight still hold, and no host is asked again.
+- name: Report whether the clusters serve
+  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}:{{
+    hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers') }}"
+  gather_facts: false
+  tags: [directors, real_servers]
+  vars_files: [../vars/health.yml]
+  vars:
+    health_changed: >-
+      {% set hosts = ansible_play_hosts | map('extract', hostvars) | list
+      %}{{ hosts | selectattr('director_looked.settled', 'defined') | rejectattr('director_looked.settled') | list | length
+      + hosts | selectattr('real_server_settled.changed', 'defined') | selectattr('real_server_settled.changed') | list | length
+      + health_preflight.pending | default([]) | length > 0 }}
+  tasks:
+    - name: Judge the clusters
+      ansible.builtin.include_tasks: "{{ '../tasks/examine.yml' if health_changed | bool else '../tasks/verdict.yml' }}"
+      when: not ansible_check_mode and health_expected | length > 0

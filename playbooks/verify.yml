@@ -1,0 +1,31 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# ansible-playbook lvs.cluster.verify
+# Prints who holds each address, how many servers of each service are up, and whether the clients' path works on them. It
+# changes nothing, and fails if a cluster does not serve or none of its directors can be examined. A host that cannot be
+# reached is no failure as long as the others serve.
+- name: Check the clusters on the controller
+  hosts: all
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Gather the facts that the descriptions use
+      ansible.builtin.import_tasks: tasks/facts.yml
+
+    - name: Check every director's configuration
+      lvs.cluster.cluster_check:
+      register: site_check
+      run_once: true
+
+- name: Report whether the clusters serve
+  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}:{{
+    hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers') }}"
+  gather_facts: false
+  ignore_unreachable: true
+  vars_files: [vars/health.yml]
+  vars:
+    health_strict: true
+    health_changed: false
+  tasks:
+    - name: Examine the hosts and report
+      ansible.builtin.import_tasks: tasks/examine.yml

@@ -1,0 +1,23 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of cluster_probe, the first module that a play runs on a host."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+
+
+class ActionModule(ActionBase):
+    """Adds the host's name, and explains the error if the host's Python is too old."""
+
+    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        """See the documentation of the module."""
+        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        args = {"host": (task_vars or {})["inventory_hostname"], **self._task.args}
+        result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
+        result.pop("invocation", None)
+        return result

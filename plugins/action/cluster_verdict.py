@@ -1,0 +1,94 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The whole of cluster_verdict: it runs on the controller only."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover, preflight, verdict
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem, Survey
+
+_SPEC = {
+    "step": {"type": "str", "choices": ["verdict", "preflight", "handover"], "default": "verdict"},
+    "expected": {"type": "dict", "required": True},
+    "results": {"type": "dict", "required": True},
+    "after_change": {"type": "bool", "default": False},
+    "ignore": {"type": "list", "elements": "str", "default": []},
+}
+
+
+class ActionModule(ActionBase):
+    """Compares the reports of the hosts."""
+
+    _requires_connection = False
+
+    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        """See the documentation of the module."""
+        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
+        reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
+        engines = {host: args["results"][host]["engine"] for host in reports}
+        surveys = [Survey(name, one, reports, args["ignore"]) for name, one in args["expected"].items()]
+        unprivileged = preflight.check_privileges(reports)
+        if unprivileged:
+            result.update(_refuse(unprivileged))
+        elif args["step"] == "preflight":
+            result.update(_run_preflight(surveys, engines))
+        elif args["step"] == "handover":
+            result.update(_plan_handover(surveys, str((task_vars or {})["inventory_hostname"]), engines))
+        else:
+            result.update(_judge(surveys, after_change=args["after_change"]))
+        return {"changed": False, **result}
+
+
+def _refuse(problems: list[Problem], ending: str = "Nothing was changed.") -> dict[str, t.Any]:
+    return {"failed": True, "msg": "\n".join([*(problem.render() for problem in problems), ending])}
+
+
+def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, t.Any]:
+    problems = [problem for survey in surveys for problem in preflight.check_cluster(survey, engines)]
+    if any(problem.finding.level == ERROR for problem in problems):
+        return _refuse(problems)
+    backups, holders = handover.order_directors(surveys)
+    pending = [host for survey in surveys for host in preflight.list_pending(survey)]
+    return {"backups": backups, "holders": holders, "pending": pending, "warnings": [one.render() for one in problems]}
+
+
+def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) -> dict[str, t.Any]:
+    moves: list[handover.Move] = []
+    for survey in surveys:
+        plan = handover.plan_handover(survey, host, engines.get(host, "agent"))
+        if plan.refusal and plan.refusal.code not in survey.ignored:
+            return _refuse([Problem(host, plan.refusal)], f"{host} keeps its engine and its addresses.")
+        moves += plan.moves
+    return {"moves": [move._asdict() for move in moves]}
+
+
+def _judge(surveys: list[Survey], *, after_change: bool) -> dict[str, t.Any]:
+    verdicts = {survey.name: verdict.judge_cluster(survey, after_change=after_change) for survey in surveys}
+    lines = [
+        line
+        for one in verdicts.values()
+        for line in (*one.lines, *(part for problem in one.problems for part in problem.render().splitlines()))
+    ]
+    return {
+        "serves": bool(verdicts) and all(one.serves for one in verdicts.values()),
+        "dark": [name for name, one in verdicts.items() if one.serves is False],
+        "unchecked": [name for one in verdicts.values() for name in one.unchecked],
+        "lines": lines or ["no cluster is described"],
+        "findings": [
+            {"host": host, "level": level, "code": code, "cause": cause, "remedy": remedy}
+            for one in verdicts.values()
+            for host, (level, code, cause, remedy, _subject) in one.problems
+        ],
+        "warnings": [
+            f"{one.lines[0]}: {one.problems[0].render().splitlines()[0]}"
+            for one in verdicts.values()
+            if one.serves is False
+        ],
+    }

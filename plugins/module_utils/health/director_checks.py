@@ -1,0 +1,210 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks of a director's host, for the preflight, the verdict and `lvs-agent doctor`; pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import shlex
+from typing import TYPE_CHECKING, Iterator, NamedTuple
+
+from . import ruleset
+from .records import ERROR, WARNING, Finding, list_addresses
+from .ruleset import Packet
+
+if TYPE_CHECKING:
+    from .records import Expected, Link, Router, Service
+
+PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing")
+"""The codes of the faults that no play repairs and that keep the engine from working."""
+FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
+CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
+CONNTRACK_MAX, RP_FILTER = "net/netfilter/nf_conntrack_max", "net/ipv4/conf/{}/rp_filter"
+MAX_CHAIN_LENGTH = 16
+"""The connections for each bucket of the IPVS hash table from which the table counts as too small."""
+MAX_CONNTRACK_SHARE = 0.9
+
+
+class Facts(NamedTuple):
+    """The state of the host. firewall None: not known. connections: by service. engines: the running programs that
+    manage addresses or the IPVS table. sysctls: '' for one that the kernel lacks."""
+
+    links: dict[str, Link]
+    missing_modules: list[str]
+    sysctls: dict[str, str]
+    firewall: list[ruleset.Table] | None
+    connections: dict[str, int]
+    buckets: int
+    engines: list[str]
+    is_clock_synchronised: bool
+
+
+def check_director(expected: Expected, facts: Facts) -> list[Finding]:
+    """All findings about the host, without repetitions."""
+    findings = [*_check_prerequisites(expected, facts), *_check_host(expected, facts)]
+    for router in expected["routers"]:
+        findings += [*_check_router(router, facts), *_check_networks(router, expected, facts)]
+    for service in expected["services"]:
+        findings += [*_check_service(service, facts), *_check_firewall(service, expected, facts)]
+    return list(dict.fromkeys(findings))
+
+
+def suggest_opening(table: str, protocol: str, port: int) -> str:
+    """The command that opens a port in the firewall that owns this table."""
+    if "firewalld" in table:
+        return f"firewall-cmd --permanent --add-port={port}/{protocol} && firewall-cmd --reload"
+    if table.startswith("nftables table "):
+        return f"nft insert rule {table.split(' ', 2)[2]} CHAIN {protocol} dport {port} accept"
+    return (
+        f"ufw allow {port}/{protocol}, or {table.split(maxsplit=1)[0]} -I INPUT -p {protocol} --dport {port} -j ACCEPT"
+    )
+
+
+def _check_prerequisites(expected: Expected, facts: Facts) -> Iterator[Finding]:
+    for name, keyword in expected["interfaces"].items():
+        if name not in facts.links:
+            present = ", ".join([one for one in facts.links if one != "lo"][:12]) or "none"
+            cause = f"this host has no interface {name} ({keyword}); it has {present}"
+            remedy = "name one of these, or set dynamic_interfaces in global_defs if the interface comes later"
+            yield Finding(ERROR, "no-such-interface", cause, remedy)
+    own = list_addresses(facts.links)
+    for address, keyword in expected["sources"].items():
+        if address not in own:
+            remedy = (
+                "use an address that `ip address` shows there; in an inventory, correct lvs_address or ansible_host"
+            )
+            yield Finding(ERROR, "no-such-address", f"this host has no address {address} ({keyword})", remedy)
+    for module in ["ip_vs"] if "ip_vs" in facts.missing_modules else facts.missing_modules:
+        remedy = (
+            f"`modprobe {shlex.quote(module)}` shows why: install the modules of the running kernel, reboot if it was"
+            " upgraded, or load the module on the host of a container"
+        )
+        yield Finding(ERROR, "module-missing", f"the kernel module {module} cannot be loaded", remedy)
+
+
+def _check_host(expected: Expected, facts: Facts) -> Iterator[Finding]:
+    if len(facts.engines) > 1:
+        others = " ".join(name for name in facts.engines[1:])
+        cause = f"{' and '.join(facts.engines)} run at the same time, and may undo each other's changes"
+        yield Finding(WARNING, "second-engine", cause, f"systemctl disable --now {others}")
+    connections = sum(facts.connections.values())
+    if facts.firewall is None:
+        remedy = "install nft and iptables-save"
+        yield Finding(
+            WARNING, "firewall-unknown", "the firewall's rules cannot be read, so they were not checked", remedy
+        )
+    if facts.buckets and connections > MAX_CHAIN_LENGTH * facts.buckets:
+        bits = min(20, connections.bit_length())
+        cause = f"the IPVS connection table has {facts.buckets} buckets for {connections} connections"
+        remedy = f"echo 'options ip_vs conn_tab_bits={bits}' > /etc/modprobe.d/ip_vs.conf, then reboot"
+        if 2**bits > facts.buckets:
+            yield Finding(WARNING, "table-small", cause, remedy)
+    count, limit = (int(facts.sysctls.get(name) or 0) for name in (CONNTRACK_COUNT, CONNTRACK_MAX))
+    if limit and count > MAX_CONNTRACK_SHARE * limit:
+        cause = f"connection tracking has {count} of at most {limit} entries, and drops new connections when it is full"
+        yield Finding(WARNING, "conntrack-full", cause, f"sysctl -w net.netfilter.nf_conntrack_max={4 * limit}")
+    if expected["needs_clock"] and not facts.is_clock_synchronised:
+        cause = "the clock is not synchronised, and auth_hmac refuses adverts with another time"
+        yield Finding(WARNING, "clock", cause, "timedatectl set-ntp true")
+
+
+def _check_router(router: Router, facts: Facts) -> Iterator[Finding]:
+    name, interface = router["name"], router["interface"]
+    if interface in facts.links and not facts.links[interface]["up"]:
+        remedy = f"ip link set {shlex.quote(interface)} up, and check its cable"
+        yield Finding(ERROR, "link-down", f"the interface {interface} of {name} is down", remedy, name)
+    advert = Packet(router["family"], "vrrp", iif="" if router["own_device"] else interface)
+    tables = [
+        ruleset.find_dropping_table(facts.firewall or (), "input", advert._replace(protocol=protocol))
+        for protocol in ("vrrp", "ah")
+    ]
+    if all(tables):
+        cause = f"{tables[0]} drops the adverts of other directors for {name}, so each of them becomes master"
+        remedy = "accept IP protocol 112 from the other directors, or let director_firewall do it"
+        yield Finding(ERROR, "vrrp-blocked", cause, remedy, name)
+    own = list_addresses(facts.links)
+    devices = {own.get(one["address"], "lo") for one in router["addresses"] if one["interface"] == interface}
+    for device in sorted(devices - {interface, "lo"}) if router["own_device"] and router["family"] == 4 else ():
+        if max(facts.sysctls.get(RP_FILTER.format(one), "") for one in ("all", device)) == "1":
+            cause = f"strict rp_filter on {device} drops what clients send to the addresses of {name}"
+            yield Finding(ERROR, "rp-filter", cause, f"sysctl -w {shlex.quote(RP_FILTER.format(device))}=2", name)
+
+
+def _check_networks(router: Router, expected: Expected, facts: Facts) -> Iterator[Finding]:
+    """Warnings about virtual addresses that share a network with nothing that the director knows."""
+    virtual = {one["address"] for each in expected["routers"] for one in each["addresses"]}
+    servers = {server["address"] for service in expected["services"] for server in service["servers"]}
+    for item in router["addresses"]:
+        address = ipaddress.ip_interface(item["address"] + (f"/{item['prefixlen']}" if item["prefixlen"] else ""))
+        link = facts.links.get(item["interface"])
+        present = link["addresses"] if link and link["kind"] == "ether" else []
+        own = [ipaddress.ip_interface(one) for one in present if one.partition("/")[0] not in virtual]
+        own = [one for one in own if one.version == address.version]
+        networks = [one.network for one in own if not one.is_link_local and one.network.num_addresses > 1]
+        if not networks or address.is_link_local or any(address.ip in network for network in networks):
+            continue
+        if not any(ipaddress.ip_address(one) in address.network for one in (*expected["gateways"], *servers)):
+            cause = f"{address.ip} is outside the network of {item['interface']} ({networks[0]})"
+            remedy = "use an address of that network, unless a router sends this one to the directors"
+            yield Finding(WARNING, "outside-network", cause, remedy, item["address"])
+
+
+def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:
+    name, mark, forwarding = service["name"], service["fwmark"], FORWARDING[service["family"]]
+    # IPv4 decides by the setting of the interface on which the packet arrives.
+    settings = {facts.sysctls.get(f"net/ipv4/conf/{link}/forwarding") for link in facts.links}
+    is_selective = service["family"] == 4 and "1" in settings
+    if _has_remote(service, "NAT", facts) and facts.sysctls.get(forwarding) == "0" and not is_selective:
+        remedy = f"sysctl -w {forwarding.replace('/', '.')}=1"
+        yield Finding(ERROR, "forwarding-off", "forwarding is off, so no NAT answer reaches a client", remedy, name)
+    is_marked = facts.firewall is None or ruleset.can_set_mark(facts.firewall, service["family"], mark)
+    if mark and not is_marked and not facts.connections.get(name):
+        program = "ip6tables" if service["family"] == 6 else "iptables"
+        remedy = f"{program} -t mangle -A PREROUTING -d ADDRESS -p tcp --dport PORT -j MARK --set-mark {mark}"
+        yield Finding(ERROR, "mark-not-set", f"no firewall rule sets the mark {mark}", remedy, name)
+
+
+def _check_firewall(service: Service, expected: Expected, facts: Facts) -> Iterator[Finding]:
+    name, protocol, port, tables = service["name"], service["protocol"].lower(), service["port"], facts.firewall or []
+    if not port or not tables:
+        return
+    request = Packet(service["family"], protocol, service["address"], port, iif=_find_ingress(service, expected, facts))
+    table = ruleset.find_dropping_table(tables, "input", request)
+    if table:
+        cause = f"{table} closes port {port}/{protocol}"
+        remedy = f"{suggest_opening(table, protocol, port)}; or set lvs_open_ports: true"
+        yield Finding(ERROR, "port-closed", cause, remedy, name)
+    is_tracked = facts.sysctls.get(CONNTRACK) == "1"
+    if protocol == "tcp" and not table and (_has_remote(service, "DR", facts) or _has_remote(service, "TUN", facts)):
+        # The director sees one direction only, so connection tracking calls the client's later packets invalid.
+        table = ruleset.find_dropping_table(tables, "input", request._replace(states=("invalid",)))
+        if table:
+            lost = "every packet after the first" if is_tracked else "the packets that close a connection"
+            remedy = f"exempt {name} from connection tracking (`notrack` in prerouting), or let director_firewall do it"
+            yield Finding(
+                ERROR if is_tracked else WARNING, "conntrack", f"{table} drops {lost} as invalid", remedy, name
+            )
+    state = "established" if is_tracked else "invalid" if protocol == "tcp" else "new"
+    for source in {one["port"] for one in service["servers"] if one["method"] == "NAT"}:
+        answer = Packet(service["family"], protocol, sport=source, states=(state,))
+        table = ruleset.find_dropping_table(tables, "forward", answer) if _has_remote(service, "NAT", facts) else ""
+        if table:
+            remedy = "accept established connections in forward" if is_tracked else "sysctl -w net.ipv4.vs.conntrack=1"
+            yield Finding(ERROR, "answers-blocked", f"{table} drops the answers of the NAT servers", remedy, name)
+
+
+def _find_ingress(service: Service, expected: Expected, facts: Facts) -> str:
+    """The interface on which clients reach a service, or '' if that is not certain."""
+    for router in expected["routers"]:
+        for item in router["addresses"]:
+            link = facts.links.get(item["interface"])
+            if item["address"] == service["address"] and link and link["kind"] == "ether" and not router["own_device"]:
+                return "" if router["shared"] else item["interface"]
+    return ""
+
+
+def _has_remote(service: Service, method: str, facts: Facts) -> bool:
+    """Whether the service reaches another host by this method."""
+    own = list_addresses(facts.links)
+    return any(one["method"] == method and one["address"] not in own for one in service["servers"])

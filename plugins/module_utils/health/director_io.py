@@ -1,0 +1,180 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Examines a director: its host, its engine, its addresses and its table. It changes nothing."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..change import undo
+from ..engine.systemd_io import ask_agent
+from ..segment.observe import PROTOCOL
+from . import director_checks, engine_state, facts_io, host_io, neighbours_io, ruleset, server_checks
+from .records import WARNING, Finding, format_endpoint, list_addresses
+
+if TYPE_CHECKING:
+    from .records import DirectorReport, Expected, Instance, Link, Neighbours
+
+LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 0.6, 5.0
+CONNECT_TIMEOUT, DOWN_CONNECT_TIMEOUT = 7.5, 0.3
+"""Seconds for a server that gets clients (enough for three lost SYNs), and for one that is known to be down."""
+ELECTION_MARGIN, MAX_ELECTION_TIME, POLL_INTERVAL = 3.0, 30.0, 0.3
+_ENGINES = {"lvs-agent": "agent", "keepalived": "keepalived"}
+
+
+class Options(NamedTuple):
+    """path: of the present file. peers: the addresses of all directors. ports: the TCP ports of addresses
+    without a virtual service. wait: give an election and the first health checks time to end."""
+
+    path: str
+    peers: list[str]
+    ports: list[int]
+    wait: bool
+
+
+def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Link], DirectorReport]:
+    """The interfaces and the state of this director. Raises host_io.ProbeError."""
+    words = {line.split()[0].partition("/")[0] for line in _read_lines(options.path)}
+    virtual = [item["address"] for router in expected["routers"] for item in router["addresses"]]
+    configured = [address for address in virtual if address in words]
+    engine = next((_ENGINES[name] for name in facts_io.list_engines() if name in _ENGINES), "")
+    interval = max((router["advert_int"] for router in expected["routers"]), default=0.0)
+    deadline = time.monotonic() + min(MAX_ELECTION_TIME, 4 * interval + ELECTION_MARGIN)
+    while True:
+        neighbours = _ask_neighbours(expected, options.peers, set(virtual) - set(configured), interval)
+        links = host_io.read_links()
+        holds, table = _list_held(expected, links), _read_weights()
+        is_settled = _is_settled(expected, holds, _count_other_holders(neighbours, links, options.peers), table)
+        if is_settled or not (options.wait and engine) or time.monotonic() > deadline:
+            break
+        time.sleep(POLL_INTERVAL)
+    facts = facts_io.collect_facts(expected, links)
+    instances, findings, messages = _read_engine(engine, expected)
+    findings += director_checks.check_director(expected, facts)
+    findings += _check_ports(expected, options.ports, facts)
+    if undo.armed():
+        cause = "a change is not confirmed, and will be reverted unless a play finishes it"
+        findings.append(Finding(WARNING, "change-pending", cause, "run lvs.cluster.site"))
+    is_floating = all(service["address"] in virtual for service in expected["services"])
+    announced = host_io.read_routes("table", "all", "protocol", str(PROTOCOL)) if expected["routed"] else []
+    postrouting = [ruleset.predict(facts.firewall or (), "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
+    return links, {
+        "engine": engine,
+        "holds": holds,
+        "configured": configured,
+        "local": [] if is_floating else host_io.read_local_networks(),
+        "announced": [row["dst"] for row in announced if row.get("type") == "blackhole"],
+        "instances": instances,
+        "table": table,
+        "reasons": _find_reasons(expected, table, messages) if engine else {},
+        "neighbours": neighbours,
+        "masquerades": facts.sysctls[director_checks.CONNTRACK] == "1"
+        and any(ruleset.SNAT in one for one in postrouting),
+        "findings": findings,
+    }
+
+
+def _read_lines(path: str) -> list[str]:
+    return [line for line in host_io.read_text(path).replace("{", "\n").splitlines() if line.strip()]
+
+
+def _ask_neighbours(expected: Expected, peers: list[str], new: set[str], advert_int: float) -> Neighbours:
+    questions: dict[str, list[str]] = {}
+    for router in expected["routers"]:
+        for item in router["addresses"]:
+            questions.setdefault(item["interface"], list(peers)).append(item["address"])
+    neighbours = neighbours_io.ask_neighbours(questions, NEW_ADDRESS_LISTEN_TIME if new else LISTEN_TIME)
+    answers = neighbours["answers"]
+    known = {mac for peer in peers for mac in answers.get(peer, ())}
+    if any(set(answers.get(address, ())) - known for address in new):
+        # Its adverts show whether the host that answers belongs to the virtual router.
+        neighbours = neighbours_io.ask_neighbours(questions, min(MAX_ADVERT_LISTEN_TIME, 1.2 * advert_int + 0.2))
+    return neighbours
+
+
+def _list_held(expected: Expected, links: dict[str, Link]) -> list[str]:
+    """The virtual addresses of this host, without those that it has as a real server."""
+    own = list_addresses(links)
+    return [
+        item["address"]
+        for router in expected["routers"]
+        for item in router["addresses"]
+        if item["address"] in own
+        and (own[item["address"]] == item["interface"] or not server_checks.is_hidden(links[own[item["address"]]]))
+    ]
+
+
+def _read_weights() -> dict[str, dict[str, int]]:
+    return {
+        name: {format_endpoint(one["address"], one["port"]): one["weight"] for one in servers}
+        for name, servers in facts_io.read_table().items()
+    }
+
+
+def _count_other_holders(neighbours: Neighbours, links: dict[str, Link], peers: list[str]) -> dict[str, int]:
+    """How many hosts answer for each address, without proxies and without this host's other interfaces."""
+    answers = neighbours["answers"]
+    ignored = {mac for address in list_addresses(links).keys() & set(peers) for mac in answers.get(address, ())}
+    return {address: len(set(macs) - ignored) for address, macs in answers.items()}
+
+
+def _is_settled(expected: Expected, holds: list[str], others: dict[str, int], table: dict[str, dict[str, int]]) -> bool:
+    """Whether each virtual router has one master, and each service a server."""
+    for router in expected["routers"]:
+        for address in [item["address"] for item in router["addresses"]][:1]:
+            count = (address in holds) + others.get(address, 0)
+            if count == 0 or (count > 1 and not router["shared"]):
+                return False
+    return all(any(table.get(service["name"], {}).values()) for service in expected["services"])
+
+
+def _read_engine(engine: str, expected: Expected) -> tuple[dict[str, Instance], list[Finding], dict[str, str]]:
+    """(the virtual routers, findings about the engine, the messages of failed checks by server address)."""
+    if engine == "keepalived" and expected["routers"]:
+        run_id = (host_io.run("systemctl", "show", "--value", "--property=InvocationID", "keepalived") or "").strip()
+        log = host_io.run("journalctl", "--output=cat", "--lines=5000", f"_SYSTEMD_INVOCATION_ID={run_id}")
+        return engine_state.parse_log(log or "", expected["routers"]), [], {}
+    if engine != "agent":
+        return {}, [], {}
+    status: dict[str, Any] | None = (ask_agent("status") or {}).get("status")
+    instances = engine_state.parse_status(status or {}, expected["routers"])
+    return instances, engine_state.check_status(status), engine_state.list_failed_checks(status or {})
+
+
+def _check_ports(expected: Expected, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
+    """Findings about the ports of the addresses on which this host serves by itself."""
+    if not ports:
+        return []
+    balanced = {service["address"] for service in expected["services"]}
+    host = server_checks.Host(facts.links, [], {"tcp": host_io.read_listeners("tcp")}, facts.firewall, {})
+    return [
+        finding._replace(subject=item["address"])
+        for router in expected["routers"]
+        for item in router["addresses"]
+        if item["address"] not in balanced
+        for port in ports
+        for finding in server_checks.check_port(host, item["address"], "tcp", port, "")
+    ]
+
+
+def _find_reasons(expected: Expected, table: dict[str, dict[str, int]], messages: dict[str, str]) -> dict[str, str]:
+    """Why servers fail. A connection of our own also finds a server whose first health check is still to come."""
+    servers = [
+        (service["name"], server, server_checks.find_weight(table, service, server) > 0)
+        for service in expected["services"]
+        for server in service["servers"]
+    ]
+    timeouts: dict[tuple[str, int], float] = {}
+    for _name, server, is_up in sorted(servers, key=lambda row: row[2]):
+        if server["check_port"]:
+            timeouts[server["address"], server["check_port"]] = CONNECT_TIMEOUT if is_up else DOWN_CONNECT_TIMEOUT
+    errors = neighbours_io.find_unreachable(timeouts)
+    reasons = {}
+    for name, server, is_up in servers:
+        error = errors.get((server["address"], server["check_port"]))
+        reason = f"port {server['check_port']}: {error}" if error else "" if is_up else messages.get(server["address"])
+        if reason:
+            reasons[f"{name} {format_endpoint(server['address'], server['port'])}"] = reason
+    return reasons

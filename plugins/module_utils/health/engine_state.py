@@ -1,0 +1,82 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the states of virtual routers and checks from the agent's status and from keepalived's log; pure."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, Mapping, Sequence
+
+from .records import ERROR, Finding
+
+if TYPE_CHECKING:
+    from .records import Instance, Router
+
+_STATE = re.compile(r"\((\S+)\):? Entering (MASTER|BACKUP|FAULT) STATE")
+_SCRIPT = re.compile(r"VRRP_Script\((\S+)\) (?:considered )?(succeeded|successful|failed|unsuccessful|timed.out)")
+_PROCESS = re.compile(r"Quorum (gained|lost) for tracked process (\S+)")
+_PRIORITY = re.compile(r"\((\S+)\):? Changing effective priority from \d+ to (\d+)")
+_RESTART = "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause"
+
+
+def parse_status(status: Mapping[str, Any], routers: Sequence[Router]) -> dict[str, Instance]:
+    """The virtual routers in the agent's status."""
+    vrrp = status.get("vrrp") or {}
+    down = {name for name, tracker in vrrp.get("tracking", {}).items() if tracker["verdict"] == "down"}
+    trackers = {router["name"]: router["trackers"] for router in routers}
+    return {
+        name: {
+            "state": instance["state"],
+            "priority": instance["effective_priority"],
+            "faults": list(instance["faults"]),
+            "failed": [tracker for tracker in trackers.get(name, ()) if tracker in down],
+        }
+        for name, instance in vrrp.get("instances", {}).items()
+    }
+
+
+def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
+    """Findings about a running agent itself. status None: it does not answer."""
+    if status is None:
+        return [Finding(ERROR, "engine-stuck", "lvs-agent does not answer on its socket", _RESTART)]
+    findings = [
+        Finding(ERROR, "engine-stuck", f"the {name} process of lvs-agent does not work", _RESTART)
+        for name, process in status.get("processes", {}).items()
+        if name in ("vrrp", "checker") and (process.get("silent") or not process.get("ready"))
+    ]
+    kernel = (status.get("checker") or {}).get("kernel", "ok")
+    if kernel != "ok":
+        cause = f"lvs-agent cannot set the kernel's table: {kernel}"
+        findings.append(Finding(ERROR, "engine-stuck", cause, "run `lvs-agent doctor` there"))
+    return findings
+
+
+def list_failed_checks(status: Mapping[str, Any]) -> dict[str, str]:
+    """The message of a failed health check, by the address of its server."""
+    return {
+        server["name"].rpartition(":")[0].strip("[]"): f"{check['check']}: {check['text']}"
+        for service in (status.get("checker") or {}).get("services", ())
+        for server in service["servers"]
+        for check in server["checks"]
+        if not check["up"] and check.get("text")
+    }
+
+
+def parse_log(text: str, routers: Sequence[Router]) -> dict[str, Instance]:
+    """The virtual routers by the last lines that keepalived logged about them. It offers no state without writing a
+    file."""
+    states, priorities = dict(_STATE.findall(text)), dict(_PRIORITY.findall(text))
+    is_up = {f"script {name}": word.startswith("succe") for name, word in _SCRIPT.findall(text)}
+    is_up.update({f"process {name}": word == "gained" for word, name in _PROCESS.findall(text)})
+    instances: dict[str, Instance] = {}
+    for router in routers:
+        state = states.get(router["name"], "")
+        failed = [tracker for tracker in router["trackers"] if not is_up.get(tracker, True)]
+        instances[router["name"]] = {
+            "state": state,
+            "priority": int(priorities.get(router["name"], router["priority"])),
+            "faults": failed if state == "FAULT" else [],
+            "failed": failed,
+        }
+    return instances

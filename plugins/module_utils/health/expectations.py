@@ -1,0 +1,180 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Derives from a director's file what it expects of the hosts; pure."""
+
+from __future__ import annotations
+
+import ipaddress
+from typing import Iterator
+
+from ..conf import model
+from ..conf.model import effective
+from .records import Address, Expected, Router, Server, Service, name_service
+
+_TCP_CHECKS = (model.TcpCheck, model.HttpGet, model.SmtpCheck)
+
+
+def derive(document: model.Document) -> Expected:
+    """The expectations of one director."""
+    settings = effective.global_defs(document)
+    routes = [*document.static_routes, *(route for one in document.vrrp_instances for route in one.virtual_routes)]
+    return {
+        "routers": [_derive_router(document, instance) for instance in document.vrrp_instances],
+        "services": [service for server in document.virtual_servers for service in _derive_services(document, server)],
+        "interfaces": {} if settings.dynamic_interfaces else _list_interfaces(document),
+        "sources": _list_sources(document),
+        "modules": _list_modules(document),
+        "gateways": [_normalise(route.via) for route in routes if route.via],
+        "routed": settings.announce_table is not None,
+        "needs_clock": any(
+            one.auth_hmac and one.auth_hmac.anti_replay != "monotonic" for one in document.vrrp_instances
+        ),
+        "namespace": document.net_namespace or document.net_namespace_ipvs or "",
+    }
+
+
+def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Router:
+    interface = instance.interface or ""
+    addresses: list[Address] = [
+        {"address": _normalise(item.address), "prefixlen": item.prefixlen, "interface": item.dev or interface}
+        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+    ]
+    return {
+        "name": instance.name,
+        "interface": interface,
+        "vrid": instance.virtual_router_id or 0,
+        "family": effective.family(instance),
+        "priority": effective.priority(instance),
+        "advert_int": effective.advert_int(document, instance),
+        "addresses": addresses,
+        "shared": bool(instance.active_active),
+        "own_device": bool(instance.use_vmac or instance.use_ipvlan),
+        "trackers": list(dict.fromkeys(_list_trackers(document, instance))),
+    }
+
+
+def _list_trackers(document: model.Document, instance: model.VrrpInstance) -> Iterator[str]:
+    """The tracked scripts and processes of an instance and its group, without the reversed ones."""
+    groups = [group for group in document.vrrp_sync_groups if instance.name in (group.group or ())]
+    declared = {("script", one.name): one.weight for one in document.vrrp_scripts}
+    declared.update({("process", one.name): one.weight for one in document.vrrp_track_processes})
+    blocks: list[model.VrrpInstance | model.VrrpSyncGroup] = [instance, *groups]
+    for block in blocks:
+        for kind, tracks in (("script", block.track_script), ("process", block.track_process)):
+            for track in tracks:
+                weight = declared.get((kind, track.name))
+                if not (bool(weight and weight.reverse) if track.reverse is None else track.reverse):
+                    yield f"{kind} {track.name}"
+
+
+def _derive_services(document: model.Document, server: model.VirtualServer) -> Iterator[Service]:
+    """One service, or one for each member of its group. The first address of a range stands for the range."""
+    members = [one for group in document.virtual_server_groups if group.name == server.group for one in group.members]
+    targets = [(one.address, one.port, one.fwmark, one.family) for one in members if one.prefixlen is None]
+    if server.group is None:
+        targets = [(server.address, server.port, server.fwmark, server.ip_family)]
+    for address, port, fwmark, declared_family in targets:
+        servers = list(_derive_servers(server, port or 0))
+        sample = address or (servers[0]["address"] if servers else "")
+        stated = None if address else declared_family or server.ip_family
+        family = 6 if stated == "inet6" or (stated is None and ":" in sample) else 4
+        protocol = "" if fwmark else effective.protocol(server) or ""
+        normalised = _normalise(address or "")
+        yield {
+            "name": name_service(protocol, normalised, port or 0, fwmark or 0, family),
+            "address": normalised,
+            "protocol": protocol,
+            "port": port or 0,
+            "fwmark": fwmark or 0,
+            "family": family,
+            "servers": servers,
+            "suspended": bool(server.ha_suspend),
+        }
+
+
+def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:
+    for real in server.real_servers:
+        method = effective.forwarding(server, real).method
+        yield {
+            "address": _normalise(real.address),
+            "port": (real.port if method == "NAT" else 0) or service_port,
+            "method": method,
+            "sorry": False,
+            "check_port": _find_check_port(server, real),
+        }
+    if server.sorry_server is not None:
+        method = effective.sorry_forwarding(server).method
+        yield {
+            "address": _normalise(server.sorry_server.address),
+            "port": (server.sorry_server.port if method == "NAT" else 0) or service_port,
+            "method": method,
+            "sorry": True,
+            "check_port": 0,
+        }
+
+
+def _find_check_port(server: model.VirtualServer, real: model.RealServer) -> int:
+    """The port of the first check that opens an ordinary TCP connection to the server's own address, or 0."""
+    for check in real.checks:
+        if not isinstance(check, _TCP_CHECKS) or (isinstance(check, model.SmtpCheck) and check.hosts):
+            continue
+        address, port = effective.check_target(server, real, check)
+        if address == real.address and not (check.data_path or check.bindto or check.bind_if or check.fwmark):
+            return port
+    return 0
+
+
+def _list_interfaces(document: model.Document) -> dict[str, str]:
+    """The interfaces that must exist, without those that the engine creates."""
+    named: dict[str, str] = {}
+    created: list[str | None] = []
+    for instance in document.vrrp_instances:
+        place = f"of vrrp_instance {instance.name}"
+        named.update({track.name: f"track_interface {place}" for track in instance.track_interface})
+        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+            named[item.dev or ""] = f"dev of {item.address}"
+        named[instance.vrf or ""] = f"vrf {place}"
+        named[instance.interface or ""] = f"interface {place}"
+        device = instance.use_vmac or instance.use_ipvlan
+        if device is not None:
+            created += [device.name, f"vrrp.{instance.virtual_router_id}", f"vrrp6.{instance.virtual_router_id}"]
+    for group in document.vrrp_sync_groups:
+        named.update(
+            {track.name: f"track_interface of vrrp_sync_group {group.name}" for track in group.track_interface}
+        )
+    daemon = effective.global_defs(document).lvs_sync_daemon
+    if daemon is not None:
+        named.setdefault(daemon.interface, "lvs_sync_daemon")
+    return {name: keyword for name, keyword in named.items() if name and name not in created}
+
+
+def _list_sources(document: model.Document) -> dict[str, str]:
+    """The source addresses that must exist, without those that the engine sets or waits for."""
+    named: dict[str | None, str] = {}
+    own = [item.address for item in document.static_ipaddress]
+    for instance in document.vrrp_instances:
+        own += [item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)]
+        if not (instance.track_src_ip or instance.use_ipvlan or instance.use_vmac):
+            named[instance.mcast_src_ip] = f"mcast_src_ip of vrrp_instance {instance.name}"
+            named[instance.unicast_src_ip] = f"unicast_src_ip of vrrp_instance {instance.name}"
+    for server in document.virtual_servers:
+        for real in server.real_servers:
+            named.update({getattr(check, "bindto", None): f"bindto for {real.address}" for check in real.checks})
+    if effective.global_defs(document).dynamic_interfaces:
+        return {}
+    exempt = {_normalise(address) for address in own}
+    return {_normalise(one): keyword for one, keyword in named.items() if one and _normalise(one) not in exempt}
+
+
+def _list_modules(document: model.Document) -> list[str]:
+    schedulers = {f"ip_vs_{server.lvs_sched or 'wlc'}" for server in document.virtual_servers}
+    engines = {f"ip_vs_pe_{one.persistence_engine}" for one in document.virtual_servers if one.persistence_engine}
+    return ["ip_vs", *sorted(schedulers | engines)] if schedulers else []
+
+
+def _normalise(address: str) -> str:
+    try:
+        return str(ipaddress.ip_address(address.partition("%")[0]))
+    except ValueError:
+        return address

@@ -1,0 +1,82 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Collects the facts that the checks of a director need. It changes nothing."""
+
+from __future__ import annotations
+
+import ctypes
+import os
+import re
+from typing import TYPE_CHECKING
+
+from ..host import ipvs_table
+from . import director_checks as checks
+from . import host_io
+from .records import name_service
+
+if TYPE_CHECKING:
+    from .records import Expected, Link
+
+ENGINES = ("lvs-agent", "keepalived", "ldirectord", "heartbeat", "pulse", "ucarp")
+"""Programs that manage virtual addresses or the IPVS table."""
+_TIME_ERROR = 5  # adjtimex(2): the clock is not synchronised
+_TIMEX_SIZE = 512  # more than struct timex has; all zeros ask without setting anything
+
+
+def collect_facts(expected: Expected, links: dict[str, Link]) -> checks.Facts:
+    """The facts of this host. Only root can read its firewall."""
+    names = [*checks.FORWARDING.values(), checks.CONNTRACK, checks.CONNTRACK_COUNT, checks.CONNTRACK_MAX]
+    names += [checks.RP_FILTER.format(link) for link in ("all", *links)]
+    names += [f"net/ipv4/conf/{link}/forwarding" for link in links]
+    size = re.search(r"size=(\d+)", host_io.read_text("/proc/net/ip_vs"))
+    return checks.Facts(
+        links=links,
+        missing_modules=[name for name in expected["modules"] if not host_io.is_module_available(name)],
+        sysctls={name: host_io.read_sysctl(name) for name in names},
+        firewall=host_io.read_firewall(),
+        connections={
+            name: sum(one["active_connections"] + one["inactive_connections"] for one in servers)
+            for name, servers in read_table().items()
+        },
+        buckets=int(size.group(1)) if size else 0,
+        engines=list_engines(),
+        is_clock_synchronised=not expected["needs_clock"] or _is_clock_synchronised(),
+    )
+
+
+def read_table() -> dict[str, list[ipvs_table.Service]]:
+    """The real servers in the kernel's table, by service. A firewall mark without servers is left out."""
+    table = {}
+    for one in ipvs_table.services(host_io.read_text("/proc/net/ip_vs")):
+        if one["ip_family"] is not None:
+            family = 6 if one["ip_family"] == "inet6" else 4
+            table[name_service(one["protocol"], one["address"], one["port"], one["fwmark"], family)] = one[
+                "real_servers"
+            ]
+    return table
+
+
+def list_engines() -> list[str]:
+    """The ENGINES that run in this network namespace."""
+    running = {_identify_process(f"/proc/{pid}") for pid in os.listdir("/proc") if pid.isdigit()}
+    return [name for name in ENGINES if name in running]
+
+
+def _identify_process(folder: str) -> str:
+    """The name of a process's program. Both engines let the file rename their processes."""
+    try:
+        program = os.path.basename(os.readlink(f"{folder}/exe")).partition(" ")[0]
+        if os.readlink(f"{folder}/ns/net") != os.readlink("/proc/self/ns/net"):
+            return ""
+    except OSError:
+        return ""
+    name = host_io.read_text(f"{folder}/comm")
+    if not program.startswith(("python", "platform-python")):
+        return program if program in ENGINES else name if name != "lvs-agent" else ""
+    is_agent = name in ("lvs-vrrp", "lvs-checker") or "/lvs-agent.service" in host_io.read_text(f"{folder}/cgroup")
+    return "lvs-agent" if is_agent else ""
+
+
+def _is_clock_synchronised() -> bool:
+    return bool(ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(_TIMEX_SIZE)) != _TIME_ERROR)

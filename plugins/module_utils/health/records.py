@@ -1,0 +1,192 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a director's file expects of the hosts, what the hosts report, and the findings from comparing the two; pure.
+
+Expectations and reports travel as JSON between the controller and the hosts, so they are typed dictionaries.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple, TypedDict
+
+ERROR, WARNING = "error", "warning"
+
+
+class Finding(NamedTuple):
+    """One fault of a host. subject: the address, service or virtual router that it affects, '' for the whole host."""
+
+    level: str
+    code: str
+    cause: str
+    remedy: str
+    subject: str = ""
+
+    def name_subject(self) -> Finding:
+        """The finding with its subject in the cause."""
+        return self if self.subject in self.cause else self._replace(cause=f"{self.subject}: {self.cause}")
+
+    def render(self, host: str = "") -> str:
+        """The finding in the layout of `lvs-agent check`."""
+        place = f"{host}: " if host else ""
+        return f"{place}{self.level}[{self.code}]: {self.cause}\n  help: {self.remedy}"
+
+
+class Address(TypedDict):
+    """A virtual address. prefixlen None: not given."""
+
+    address: str
+    prefixlen: int | None
+    interface: str
+
+
+class Router(TypedDict):
+    """A virtual router. shared: active_active. own_device: it has a macvlan or ipvlan. trackers: those that are
+    expected to be up, as `script NAME`."""
+
+    name: str
+    interface: str
+    vrid: int
+    family: int
+    priority: int
+    advert_int: float
+    addresses: list[Address]
+    shared: bool
+    own_device: bool
+    trackers: list[str]
+
+
+class Server(TypedDict):
+    """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0."""
+
+    address: str
+    port: int
+    method: str
+    sorry: bool
+    check_port: int
+
+
+class Service(TypedDict):
+    """A virtual service, named as in the kernel's table. A firewall mark has no address, protocol or port.
+    suspended: with ha_suspend, only the holder runs its checks."""
+
+    name: str
+    address: str
+    protocol: str
+    port: int
+    fwmark: int
+    family: int
+    servers: list[Server]
+    suspended: bool
+
+
+class Expected(TypedDict):
+    """What one director's file needs.
+
+    interfaces, sources: the keyword that names each. gateways: of the file's routes. routed: routers learn the
+    addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
+    """
+
+    routers: list[Router]
+    services: list[Service]
+    interfaces: dict[str, str]
+    sources: dict[str, str]
+    modules: list[str]
+    gateways: list[str]
+    routed: bool
+    needs_clock: bool
+    namespace: str
+
+
+class Description(TypedDict):
+    """One cluster. directors: what each expects, in the inventory's order. addresses: their own addresses."""
+
+    directors: dict[str, Expected]
+    addresses: dict[str, list[str]]
+
+
+class Link(TypedDict):
+    """A network interface. addresses: with their prefix lengths."""
+
+    mac: str
+    kind: str
+    up: bool
+    addresses: list[str]
+
+
+class Instance(TypedDict):
+    """The state of a virtual router as its engine reports it. state '': not known. failed: its trackers that are
+    down."""
+
+    state: str
+    priority: int
+    faults: list[str]
+    failed: list[str]
+
+
+class Neighbours(TypedDict):
+    """answers: the MAC addresses of other hosts that answered, by IP address. adverts: (MAC address, source, VRID)."""
+
+    answers: dict[str, list[str]]
+    adverts: list[tuple[str, str, int]]
+
+
+class DirectorReport(TypedDict):
+    """The state of a director.
+
+    configured: the virtual addresses that its present file has. local: networks that it accepts by a route. table: the
+    weights in the kernel, by service and server address. reasons: why a server fails, by `service address`.
+    """
+
+    engine: str
+    holds: list[str]
+    configured: list[str]
+    local: list[str]
+    announced: list[str]
+    instances: dict[str, Instance]
+    table: dict[str, dict[str, int]]
+    reasons: dict[str, str]
+    neighbours: Neighbours
+    masquerades: bool
+    findings: list[Finding]
+
+
+class Path(TypedDict):
+    """What a real server knows about one service. gateway: for NAT, the next hop of its answers, '' without a route.
+    routes: its gateways to single networks."""
+
+    service: str
+    address: str
+    gateway: str
+    routes: list[str]
+    findings: list[Finding]
+
+
+class Report(TypedDict):
+    """The result of the module cluster_probe. paths: by the name of the cluster."""
+
+    user: str
+    root: bool
+    links: dict[str, Link]
+    director: DirectorReport | None
+    paths: dict[str, list[Path]]
+
+
+def list_addresses(links: dict[str, Link]) -> dict[str, str]:
+    """The interface of each address. Another interface takes precedence over lo."""
+    ordered = sorted(links.items(), key=lambda item: item[0] != "lo")
+    return {address.partition("/")[0]: name for name, link in ordered for address in link["addresses"]}
+
+
+def format_endpoint(address: str, port: int) -> str:
+    """The text `address:port`, or the address alone for port 0."""
+    if not port:
+        return address
+    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
+
+def name_service(protocol: str, address: str, port: int, fwmark: int, family: int) -> str:
+    """The name of a service. Both sides of every comparison get it from here."""
+    if fwmark:
+        return f"FWM {fwmark}" + (" IPv6" if family == 6 else "")
+    return f"{protocol} {format_endpoint(address, port)}"

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks on a real server whether it accepts what a director forwards to it; pure.
+
+Health checks go to the server's own address. With DR and TUN clients come to the virtual address, so a server can pass
+its checks and refuse every client.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from typing import TYPE_CHECKING, Iterator, Mapping, NamedTuple
+
+from . import ruleset
+from .director_checks import RP_FILTER, suggest_opening
+from .records import ERROR, Finding, format_endpoint, list_addresses
+
+if TYPE_CHECKING:
+    from .records import Link, Server, Service
+
+TUNNELS = ("ipip", "sit", "tunnel6", "gre", "gre6")
+_RUN_SITE = "run lvs.cluster.site with this host among the real servers"
+
+
+class Host(NamedTuple):
+    """local: the networks that it accepts by a route. listeners: (address, port) by protocol. firewall None: not
+    known."""
+
+    links: dict[str, Link]
+    local: list[str]
+    listeners: dict[str, list[tuple[str, int]]]
+    firewall: list[ruleset.Table] | None
+    sysctls: dict[str, str]
+
+
+def is_hidden(link: Link) -> bool:
+    """Whether this is an interface on which a real server has virtual addresses."""
+    return link["kind"] in ("loopback", *TUNNELS)
+
+
+def is_within(address: str, networks: list[str]) -> bool:
+    """Whether one of these networks or addresses contains the address."""
+    return any(ipaddress.ip_address(address) in ipaddress.ip_network(one, strict=False) for one in networks)
+
+
+def find_weight(table: Mapping[str, Mapping[str, int]], service: Service, server: Server) -> int:
+    """The weight of a server in a director's table, 0 if it is not there. Without NAT the port does not count."""
+    weights = table.get(service["name"], {})
+    exact = weights.get(format_endpoint(server["address"], server["port"]))
+    if exact is not None or (server["method"] == "NAT" and service["port"] != server["port"]):
+        return exact or 0
+    prefix = format_endpoint(server["address"], 1)[:-1]
+    ports = [name for name in weights if server["method"] != "NAT" and name.startswith(prefix)]
+    return max(weights.get(name, 0) for name in (server["address"], *ports))
+
+
+def check_server(host: Host, service: Service, server: Server) -> list[Finding]:
+    """The findings about one service on this host."""
+    own, protocol, port = list_addresses(host.links), service["protocol"].lower(), server["port"]
+    address = server["address"] if server["method"] == "NAT" else service["address"]
+    if not address:
+        return []
+    ingress = "" if server["method"] == "TUN" or own[server["address"]] == "lo" else own[server["address"]]
+    if _may_translate(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port, iif=ingress)):
+        return []
+    if address not in own and not is_within(address, host.local):
+        return [Finding(ERROR, "address-missing", f"it does not have the virtual address {address}", _RUN_SITE)]
+    findings = list(_check_tunnel(host, service)) if server["method"] == "TUN" else []
+    if port:
+        is_checked = server["check_port"] == port  # then something without a socket may serve, and the check decides
+        findings += [
+            one
+            for one in check_port(host, address, protocol, port, ingress)
+            if one.code != "no-listener" or not is_checked
+        ]
+    return findings
+
+
+def check_port(host: Host, address: str, protocol: str, port: int, ingress: str) -> Iterator[Finding]:
+    """Findings if a client's first packet does not reach a socket."""
+    packet = ruleset.Packet(6 if ":" in address else 4, protocol, address, port, iif=ingress)
+    table = ruleset.find_dropping_table(host.firewall or (), "input", packet)
+    if table:
+        yield Finding(
+            ERROR, "port-closed", f"{table} closes port {port}/{protocol}", suggest_opening(table, protocol, port)
+        )
+    if protocol not in host.listeners or _may_translate(host, packet):
+        return
+    bound = sorted({one for one, number in host.listeners[protocol] if number == port})
+    # /proc does not show IPV6_V6ONLY, so a socket on :: counts for both families.
+    if not bound:
+        yield Finding(ERROR, "no-listener", f"nothing listens on port {port}/{protocol}", "start the service")
+    elif not {address, "::", "0.0.0.0" if packet.family == 4 else "::"} & set(bound):
+        cause = f"port {port}/{protocol} is bound to {', '.join(bound)} only, and clients come to {address}"
+        yield Finding(ERROR, "bound-elsewhere", cause, f"let the service listen on {address} too, or on all addresses")
+
+
+def _may_translate(host: Host, packet: ruleset.Packet) -> bool:
+    return host.firewall is None or ruleset.DNAT in ruleset.predict(host.firewall, "prerouting", packet)
+
+
+def _check_tunnel(host: Host, service: Service) -> Iterator[Finding]:
+    tunnels = [name for name, link in host.links.items() if link["kind"] in TUNNELS and link["up"]]
+    modes = {max(host.sysctls.get(RP_FILTER.format(one), "") for one in ("all", name)) for name in tunnels}
+    if not tunnels:
+        yield Finding(ERROR, "tunnel-down", "it has no tunnel interface that is up", _RUN_SITE)
+    elif service["family"] == 4 and modes == {"1"}:
+        remedy = f"sysctl -w net.ipv4.conf.all.rp_filter=0 {RP_FILTER.format(tunnels[0])}=0"
+        yield Finding(ERROR, "rp-filter", f"strict rp_filter drops what comes through {tunnels[0]}", remedy)

@@ -1,0 +1,69 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Examines a real server: what it does with the packets of each service, and where its answers go."""
+
+from __future__ import annotations
+
+import ipaddress
+from typing import TYPE_CHECKING, Mapping
+
+from . import host_io, server_checks
+from .director_checks import RP_FILTER
+from .records import format_endpoint, list_addresses
+
+if TYPE_CHECKING:
+    from .records import Description, Link, Path, Server, Service
+
+DISTANT_CLIENT = {4: "198.19.255.254", 6: "2001:2::ffff"}
+"""Addresses for benchmarks (RFC 2544, RFC 5180), which stand for any client in a route lookup. Nothing is sent."""
+_PROTOCOLS = {"TCP": "6", "UDP": "17", "SCTP": "132"}  # names would need /etc/protocols
+
+
+def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -> dict[str, list[Path]]:
+    """The services of each cluster in which one of this host's addresses is a server."""
+    own = list_addresses(links)
+    roles = [
+        (cluster, service, server)
+        for cluster, description in clusters.items()
+        for service in _list_services(description)
+        for server in service["servers"]
+        if server["address"] in own and not ipaddress.ip_address(server["address"]).is_loopback
+    ]
+    if not roles:
+        return {}
+    host = server_checks.Host(
+        links,
+        [] if all(service["address"] in own for _cluster, service, _server in roles) else host_io.read_local_networks(),
+        {protocol: host_io.read_listeners(protocol) for protocol in ("tcp", "udp")},
+        host_io.read_firewall(),
+        {RP_FILTER.format(name): host_io.read_sysctl(RP_FILTER.format(name)) for name in ("all", *links)},
+    )
+    rows = host_io.read_routes() if any(one[2]["method"] == "NAT" for one in roles) else []
+    routes = sorted({row["gateway"] for row in rows if "gateway" in row and row["dst"] != "default"})
+    paths: dict[str, list[Path]] = {}
+    for cluster, service, server in roles:
+        paths.setdefault(cluster, []).append(
+            {
+                "service": service["name"],
+                "address": format_endpoint(server["address"], server["port"]),
+                "gateway": _find_gateway(service, server) if server["method"] == "NAT" else "",
+                "routes": routes,
+                "findings": server_checks.check_server(host, service, server),
+            }
+        )
+    return paths
+
+
+def _list_services(description: Description) -> list[Service]:
+    """The services of all directors. Usually they are the same on each."""
+    lists = [expected["services"] for expected in description["directors"].values()]
+    return [service for at, services in enumerate(lists) if services not in lists[:at] for service in services]
+
+
+def _find_gateway(service: Service, server: Server) -> str:
+    """The next hop of the server's answers to a distant client. The role's rules select them by address and port."""
+    lookup = ["route", "get", DISTANT_CLIENT[6 if ":" in server["address"] else 4], "from", server["address"]]
+    if service["protocol"] and server["port"]:
+        lookup += ["ipproto", _PROTOCOLS[service["protocol"]], "sport", str(server["port"])]
+    return str(next((row.get("gateway", "") for row in host_io.run_ip(*lookup)), ""))

@@ -1,0 +1,106 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: cluster_verdict
+short_description: Judge whether clusters serve, and whether a play may change them
+version_added: 0.1.0
+description:
+  - A step of the playbooks C(lvs.cluster.site), C(lvs.cluster.upgrade) and C(lvs.cluster.verify). It compares the
+    reports of M(lvs.cluster.cluster_probe) on the controller.
+author:
+  - lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment:
+  - lvs.cluster.attributes
+  - lvs.cluster.attributes.controller
+attributes:
+  diff_mode:
+    description: There is nothing to compare.
+    support: none
+options:
+  step:
+    description: What to decide.
+    type: str
+    choices:
+      verdict: Whether the clusters serve. It does not fail because of its findings.
+      preflight: Whether a play may begin. It fails with all reasons against it.
+      handover: Where the addresses of this director go before its engine changes. It fails if no other can serve.
+    default: verdict
+  expected:
+    description: The return value RV(lvs.cluster.cluster_check#module:expected).
+    type: dict
+    required: true
+  results:
+    description: The registered result of M(lvs.cluster.cluster_probe), by host. A host may be missing.
+    type: dict
+    required: true
+  after_change:
+    description: An election may have ended between the reports of two directors.
+    type: bool
+    default: false
+  ignore:
+    description: The codes of findings to ignore.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Judge the clusters
+  lvs.cluster.cluster_verdict:
+    expected: "{{ checked.expected }}"
+    results: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'probed'))) }}"
+  register: verdict
+  run_once: true
+"""
+
+RETURN = r"""
+serves:
+  description: Whether every cluster was examined and serves.
+  type: bool
+  returned: for the verdict
+dark:
+  description: The names of the clusters that do not serve.
+  type: list
+  elements: str
+  returned: for the verdict
+unchecked:
+  description: The real servers that get clients and on which the clients' path was not checked.
+  type: list
+  elements: str
+  returned: for the verdict
+lines:
+  description: The verdict as text, with the findings.
+  type: list
+  elements: str
+  returned: for the verdict
+  sample: [the cluster serves, "192.0.2.80: held by d1; backup: d2"]
+findings:
+  description: Each finding with the keys C(host), C(level), C(code), C(cause) and C(remedy).
+  type: list
+  elements: dict
+  returned: for the verdict
+backups:
+  description: The directors that hold no virtual address.
+  type: list
+  elements: str
+  returned: for the preflight
+holders:
+  description: The directors that hold virtual addresses.
+  type: list
+  elements: str
+  returned: for the preflight
+pending:
+  description: The directors with a change that is not confirmed.
+  type: list
+  elements: str
+  returned: for the preflight
+moves:
+  description: The commands that move the addresses, with the keys C(host), C(command), C(instances) and C(successor).
+  type: list
+  elements: dict
+  returned: for the handover
+"""

@@ -1,0 +1,159 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict on each virtual service: how many servers are up, and whether the clients' path works on them; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+    ERROR,
+    WARNING,
+    Finding,
+    format_endpoint,
+    list_addresses,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+
+MAX_NAMES = 6
+Paths = t.Dict[t.Tuple[str, str], t.Tuple[str, "Path"]]
+"""The host and its report, by service and server."""
+
+
+class Result(t.NamedTuple):
+    """text: the service's line without its name. unchecked: servers whose clients' path is not known."""
+
+    text: str
+    problems: list[Problem]
+    unchecked: list[str]
+
+
+def index_paths(survey: Survey) -> Paths:
+    """What the real servers of a cluster reported."""
+    return {
+        (path["service"], path["address"]): (host, path)
+        for host, report in survey.reports.items()
+        for path in report["paths"].get(survey.name, ())
+    }
+
+
+def join_names(names: t.Sequence[str]) -> str:
+    """A list for one line of text."""
+    more = f" and {len(names) - MAX_NAMES} more" if len(names) > MAX_NAMES else ""
+    return ", ".join(names[:MAX_NAMES]) + more
+
+
+def judge_service(survey: Survey, service: Service, serving: list[str], paths: Paths) -> Result:
+    """The verdict on one service.
+
+    serving: the directors that get its clients. Without any, the best table of a backup is shown.
+    """
+    servers = [server for server in service["servers"] if not server["sorry"]]
+    failures = {host: _list_failures(survey, host, service, paths) for host in serving or survey.directors}
+    director = (max if serving else min)(failures, key=lambda host: len(failures[host]))
+    down = failures[director]
+    up = [server for server in servers if _name_server(server) not in down]
+    text = f"{len(up)} of {len(servers)} servers up" + ("" if serving else f" at {director}, which gets no clients")
+    names = {endpoint: paths.get((service["name"], endpoint), (endpoint,))[0] for endpoint in down}
+    reasons = join_names([f"{names[endpoint]} ({reason})" for endpoint, reason in down.items()])
+    runs_checks = not service["suspended"] and any(report["engine"] for report in survey.directors.values())
+    if not up and (serving or runs_checks):
+        table = survey.directors[director]["table"]
+        has_sorry = any(one["sorry"] and find_weight(table, service, one) for one in service["servers"])
+        left = "only its sorry server" if has_sorry else "no server"
+        cause = f"{service['name']} has {left}: {reasons or 'none is listed'}"
+        remedy = "start the service on the real servers, and let the directors and the clients reach its port"
+        return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy))], [])
+    problems, results = _judge_paths(survey, service, up, serving, paths)
+    parts = [
+        text,
+        f"down: {reasons}" if down else "",
+        *(f"{words} {join_names(each)}" for words, each in results if each),
+    ]
+    return Result("; ".join(filter(None, parts)), problems, results[-1][1])
+
+
+def _name_server(server: Server) -> str:
+    return format_endpoint(server["address"], server["port"])
+
+
+def _list_failures(survey: Survey, director: str, service: Service, paths: Paths) -> dict[str, str]:
+    """Why each server that is down gets no clients from this director."""
+    report, failures = survey.directors[director], {}
+    for server in service["servers"]:
+        endpoint = _name_server(server)
+        reason = report["reasons"].get(f"{service['name']} {endpoint}", "")
+        if not server["sorry"] and (reason or not find_weight(report["table"], service, server)):
+            known = paths.get((service["name"], endpoint))
+            causes = [finding.cause for finding in survey.list_findings(known[1]["findings"] if known else ())]
+            unexplained = "drained, weight 0, or its check fails" if report["engine"] else f"{director} runs no engine"
+            failures[endpoint] = next(iter(causes), reason or unexplained)
+    return failures
+
+
+def _judge_paths(
+    survey: Survey, service: Service, up: list[Server], serving: list[str], paths: Paths
+) -> tuple[list[Problem], list[tuple[str, list[str]]]]:
+    """(the problems of the servers that get clients, their names by the result)."""
+    problems: list[Problem] = []
+    good: list[str] = []
+    broken: list[str] = []
+    unchecked: list[str] = []
+    for server in up:
+        host, path = paths.get((service["name"], _name_server(server)), (_name_server(server), None))
+        findings = survey.list_findings(path["findings"]) if path else []
+        is_known = path is not None and (server["method"] == "NAT" or bool(service["address"]))
+        if path and server["method"] == "NAT" and host not in serving:
+            way_back = _check_way_back(survey, host, path, server, serving)
+            is_known, findings = way_back is not None, findings + survey.list_findings(way_back or ())
+        problems += [Problem(host, one._replace(cause=f"{service['name']}: {one.cause}")) for one in findings]
+        (broken if findings else good if is_known else unchecked).append(host)
+    results = [("clients' path BROKEN on", broken), ("clients' path OK on", good), ("path not checked on", unchecked)]
+    return problems, results
+
+
+def _check_way_back(survey: Survey, host: str, path: Path, server: Server, serving: list[str]) -> list[Finding] | None:
+    """Findings if a NAT server's answers do not pass the director. None if that cannot be decided."""
+    gateway = path["gateway"]
+    links = [survey.reports[director]["links"] for director in serving]
+    addresses = {address for each in links for address in list_addresses(each)}
+    is_own = gateway in list_addresses(survey.reports[host]["links"])
+    if (gateway in addresses and not is_own) or any(survey.directors[one]["masquerades"] for one in serving):
+        return []
+    networks = [address for each in links for link in each.values() for address in link["addresses"]]
+    if not serving or (not is_own and (addresses & set(path["routes"]) or not is_within(server["address"], networks))):
+        return None  # it has a route for some clients, or a router between them may lead to the director
+    way = f"go to {gateway}{', an address of its own,' if is_own else ''}" if gateway else "have no gateway"
+    cause = f"its answers {way} and do not pass {' or '.join(serving)}, as NAT needs"
+    remedy = (
+        f"give the directors a virtual address in the network of {server['address']} as the gateway, list"
+        f" {server['address']} in this host's lvs_address, and run lvs.cluster.site"
+    )
+    return [Finding(ERROR, "no-way-back", cause, remedy)]
+
+
+def find_receivers(
+    survey: Survey, service: Service, holders: t.Mapping[str, list[str]]
+) -> tuple[list[str], list[Problem]]:
+    """(the examined directors that get the service's clients, a problem if there is none and no address says so)."""
+    address, directors = service["address"], survey.directors
+    if address in holders:
+        return holders[address], []
+    if not address:
+        holding = [host for host in directors if any(host in each for each in holders.values())]
+        return (holding if holders else [host for host in directors if directors[host]["engine"]]), []
+    if any(expected["routed"] for expected in survey.expected.values()):
+        receivers = [host for host in directors if is_within(address, directors[host]["announced"])]
+        cause, remedy = f"no director announces {address} to the routers", "`lvs-agent status` says why"
+    else:
+        own = {host: [*list_addresses(survey.reports[host]["links"]), *directors[host]["local"]] for host in directors}
+        receivers = [host for host in directors if is_within(address, own[host])]
+        cause, remedy = f"no director has {address}", "add it to the virtual_ipaddress of a vrrp_instance"
+    finding = Finding(WARNING if survey.missing else ERROR, "no-holder", cause, remedy)
+    return receivers, [] if receivers else [Problem("", finding)]

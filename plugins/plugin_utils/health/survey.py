@@ -1,0 +1,113 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The reports of the hosts of one cluster beside what its directors expect, and who owns a MAC address; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Finding, list_addresses
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
+from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+        Description,
+        DirectorReport,
+        Report,
+        Router,
+    )
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+DIRECTOR, ROUTER, SERVER, STRANGER = "director", "router", "server", "stranger"
+
+
+class Problem(t.NamedTuple):
+    """A finding and the host that it is about, '' for the cluster."""
+
+    host: str
+    finding: Finding
+
+    def render(self) -> str:
+        """The finding with its host."""
+        return self.finding.render(self.host)
+
+
+class Owner(t.NamedTuple):
+    """Who answers for a virtual address. kind: a DIRECTOR of the cluster, an unnamed member of its virtual ROUTER, a
+    real SERVER that should keep silent, or a STRANGER. name: the host, or its MAC address."""
+
+    kind: str
+    name: str
+
+
+def describe_clusters(documents: t.Mapping[str, model.Document], inventory: Inventory) -> dict[str, Description]:
+    """The description of each cluster by its name."""
+    return {
+        name: {
+            "directors": {host: expectations.derive(documents[host]) for host in hosts},
+            "addresses": {host: inventory.addresses(host) for host in hosts},
+        }
+        for name, hosts in inventory.clusters().items()
+        if all(host in documents for host in hosts)
+    }
+
+
+class Survey:
+    """One cluster. directors: the reports of those that were examined. missing: the others."""
+
+    def __init__(
+        self, name: str, description: Description, reports: t.Mapping[str, Report], ignored: t.Collection[str] = ()
+    ) -> None:
+        self.name, self.reports, self.ignored = name, reports, ignored
+        self.expected, self.addresses = description["directors"], description["addresses"]
+        examined = {host: reports[host]["director"] for host in self.expected if host in reports}
+        self.directors: dict[str, DirectorReport] = {host: report for host, report in examined.items() if report}
+        self.missing = [host for host in self.expected if host not in self.directors]
+
+    def list_findings(self, findings: t.Iterable[t.Sequence[str]]) -> list[Finding]:
+        """The findings of a report, without those that the operator ignores."""
+        return [finding for finding in (Finding(*row) for row in findings) if finding.code not in self.ignored]
+
+    def list_routers(self) -> dict[str, dict[str, Router]]:
+        """The virtual router of each address on each director. Its name may differ between them."""
+        routers: dict[str, dict[str, Router]] = {}
+        for host, expected in self.expected.items():
+            for router in expected["routers"]:
+                for item in router["addresses"]:
+                    routers.setdefault(item["address"], {})[host] = router
+        return routers
+
+    def list_answers(self, address: str) -> list[str]:
+        """The MAC addresses that answered any director for this address."""
+        answers = (report["neighbours"]["answers"].get(address, ()) for report in self.directors.values())
+        return list(dict.fromkeys(mac for macs in answers for mac in macs))
+
+    def list_owners(self, address: str, router: Router) -> list[Owner]:
+        """The hosts that answer for a virtual address. A proxy, which also answers for the directors, is none."""
+        known = {link["mac"] for report in self.reports.values() for link in report["links"].values()}
+        proxies = {mac for host in self.directors for own in self.addresses[host] for mac in self.list_answers(own)}
+        macs = [mac for mac in self.list_answers(address) if mac in known or mac not in proxies]
+        return list(dict.fromkeys(self._identify(mac, address, router) for mac in macs))
+
+    def _identify(self, mac: str, address: str, router: Router) -> Owner:
+        is_virtual = mac[:14] in frames.VIRTUAL_MAC and int(mac[15:], 16) == router["vrid"]
+        hosts = [
+            host for host, one in self.reports.items() if any(link["mac"] == mac for link in one["links"].values())
+        ]
+        if is_virtual or mac.startswith(frames.SHARED_MAC) or len([one for one in hosts if one in self.expected]) > 1:
+            return Owner(ROUTER, mac)
+        hosts += [host for host in self.missing if any(mac in self.list_answers(own) for own in self.addresses[host])]
+        if hosts and hosts[0] in self.expected:
+            return Owner(DIRECTOR, hosts[0])
+        if hosts:
+            links = self.reports[hosts[0]]["links"]
+            return Owner(SERVER if is_hidden(links[list_addresses(links).get(address, "lo")]) else STRANGER, hosts[0])
+        for report in self.directors.values():
+            for sender, source, vrid in report["neighbours"]["adverts"]:
+                if sender == mac and (vrid == router["vrid"] or any(source in own for own in self.addresses.values())):
+                    return Owner(ROUTER, mac)
+        return Owner(STRANGER, mac)

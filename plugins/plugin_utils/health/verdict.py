@@ -1,0 +1,95 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict on a cluster: a line for each address and service, and whether it serves; pure.
+
+An error means that clients fail now. A fault that would matter only after a failover is a warning.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, services
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+
+_HARMLESS_NOW = ("vrrp-blocked", "engine-stuck", "link-down", "no-such-interface", "no-such-address", "module-missing")
+"""Faults of a director whose effect on clients shows in the holders or in the table, if they have any."""
+
+
+class Verdict(t.NamedTuple):
+    """serves None: no director was examined. unchecked: the servers on which the clients' path is not known."""
+
+    serves: bool | None
+    lines: list[str]
+    problems: list[Problem]
+    unchecked: list[str]
+
+
+def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
+    """The verdict on one cluster. after_change: an election may have ended between the reports of two directors."""
+    title = "the cluster" if survey.name == "default" else f"the cluster {survey.name}"
+    namespace = next((one["namespace"] for one in survey.expected.values() if one["namespace"]), "")
+    if not survey.directors:
+        reason = f"it runs in the network namespace {namespace}" if namespace else "no director was examined"
+        return Verdict(None, [f"{title} was not checked: {reason}"], [], [])
+    holdings = {
+        address: holders.judge_address(survey, address, routers, after_change=after_change)
+        for address, routers in survey.list_routers().items()
+    }
+    by_text: dict[str, list[str]] = {}
+    for address, holding in holdings.items():
+        by_text.setdefault(holding.text, []).append(address)
+    lines = [f"{services.join_names(addresses)}: {text}" for text, addresses in by_text.items()]
+    problems = [problem for holding in holdings.values() for problem in holding.problems]
+    serving = {address: holding.holders for address, holding in holdings.items()}
+    for address, routers in survey.list_routers().items():
+        for host in holdings[address].holders:
+            serving.setdefault(routers[host]["name"], []).append(host)
+    results = _judge_services(survey, {address: holding.holders for address, holding in holdings.items()})
+    serving.update({name: receivers for name, (receivers, _result) in results.items()})
+    lines += [result.text for _receivers, result in results.values()]
+    problems += [problem for _receivers, result in results.values() for problem in result.problems]
+    unchecked = list(dict.fromkeys(name for _receivers, result in results.values() for name in result.unchecked))
+    problems += _list_director_problems(survey, serving)
+    problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
+    serves = not any(problem.finding.level == ERROR for problem in problems)
+    lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
+    problems.sort(key=lambda problem: problem.finding.level != ERROR)
+    return Verdict(serves, [f"{title} {'serves' if serves else 'DOES NOT SERVE'}", *lines], problems, unchecked)
+
+
+def _judge_services(survey: Survey, held: t.Mapping[str, list[str]]) -> dict[str, tuple[list[str], services.Result]]:
+    """The directors that get the clients of each service, and its result with the whole line."""
+    paths, results = services.index_paths(survey), {}
+    every = {one["name"]: one for host in survey.directors for one in survey.expected[host]["services"]}
+    for name, service in every.items():
+        receivers, unheld = services.find_receivers(survey, service, held)
+        own = next(
+            (one for host in receivers for one in survey.expected[host]["services"] if one["name"] == name), service
+        )
+        text, problems, unchecked = services.judge_service(survey, own, receivers, paths)
+        methods = "+".join(sorted({server["method"] for server in own["servers"]})) or "no method"
+        place = f" at {services.join_names(receivers)}" if receivers and service["address"] not in held else ""
+        faults = [one for host in receivers for one in survey.list_findings(survey.directors[host]["findings"])]
+        blocked = any(one.subject == name and one.level == ERROR for one in faults)
+        line = f"{name} ({methods}){place}: {'BLOCKED on the director; ' if blocked else ''}{text}"
+        results[name] = receivers, services.Result(line, [*unheld, *problems], unchecked)
+    return results
+
+
+def _list_director_problems(survey: Survey, serving: t.Mapping[str, list[str]]) -> t.Iterator[Problem]:
+    """serving: the directors that get the clients of each address, virtual router and service."""
+    for host, report in survey.directors.items():
+        is_active = any(host in each for each in serving.values())
+        for finding in survey.list_findings(report["findings"]):
+            is_affected = host in serving.get(finding.subject, ()) if finding.subject else is_active
+            is_standby = not is_affected and finding.subject in serving
+            if is_standby and finding.code in ("no-listener", "bound-elsewhere", "outside-network"):
+                continue  # a service may start with the address, and the holder reports its network
+            level = finding.level if is_affected and finding.code not in _HARMLESS_NOW else WARNING
+            yield Problem(host, finding.name_subject()._replace(level=level, subject=""))

@@ -1,0 +1,109 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks of one director and of one real server. tests/lab/modules/test_cluster_probe.py has real firewalls."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.health import ruleset_iptables, server_checks
+from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import (
+    CONNTRACK,
+    CONNTRACK_COUNT,
+    CONNTRACK_MAX,
+    FORWARDING,
+    Facts,
+    check_director,
+)
+
+from .clusters import VIP, WEB, expect, links, router, service
+
+HEALTHY = Facts(links("192.0.2.1/24"), [], {}, [], {}, 4096, ["lvs-agent"], is_clock_synchronised=True)
+DR, NAT, MARK = router() + service(), router() + service("NAT"), router() + service(head="fwmark 3")
+STATEFUL = """*filter
+:INPUT DROP [0:0]
+:FORWARD DROP [0:0]
+:early - [0:0]
+-A INPUT -j early
+-A FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A early -i lo -j ACCEPT
+-A early -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A early -m conntrack --ctstate INVALID -j DROP
+-A early -p tcp -m tcp --dport 22 -m comment --comment "the operators' ssh" -j ACCEPT
+"""
+VRRP, HTTP = "-A INPUT -p vrrp -j ACCEPT\n", "-A INPUT -p tcp -m multiport --dports 79:81,443 -j ACCEPT\n"
+NOTRACK = f"*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -d {VIP}/32 -j CT --notrack\n"
+
+
+def firewall(*parts):
+    return ruleset_iptables.parse("".join(parts), 4)
+
+
+def marking(value):
+    return firewall(f"*mangle\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -j MARK --set-xmark {value}/0xffffffff\n")
+
+
+@pytest.mark.parametrize(
+    ("text", "facts", "findings"),
+    [
+        (DR, {}, []),
+        (DR, {"links": {"ens3": HEALTHY.links["eth0"]}}, ["error no-such-interface"]),
+        ("global_defs {\ndynamic_interfaces\n}\n" + DR, {"links": {}}, []),
+        (router("unicast_src_ip 192.0.2.9\nunicast_peer {\n192.0.2.2\n}"), {}, ["error no-such-address"]),
+        (DR, {"missing_modules": ["ip_vs", "ip_vs_wlc"]}, ["error module-missing"]),
+        (NAT, {"sysctls": {FORWARDING[4]: "0"}}, ["error forwarding-off"]),
+        (DR, {"sysctls": {FORWARDING[4]: "0"}}, []),
+        (router(address="198.51.100.80/24"), {}, ["warning outside-network"]),
+        (router("virtual_routes {\n0.0.0.0/0 via 198.51.100.1\n}", "198.51.100.80/24"), {}, []),
+        (DR, {"engines": ["lvs-agent", "keepalived"]}, ["warning second-engine"]),
+        (DR, {"connections": {WEB: 100_000}}, ["warning table-small"]),
+        (DR, {"sysctls": {CONNTRACK_COUNT: "950", CONNTRACK_MAX: "1000"}}, ["warning conntrack-full"]),
+        (DR, {"is_clock_synchronised": False}, []),
+        (DR, {"firewall": firewall(STATEFUL)}, ["error vrrp-blocked", "error port-closed"]),
+        (DR, {"firewall": firewall(STATEFUL, VRRP, HTTP)}, ["warning conntrack"]),
+        (DR, {"firewall": firewall(STATEFUL, VRRP, HTTP), "sysctls": {CONNTRACK: "1"}}, ["error conntrack"]),
+        (DR, {"firewall": firewall(STATEFUL, VRRP, HTTP, NOTRACK), "sysctls": {CONNTRACK: "1"}}, []),
+        (NAT, {"firewall": firewall(STATEFUL, VRRP, HTTP)}, ["error answers-blocked"]),
+        (NAT, {"firewall": firewall(STATEFUL, VRRP, HTTP), "sysctls": {CONNTRACK: "1"}}, []),
+        (MARK, {}, ["error mark-not-set"]),
+        (MARK, {"firewall": marking("0x4")}, ["error mark-not-set"]),
+        (MARK, {"firewall": marking("0x3")}, []),
+        (MARK, {"connections": {"FWM 3": 1}}, []),
+        (MARK, {"firewall": None}, ["warning firewall-unknown"]),
+    ],
+)
+def test_director(text, facts, findings):
+    assert [f"{one.level} {one.code}" for one in check_director(expect(text), HEALTHY._replace(**facts))] == findings
+
+
+@pytest.mark.parametrize(("mode", "codes"), [("1", ["rp-filter"]), ("2", [])])
+def test_strict_rp_filter_on_a_macvlan(mode, codes):
+    devices = {**HEALTHY.links, "vrrp.51": links(f"{VIP}/24")["eth0"]}
+    facts = HEALTHY._replace(links=devices, sysctls={"net/ipv4/conf/vrrp.51/rp_filter": mode})
+    assert [one.code for one in check_director(expect(router("use_vmac")), facts)] == codes
+
+
+def test_a_clock_counts_only_if_adverts_carry_the_time():
+    findings = check_director({**expect(DR), "needs_clock": True}, HEALTHY._replace(is_clock_synchronised=False))
+    assert [one.code for one in findings] == ["clock"]
+
+
+@pytest.mark.parametrize(
+    ("method", "on_lo", "bound", "rules", "codes"),
+    [
+        ("DR", True, "0.0.0.0", "", []),
+        ("DR", True, "::", "", []),
+        ("DR", True, VIP, "", []),
+        ("DR", True, "192.0.2.11", "", ["bound-elsewhere"]),
+        ("DR", False, "0.0.0.0", "", ["address-missing"]),
+        ("DR", False, "192.0.2.11", "*nat\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -p tcp -j REDIRECT\n", []),
+        ("DR", True, "0.0.0.0", STATEFUL + "-A INPUT -d 192.0.2.11/32 -j ACCEPT\n", ["port-closed"]),
+        ("NAT", False, "192.0.2.11", "", []),
+        ("NAT", False, "127.0.0.1", "", ["bound-elsewhere"]),
+        ("TUN", True, "0.0.0.0", "", ["tunnel-down"]),
+    ],
+)
+def test_real_server(method, on_lo, bound, rules, codes):
+    (web,) = expect(service(method))["services"]
+    devices = links("192.0.2.11/24", on_lo=[f"{VIP}/32"] if on_lo else [])
+    host = server_checks.Host(devices, [], {"tcp": [(bound, 80)]}, firewall(rules), {})
+    assert [one.code for one in server_checks.check_server(host, web, web["servers"][0])] == codes

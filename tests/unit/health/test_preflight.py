@@ -1,0 +1,81 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What stops a play before its first change."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health import preflight
+
+from .clusters import MACS, STRANGER, VIP, Cluster, links
+
+
+def check(cluster, **options):
+    return [f"{host} {one.level} {one.code}" for host, one in preflight.check_cluster(cluster.survey(**options), {})]
+
+
+def new_address(*holders, others=()):
+    cluster = Cluster()
+    cluster.give_address(*holders, others=others)
+    for host in cluster.directors:
+        cluster.director(host)["configured"] = []
+    return cluster
+
+
+def test_an_ordinary_user_is_told_how_to_become_root():
+    (problem,) = preflight.check_privileges({"d1": {"root": True}, "r1": {"root": False, "user": "deploy"}})
+    assert problem.render().startswith("r1: error[not-root]: root is needed, and the play runs as deploy")
+    assert "--become" in problem.render()
+
+
+def test_only_faults_that_no_play_repairs_stop_it():
+    cluster = Cluster()
+    codes = ("no-such-interface", "no-such-address", "module-missing", "forwarding-off", "vrrp-blocked", "port-closed")
+    cluster.director("d2")["findings"] = [Finding(ERROR, code, "", "") for code in codes]
+    assert check(cluster) == [f"d2 error {code}" for code in codes[:3]]
+
+
+@pytest.mark.parametrize(
+    ("holders", "others", "without", "is_refused"),
+    [
+        ((), (), (), False),
+        ((), (STRANGER,), (), True),
+        ((), (STRANGER,), ("d2",), True),
+        ((), ("00:00:5e:00:01:07",), (), True),
+        ((), ("00:00:5e:00:01:33",), (), False),
+        (("d2",), (), (), False),
+        (("d2",), (), ("d2",), False),
+    ],
+)
+def test_who_may_answer_for_a_new_address(holders, others, without, is_refused):
+    cluster = new_address(*holders, others=others)
+    assert check(cluster, without=without) == (["d1 error address-in-use"] if is_refused else [])
+    assert check(cluster, without=without, ignored=["address-in-use"]) == []
+
+
+def test_a_real_server_may_have_the_address_on_lo_but_not_as_its_own():
+    cluster = new_address(others=[MACS["r1"]])
+    cluster.reports["r1"]["links"] = links("192.0.2.11/24", mac=MACS["r1"], on_lo=[f"{VIP}/32"])
+    assert check(cluster) == []
+    cluster.reports["r1"]["links"] = links("192.0.2.11/24", f"{VIP}/24", mac=MACS["r1"])
+    assert check(cluster) == ["d1 error address-in-use"]
+
+
+@pytest.mark.parametrize(("vrid", "problems"), [(51, []), (7, ["d1 error address-in-use"])])
+def test_a_member_of_the_virtual_router_outside_the_inventory_is_no_stranger(vrid, problems):
+    cluster = new_address(others=[STRANGER])
+    cluster.director("d1")["neighbours"]["adverts"] = [(STRANGER, "192.0.2.99", vrid)]
+    assert check(cluster) == problems
+
+
+def test_a_holder_that_may_be_the_unreachable_director_only_warns():
+    cluster = new_address(others=[STRANGER])
+    cluster.director("d1")["neighbours"]["answers"]["192.0.2.2"] = []
+    assert check(cluster, without=["d2"]) == ["d1 warning address-in-use"]
+
+
+def test_a_conflict_over_an_address_in_use_does_not_block_its_repair():
+    cluster = Cluster()
+    cluster.give_address("d1", others=[STRANGER])
+    assert check(cluster) == []

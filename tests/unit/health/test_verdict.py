@@ -1,0 +1,163 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict names what keeps clients from being served, and raises no alarm for a cluster that works."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
+
+from .clusters import ADDRESSES, MACS, SCRIPT, STRANGER, TRACKING, VIP, WEB, Cluster, router, service
+
+CLOSED = Finding(ERROR, "port-closed", "a table closes port 80/tcp", "open it", WEB)
+
+
+def judge(cluster, without=(), ignored=(), **options):
+    """(whether it serves, its problems)."""
+    verdict = judge_cluster(cluster.survey(without, ignored), **options)
+    return verdict.serves, [f"{host} {one.level} {one.code}".strip() for host, one in verdict.problems]
+
+
+def test_a_cluster_that_serves_has_three_lines():
+    assert judge_cluster(Cluster().survey()).lines == [
+        "the cluster serves",
+        f"{VIP}: held by d1; backup: d2",
+        f"{WEB} (DR): 2 of 2 servers up; clients' path OK on r1, r2",
+    ]
+
+
+def test_one_server_down_is_named_and_no_failure():
+    cluster = Cluster()
+    cluster.director("d1")["reasons"][f"{WEB} 192.0.2.12:80"] = "port 80: connection refused"
+    assert judge(cluster) == (True, [])
+    assert "1 of 2 servers up; down: r2 (port 80: connection refused)" in judge_cluster(cluster.survey()).lines[2]
+
+
+@pytest.mark.parametrize(("left", "words"), [({}, "has no server"), ({"192.0.2.13:80": 1}, "only its sorry server")])
+def test_no_server_on_the_holder(left, words):
+    cluster = Cluster(router() + service(extra="sorry_server 192.0.2.13 80"))
+    cluster.director("d1")["table"][WEB] = left
+    assert judge(cluster) == (False, ["d1 error no-server"])
+    assert words in judge_cluster(cluster.survey()).problems[0].render()
+
+
+def test_a_backup_shows_that_no_server_is_up_if_the_holder_cannot_be_reached():
+    cluster = Cluster()
+    cluster.director("d2")["table"] = {}
+    assert judge(cluster, without=["d1"]) == (False, ["d2 error no-server"])
+
+
+def test_a_server_that_is_up_and_refuses_clients_is_a_failure_only_while_it_gets_any():
+    cluster = Cluster()
+    cluster.path("r1")["findings"] = [Finding(ERROR, "bound-elsewhere", "bound to its own address", "bind")]
+    assert judge(cluster) == (False, ["r1 error bound-elsewhere"])
+    cluster.director("d1")["table"][WEB]["192.0.2.11:80"] = 0
+    assert judge(cluster) == (True, [])
+
+
+@pytest.mark.parametrize(
+    ("host", "result"), [("d1", (False, ["d1 error port-closed"])), ("d2", (True, ["d2 warning port-closed"]))]
+)
+def test_a_closed_port_fails_on_the_holder_and_warns_on_a_backup(host, result):
+    cluster = Cluster()
+    cluster.director(host)["findings"] = [CLOSED]
+    assert judge(cluster) == result
+    assert judge(cluster, ignored=["port-closed"]) == (True, [])
+
+
+@pytest.mark.parametrize(
+    ("holders", "others", "without", "result"),
+    [
+        ((), (), (), (False, ["error no-holder"])),
+        ((), (), ("d1",), (False, ["error no-holder"])),
+        (("d1", "d2"), (), (), (False, ["error two-holders"])),
+        (("d1", "d2"), (), ("d2",), (False, ["error two-holders"])),
+        (("d1",), (STRANGER,), (), (False, ["error address-in-use"])),
+        (("d1",), (MACS["r1"],), (), (False, ["r1 error answers-for-vip"])),
+        (("d1",), (MACS["d1"],), (), (True, [])),
+        (("d1",), ("00:00:5e:00:01:33",), (), (True, [])),
+        (("d1",), (), ("d1",), (True, [])),
+        (("d1",), (), ("d2", "r1"), (True, [])),
+        ((), (STRANGER,), (), (True, ["warning unknown-holder"])),
+        (("d1",), (), ("d1", "d2"), (None, [])),
+    ],
+)
+def test_holders(holders, others, without, result):
+    cluster = Cluster()
+    cluster.give_address(*holders, others=others)
+    assert judge(cluster, without) == result
+
+
+def test_a_proxy_that_answers_for_every_address_is_no_stranger():
+    cluster = Cluster()
+    cluster.give_address("d1", others=[STRANGER])
+    cluster.director("d1")["neighbours"]["answers"][ADDRESSES["d1"]] = [STRANGER]
+    assert judge(cluster) == (True, [])
+
+
+def test_an_address_that_moved_between_two_reports_has_one_holder():
+    cluster = Cluster()
+    cluster.give_address("d1", "d2")
+    assert not judge(cluster, after_change=True)[0]
+    for host in ("d1", "d2"):
+        cluster.director(host)["neighbours"]["answers"][VIP] = []
+    assert judge(cluster, after_change=True) == (True, [])
+    for host in ("d1", "d2"):  # a partition
+        cluster.director(host)["neighbours"]["answers"] = {VIP: []}
+    assert not judge(cluster, after_change=True)[0]
+
+
+def test_active_active_has_several_holders():
+    cluster = Cluster(router() + service())
+    cluster.expected["routers"][0]["shared"] = True
+    cluster.give_address("d1", "d2", others=["02:4c:56:53:04:33"])
+    assert judge(cluster) == (True, [])
+
+
+def test_a_routed_cluster_serves_while_one_director_announces():
+    cluster = Cluster(service())
+    cluster.expected["routed"] = True
+    assert judge(cluster) == (False, ["error no-holder"])
+    cluster.director("d2")["announced"] = [VIP]
+    assert judge(cluster) == (True, [])
+
+
+def test_a_service_on_an_address_of_the_director_itself():
+    assert judge(Cluster(service(head="192.0.2.1 80"), directors=("d1",))) == (True, [])
+    assert judge(Cluster(service(head="192.0.2.9 80"), directors=("d1",))) == (False, ["error no-holder"])
+
+
+def test_a_floating_address_follows_its_trackers():
+    cluster = Cluster(SCRIPT + router(TRACKING))
+    cluster.instance("d2")["failed"] = ["script primary"]
+    assert judge_cluster(cluster.survey()).lines[1:] == [f"{VIP}: held by d1; backup: d2 (its script primary fails)"]
+    cluster.instance("d2").update(state="FAULT", faults=["script primary"])
+    assert judge(cluster) == (True, ["d2 warning no-backup"])
+    cluster.instance("d1")["failed"] = ["script primary"]
+    assert judge(cluster) == (False, ["d1 error tracker-down", "d2 warning no-backup"])
+
+
+@pytest.mark.parametrize(
+    ("gateway", "routes", "masquerades", "serves"),
+    [
+        ("192.0.2.1", [], False, True),
+        ("192.0.2.254", [], False, False),
+        ("", [], False, False),
+        ("192.0.2.2", [], False, False),
+        ("192.0.2.11", [], False, False),
+        ("192.0.2.254", ["192.0.2.1"], False, True),
+        ("192.0.2.254", [], True, True),
+    ],
+)
+def test_the_way_back_of_nat(gateway, routes, masquerades, serves):
+    cluster = Cluster(router() + service("NAT"))
+    cluster.path("r1").update(gateway=gateway, routes=routes)
+    cluster.director("d1")["masquerades"] = masquerades
+    assert judge(cluster) == (serves, [] if serves else ["r1 error no-way-back"])
+
+
+def test_a_server_that_was_not_examined_is_named():
+    verdict = judge_cluster(Cluster().survey(without=["r2"]))
+    assert (verdict.serves, verdict.unchecked) == (True, ["192.0.2.12:80"])
+    assert verdict.lines[2].endswith("clients' path OK on r1; path not checked on 192.0.2.12:80")
