@@ -9,7 +9,6 @@ is a director that reaches the most ping nodes. `LVS_HOURS=2` makes the twelve s
 
 from __future__ import annotations
 
-import json
 import os
 import random
 from types import SimpleNamespace
@@ -19,7 +18,8 @@ import pytest
 
 from lvs_agent.ipc import messages
 from lvs_agent.peers.takeover_filter import TakeoverFilter
-from lvs_agent.peers_process import directors, nodes_io
+from lvs_agent.peers_process import directors, nodes_io, wire
+from lvs_agent.peers_process.exchange import Exchange
 from lvs_agent.plan.peers import Plan
 from lvs_agent.vrrp.events import Startup
 from lvs_agent.vrrp.router import Settings, State
@@ -67,36 +67,36 @@ class Director:
         return self.world.routers[self.name]
 
     def start_peers(self):
-        self.peers = made = directors.Directors(Process(self.world), self.tell)
-        made.nodes = SimpleNamespace(
-            since=self.world.now + nodes_io.LATELY, reached=lambda: self.world.reached[self.name], configure=len
+        world, loop = self.world, Process(self.world)
+        nodes = SimpleNamespace(
+            since=world.now + nodes_io.LATELY, reached=lambda: world.reached[self.name], configure=len
         )
-        others = tuple((other, 1) for other in self.world.nodes if other != self.name)
-
-        def caller(_loop, place, *_rest):
-            return SimpleNamespace(stream=self.stream(place[0], answers=False), anew=lambda: None)
-
-        with mock.patch.object(directors, "Caller", caller):
-            made.configure(Plan(others, 1, b"", "same", checked=True, quiet=TakeoverFilter(), nodes=(("a",), ("b",))))
-        made.hear({self.name: self.router.state.value})
+        others = tuple((other, 1) for other in world.nodes if other != self.name)
+        self.callers = {other: self.stream(other) for other, _port in others}
+        streams = SimpleNamespace(find_stream=self.callers.get, keeps_link=bool, configure=bool, reconnect=bool)
+        plan = Plan(others, 1, b"key", "same", checked=True, quiet=TakeoverFilter(), nodes=(("a",), ("b",)))
+        host = directors.Host(streams, Exchange(loop), nodes, mock.Mock(), mock.Mock)
+        self.peers = directors.Directors(loop, self.tell, mock.Mock(), host, plan)
+        self.peers.configure(plan)
+        self.peers.on_states({self.name: self.router.state.value})
 
     def restart_peers(self):
         self.peers.loop.alive = False
         self.start_peers()
 
-    def stream(self, name, *, answers):
-        def send(body):
+    def stream(self, name, *, answers=False):
+        def send(message):
             other, world = self.world.hosts.get(name), self.world
             if other and world._hears(self.name, name) and all(world.nodes[n].linked for n in (name, self.name)):
-                back = other.stream(self.name, answers=True)
-                other.peers.loop.soon(lambda: other.peers._message(self.name, back, body, caller=answers))
+                back = other.callers[self.name] if answers else other.stream(self.name, answers=True)
+                other.peers.loop.soon(lambda: other.peers.host.streams.on_message(self.name, back, message))
 
-        return SimpleNamespace(send_json=lambda document: send(json.dumps(document).encode()))
+        return SimpleNamespace(send=send)
 
     def tell(self, message):
         handlers = {
-            messages.Returning: lambda: self.peers.returning(),  # noqa: PLW0108 - the process may be another one by then
-            messages.AskSettled: lambda: self.peers.settled(settled=self.world.now >= self.settled_at),
+            messages.Returning: lambda: self.peers.on_returning(),  # noqa: PLW0108 - the process may be another one by then
+            messages.AskSettled: lambda: self.peers.on_settled(settled=self.world.now >= self.settled_at),
             messages.Returned: lambda: self.returning.returned(switch=message.switch),
             messages.GiveWay: lambda: self.returning.give_way(gives=message.gives),
         }
@@ -117,7 +117,7 @@ class Linked(Faulty):
         after = self.routers[name].state
         if after is not before:
             host.returning.moved({name: before})
-            host.peers.loop.soon(lambda: host.peers.hear({name: after.value}))
+            host.peers.loop.soon(lambda: host.peers.on_states({name: after.value}))
 
     def kill(self, name):
         host = self.hosts.pop(name)
@@ -152,9 +152,8 @@ class Linked(Faulty):
 
 @pytest.fixture(autouse=True)
 def no_kernel(monkeypatch):
-    monkeypatch.setattr(directors, "Listener", mock.Mock())
-    monkeypatch.setattr(directors, "Rules", mock.Mock())
-    monkeypatch.setattr(directors.Exchange, "find_daemon", lambda _self: -1)
+    monkeypatch.setattr(wire, "encode", lambda message: message)
+    monkeypatch.setattr(Exchange, "find_daemon", lambda _self: -1)
 
 
 def cluster(seed, count, *, preempt=True):

@@ -133,6 +133,13 @@ class Journal(Fact):
 
 
 @dataclass(frozen=True)
+class LoadedFile(Fact):
+    """The digest of the configuration file that is served."""
+
+    sha256: str
+
+
+@dataclass(frozen=True)
 class VrrpStates(Fact):
     """The States of the VRRP process."""
 
@@ -199,9 +206,17 @@ class Returning(Message):
 
 @dataclass(frozen=True)
 class Returned(Message):
-    """The returning director may take over. switch: another director serves now."""
+    """The returning director may take over. switch: another director serves now. held_back: but not these."""
 
     switch: bool
+    held_back: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class ExtendReturn(Message):
+    """The time limit for Returned begins anew for these virtual routers; None: for all."""
+
+    routers: tuple[str, ...] | None
 
 
 @dataclass(frozen=True)

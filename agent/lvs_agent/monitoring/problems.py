@@ -71,9 +71,20 @@ def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
         elif not director["same_services"]:
             text = f"the director {name} has other virtual services: connections are not handed over"
             yield Problem("director-differs", WARNING, name, text)
+        if director["answers"] and director.get("other_revision_seconds", 0) > 300:  # longer than a play takes
+            text = f"the director {name} has another revision of the cluster, {director['revision']}: run site.yml"
+            yield Problem("revision-differs", WARNING, name, text)
         for router in director.get("both_master", ()):
             text = f"the director {name} is MASTER of {router} too: adverts do not arrive"
             yield Problem("two-masters", CRITICAL, router, f"{text}; lvs-agent segment shows where")
+    if peers.get("key", "ok") != "ok":
+        yield Problem("link-no-key", WARNING, "", f"there is no link to the other directors: {peers['key']}")
+    if peers.get("port", "ok") != "ok":
+        yield Problem(
+            "link-no-port", WARNING, "", f"the port for the other directors cannot be opened: {peers['port']}"
+        )
+    for name, reason in ((status.get("vrrp") or {}).get("fallback") or {}).items():
+        yield Problem("share-fallback", WARNING, name, f"{name}: {reason}")
     if peers.get("gives_way"):
         text = f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and gives way"
         yield Problem("ping-nodes-lost", WARNING, "", text)

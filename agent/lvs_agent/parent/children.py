@@ -8,12 +8,13 @@ that does not need them starts faster.
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING, Callable, Mapping, Tuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
 from ..checker_process import child as checker_child
+from ..ipc import direct_io
 from ..ipc import messages as m
 from ..plan import monitoring as plan_dbus
 from ..plan import monitoring as plan_snmp
@@ -44,17 +45,40 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
     def vrrp(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
         from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see _import_vrrp
 
-        return vrrp_child.run(channel, document, carried, keep="vrrp" in chosen.keep)
+        return vrrp_child.run(channel, document, carried, line()[0], keep="vrrp" in chosen.keep)
+
+    def peers(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+        from ..peers_process import child as peers_child  # noqa: PLC0415 - seldom wanted
+
+        return peers_child.run(channel, document, carried, line()[1])
+
+    line = cache(direct_io.open_line)  # between these two: opened before the first of them is forked
+
+    def prepare_peers() -> None:
+        line()
+
+    def prepare_vrrp() -> None:
+        line()
+        _import_vrrp()
 
     to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums)
-    to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver)
-    to_vrrp = (m.Impaired, m.MastershipRequests, m.Returned, m.GiveWay, m.Advertise, m.Announce, m.TrackedChecks)
+    to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver, m.LoadedFile)
+    to_vrrp = (
+        m.Impaired,
+        m.MastershipRequests,
+        m.Returned,
+        m.ExtendReturn,
+        m.GiveWay,
+        m.Advertise,
+        m.Announce,
+        m.TrackedChecks,
+    )
     return (
         ChildKind("checker", checker, _has_virtual_servers, to_checker, fills_table=True),
         ChildKind("bfd", _bfd, _has_bfd_alone),
         ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums,)),
-        ChildKind("peers", _peers, _has_peers, to_peers),
-        ChildKind("vrrp", vrrp, _has_vrrp, to_vrrp, advertises=True, states_as=m.VrrpStates, prepare=_import_vrrp),
+        ChildKind("peers", peers, _has_peers, to_peers, prepare=prepare_peers),
+        ChildKind("vrrp", vrrp, _has_vrrp, to_vrrp, advertises=True, states_as=m.VrrpStates, prepare=prepare_vrrp),
         ChildKind("segment", _segment, _has_segment_watch),
         ChildKind("snmp", snmp, _has_snmp, (m.Event,), observes=True),
         ChildKind("dbus", _dbus, _has_dbus, (m.Event,), observes=True),
@@ -82,12 +106,6 @@ def _tracker(channel: Channel, document: model.Document, carried: Mapping[str, s
     from ..tracker_process import child as tracker_child  # noqa: PLC0415 - seldom wanted
 
     return tracker_child.run(channel, document, carried)
-
-
-def _peers(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
-    from ..peers_process import child as peers_child  # noqa: PLC0415 - seldom wanted
-
-    return peers_child.run(channel, document, carried)
 
 
 def _segment(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:

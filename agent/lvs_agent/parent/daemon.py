@@ -173,6 +173,7 @@ class Parent:
         self.exposition.configure(self._callbacks.metrics(self.config.document))
         if self.server is not None:
             self.server.admit(self._callbacks.socket_group(self.config.document))
+        self.supervisor.pass_on(messages.LoadedFile(self.config.sha256))
         self.supervisor.apply(self.config.document)
         self.loop.wake("prepared table", self.loop.now() + PREPARE_AFTER, self._prepare_table)
         self._report_ready()

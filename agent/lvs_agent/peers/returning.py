@@ -9,7 +9,7 @@ last message is valid for SILENCE seconds.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any, Dict, Mapping, Tuple
+from typing import Mapping, Tuple
 
 LOOK = 3.0
 """Seconds to wait for another director's first answer."""
@@ -29,20 +29,8 @@ class PeerState:
     services: str = ""
     syncid: int = -1
     reached: int = 0
-
-    def told(self) -> Dict[str, Any]:
-        """JSON-able."""
-        return dict(vars(self))
-
-
-def parse_state(document: Mapping[str, Any]) -> PeerState:
-    """Parse a received state. Unknown keys are ignored, as they come from a newer version. Raises ValueError."""
-    plain = PeerState()
-    values = {name: document.get(name, usual) for name, usual in vars(plain).items()}
-    for name, value in values.items():
-        if type(value) is not type(getattr(plain, name)):
-            raise ValueError(f"{name} of another type")
-    return PeerState(**values)
+    revision: str = ""
+    """Of the cluster's description that its file was made from; '' if that is not known."""
 
 
 @dataclass(frozen=True)

@@ -9,13 +9,12 @@ from __future__ import annotations
 
 import contextlib
 import errno
-import json
 import logging
 import os
 import select
 import socket
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable, Dict, List, Optional, Tuple
+from typing import TYPE_CHECKING, Callable, Dict, Iterable, List, Optional, Tuple
 
 from .session import NUMBER, RefusedError, Session, opening
 
@@ -64,10 +63,6 @@ class Stream:
     def full(self) -> bool:
         """Whether more than FULL bytes wait to be sent."""
         return len(self._outbox) > FULL
-
-    def send_json(self, document: object) -> None:
-        """Send a document as one message."""
-        self.send(json.dumps(document, separators=(",", ":")).encode())
 
     def send(self, body: bytes) -> None:
         """Queue one message."""
@@ -233,13 +228,19 @@ class Listener:
             self.refused += 1
             log.debug("%s was shown out: %s", caller, why)
 
-    def close(self) -> None:
-        """Close the listener and all accepted connections."""
+    def allow(self, addresses: Iterable[str]) -> list[Stream]:
+        """Accept connections from exactly these addresses; close and return those from others."""
+        before, self.known = self.known, {address: self.known.get(address, []) for address in addresses}
+        closed = [stream for address, streams in before.items() if address not in self.known for stream in streams]
+        for stream in closed:
+            stream.close()
+        return closed
+
+    def close(self) -> list[Stream]:
+        """Close the listener; close and return all accepted connections."""
         self._loop.forget(self._sock.fileno())
         self._sock.close()
-        for streams in self.known.values():
-            for stream in streams:
-                stream.close()
+        return self.allow(())
 
 
 def _listen(port: int) -> socket.socket:

@@ -30,7 +30,7 @@ class TakeoverFilter:
     def nft(self) -> str:
         """The nft commands to set the rules, in one transaction."""
         lines = [
-            nft_removal(),
+            self.nft_removal(),
             f"add table inet {TABLE}",
             f"add chain inet {TABLE} own {{ type filter hook output priority 0; policy accept; }}",
             f"add chain inet {TABLE} servers {{ type filter hook postrouting priority 0; policy accept; }}",
@@ -67,15 +67,15 @@ class TakeoverFilter:
             return ""
         return "\n".join(["*mangle", f":{_CHAIN} - [0:0]", *rules, f"-I POSTROUTING -j {_CHAIN}", "COMMIT", ""])
 
+    @staticmethod
+    def nft_removal() -> str:
+        """The nft commands to remove the rules, whether or not they exist."""
+        return f"add table inet {TABLE}; delete table inet {TABLE}"
 
-def nft_removal() -> str:
-    """The nft commands to remove the rules, whether or not they exist."""
-    return f"add table inet {TABLE}; delete table inet {TABLE}"
-
-
-def iptables_removal() -> str:
-    """The iptables-restore input to remove the rules; it fails if they do not exist."""
-    return "\n".join(["*mangle", f"-D POSTROUTING -j {_CHAIN}", f"-F {_CHAIN}", f"-X {_CHAIN}", "COMMIT", ""])
+    @staticmethod
+    def iptables_removal() -> str:
+        """The iptables-restore input to remove the rules; it fails if they do not exist."""
+        return "\n".join(["*mangle", f"-D POSTROUTING -j {_CHAIN}", f"-F {_CHAIN}", f"-X {_CHAIN}", "COMMIT", ""])
 
 
 def _family(addresses: Iterable[str], *, wide: bool) -> List[str]:

@@ -1,15 +1,18 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sets and removes the rules of quiet.py by nft, or by iptables if nft does not work."""
+"""Sets and removes the rules of takeover_filter.py or partition_guard.py: by nft, else by iptables."""
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import os
 import subprocess
-from typing import Optional, Set, Tuple
+from typing import TYPE_CHECKING, Optional, Set, Tuple
 
-from .takeover_filter import TakeoverFilter, iptables_removal, nft_removal
+if TYPE_CHECKING:
+    from .partition_guard import PartitionGuard
+    from .takeover_filter import TakeoverFilter
 
 log = logging.getLogger("peers")
 
@@ -25,14 +28,16 @@ class Rules:
     """The rules on this host."""
 
     def __init__(self) -> None:
+        self._wanted: TakeoverFilter | PartitionGuard | None = None
         self._by: Tuple[str, ...] = ()
         """The programs that may have set rules."""
         self._failing: Set[str] = set()
         """The programs that refused the rules while another one worked."""
 
-    def set(self, wanted: TakeoverFilter) -> None:
+    def set(self, wanted: TakeoverFilter | PartitionGuard) -> None:
         """Set the rules. If no program works, log that connections a few seconds old may break at the switch."""
         self.remove()
+        self._wanted = wanted
         if not wanted.addresses:
             return
         if self._set(("nft", wanted.nft())):
@@ -56,10 +61,32 @@ class Rules:
         """Remove the rules."""
         by, self._by = self._by, ()
         for program in by:
-            if program == "nft":
-                _run(("nft", nft_removal()))
-            else:
-                _run((program, "--noflush"), iptables_removal())
+            if self._wanted is not None:
+                _remove(program, self._wanted)
+
+    def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:
+        """Remove rules of these kinds that a killed process may have left."""
+        if not _run(("nft", "; ".join(kind.nft_removal() for kind in kinds))):
+            self._failing.add("nft")
+            for program in _find_legacy_programs():
+                for kind in kinds:
+                    _remove(program, kind)
+
+
+def _remove(program: str, kind: TakeoverFilter | PartitionGuard) -> None:
+    if program == "nft":
+        _run(("nft", kind.nft_removal()))
+    else:
+        _run((program, "--noflush"), kind.iptables_removal())
+
+
+def _find_legacy_programs() -> list[str]:
+    """The programs that can reach a loaded table `mangle` of the kernel's older packet filter."""
+    programs: list[str] = []
+    for family, name in enumerate(("ip_tables_names", "ip6_tables_names")):
+        with contextlib.suppress(OSError), open(f"/proc/net/{name}", encoding="ascii") as file:
+            programs += [pair[family] for pair in _RESTORE] if "mangle" in file.read().split() else []
+    return programs
 
 
 def _run(words: Tuple[str, ...], text: str = "") -> Optional[bool]:

@@ -5,46 +5,66 @@
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Any, Mapping
+from typing import TYPE_CHECKING, Mapping
 
+from ..config.revision_io import read_revision
 from ..ipc import messages
 from ..ipc.child_loop import follow_parent
 from ..loop import Loop
 from ..plan import peers as plan_peers
 from . import status
-from .directors import Directors
+from .directors import Directors, Host
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..ipc.channel import Channel
+    from ..ipc.direct_io import DirectLine
 
 log = logging.getLogger("peers")
 
+KEY_RETRY_INTERVAL = 1.0
+REVISION_INTERVAL = 5.0
+"""Seconds between two readings of the revision, which can change without a reload."""
 
-def run(channel: Channel, document: Any, _carried: Mapping[str, str]) -> int:
-    """Run the peers process until Stop, SIGTERM, or the parent's end."""
+
+def run(channel: Channel, document: model.Document, _carried: Mapping[str, str], line: DirectLine) -> int:
+    """Run the peers process until Stop, SIGTERM, or the parent's end. line: leads to the VRRP process."""
     loop = Loop()
-    directors = Directors(loop, channel.send)
+    first = plan_peers.plan(document)
+    directors = Directors(loop, channel.send, line, Host.open(loop), first)
 
-    def configure(document: Any) -> None:
-        try:
-            directors.configure(plan_peers.plan(document))
-        except ValueError as error:
-            log.error("no link to other directors: %s", error)
+    def configure(document: model.Document, plan: plan_peers.Plan) -> None:
+        if plan.key_error:
+            log.error("no link to other directors: %s", plan.key_error)
+        directors.configure(plan)
+        loop.wake("key", loop.now() + KEY_RETRY_INTERVAL if plan.key_error else None, lambda _now: retry(document))
+
+    def retry(document: model.Document) -> None:
+        if plan_peers.read_key(document)[0]:
+            configure(document, plan_peers.plan(document))
+        else:
+            loop.wake("key", loop.now() + KEY_RETRY_INTERVAL, lambda _now: retry(document))
+
+    def follow_revision(sha256: str) -> None:
+        directors.on_revision(read_revision(sha256))
+        loop.wake("revision", loop.now() + REVISION_INTERVAL, lambda _now: follow_revision(sha256))
 
     follow_parent(
         channel,
         loop,
-        configure,
+        lambda document: configure(document, plan_peers.plan(document)),
         lambda: status.report(directors),
         handlers={
-            messages.VrrpStates: lambda message: directors.hear(message.states),
-            messages.Settled: lambda message: directors.settled(settled=message.settled),
-            messages.Returning: lambda _message: directors.returning(),
-            messages.TakingOver: lambda _message: directors.taking_over(),
-            messages.MastershipRequests: lambda message: directors.requested(message.requests),
+            messages.LoadedFile: lambda message: follow_revision(message.sha256),
+            messages.VrrpStates: lambda message: directors.on_states(message.states),
+            messages.Settled: lambda message: directors.on_settled(settled=message.settled),
+            messages.Returning: lambda _message: directors.on_returning(),
+            messages.TakingOver: lambda _message: directors.on_taking_over(),
+            messages.MastershipRequests: lambda message: directors.on_requests(message.requests),
         },
     )
-    configure(document)
+    configure(document, first)
     channel.send(messages.Ready())
     loop.run()
     directors.close()

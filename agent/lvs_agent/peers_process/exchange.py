@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Dict, List, Optional,
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
 from ..system.namespaces_io import inside
+from . import samples, wire
 from .transfer_io import ConnectionReceiver, ConnectionSender
 
 if TYPE_CHECKING:
@@ -45,10 +46,11 @@ class TransferProgress:
 
 
 class Exchange:
-    """`answered` is called after each answer, with the director's name and whether all its connections are here."""
+    """`on_answered` is called after each answer, with the director's name and whether all its connections are here."""
 
-    def __init__(self, loop: Loop, answered: Callable[[str, bool], None]) -> None:
-        self._loop, self._answered = loop, answered
+    def __init__(self, loop: Loop) -> None:
+        self._loop = loop
+        self.on_answered: Callable[[str, bool], None] = lambda _name, _complete: None
         self.namespace: Optional[str] = None
         """The network namespace of the IPVS table."""
         self.taken: Dict[str, TransferProgress] = {}
@@ -76,18 +78,40 @@ class Exchange:
         self._daemon = daemon
         return -1 if daemon is None else daemon.syncid
 
-    def ask(self, name: str, stream: Optional[Stream], *, last: bool, returning: bool) -> None:
+    def ask(self, name: str, stream: Optional[Stream], *, last: bool, whole: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
         taken = self.taken.setdefault(name, TransferProgress())
         if taken.asking or stream is None or self._daemon is None:
             return
         taken.asking, taken.last, taken.asked_at = True, last, self._loop.now()
-        stream.send_json({"ask": "connections", "syncid": self._daemon.syncid, "whole": returning and not taken.rounds})
+        stream.send(wire.encode(wire.AskConnections(self._daemon.syncid, whole)))
+
+    def restart(self) -> None:
+        """Count anew, for another return. Requests that are under way are still answered."""
+        self.taken = {
+            name: TransferProgress(taken.datagrams, asking=True, asked_at=taken.asked_at)
+            for name, taken in self.taken.items()
+            if taken.asking
+        }
+
+    def cancel(self, name: str) -> None:
+        """The request to a director will not be answered."""
+        if name in self.taken:
+            self.taken[name].asking, self.taken[name].datagrams = False, []
+
+    def forget(self, stream: Stream) -> None:
+        """An accepted connection has ended."""
+        self.givers.pop(stream, None)
+
+    def is_progressing(self, since: float) -> bool:
+        """Whether connections were received, passed to the kernel or compared with its table since that time."""
+        return self.taker is not None and self.taker.active_at >= since
 
     def receive(self, name: str, datagram: bytes, *, returning: bool) -> None:
         """Take a part of an answer. Only the kernel of a returning director gets it before the comparison."""
         if self.taker is not None:
             self.taken.setdefault(name, TransferProgress()).datagrams.append(datagram)
+            self.taker.active_at = self._loop.now()
             if returning:
                 self.taker.take(datagram)
 
@@ -101,7 +125,7 @@ class Exchange:
             taken.lacking, taken.asking = lacking, False
             slow = self._loop.now() - taken.asked_at > SLOW
             taken.last = taken.last or slow
-            self._answered(name, count <= FEW or taken.rounds >= ROUNDS or slow)
+            self.on_answered(name, count <= FEW or taken.rounds >= ROUNDS or slow)
 
         if taker is None:
             taken.asking = False
@@ -110,18 +134,23 @@ class Exchange:
         else:
             taker.when_in(lambda: taker.compare(iter(datagrams), compared))
 
-    def give(self, stream: Stream, syncid: object, *, whole: bool) -> None:
-        """Answer a request. whole: miss no connection, which takes twice as long. Raises ValueError."""
+    def give(self, stream: Stream, syncid: int, *, whole: bool) -> None:
+        """Answer a request. whole: miss no connection, which takes twice as long."""
         giver = self.givers.setdefault(stream, ConnectionSender(self._loop, stream))
-        if not isinstance(syncid, int) or not 0 <= syncid <= 255:
-            raise ValueError("no syncid")
         try:
             with self._inside(), Ipvs() as ipvs:
                 table = ipvs.dump()
             files = [self.unbuffered() for _each in range(2 if whole else 1)]
-            giver.give(syncid, table, files, lambda count: stream.send_json({"given": count}))
+            giver.give(syncid, table, files, lambda count: stream.send(wire.encode(wire.Given(count))))
         except OSError as error:
-            stream.send_json({"refused": f"its table is out of reach: {error}"})
+            stream.send(wire.encode(wire.Refused(f"its table is out of reach: {error}")))
+
+    def give_sample(self, stream: Stream) -> None:
+        """Answer a request for a sample, if there is a table."""
+        try:
+            stream.send(wire.encode(wire.Sample(samples.sample(self.connections()))))
+        except OSError as error:
+            log.debug("no list of connections: %s", error)
 
     def connections(self) -> TextIO:
         """Open the kernel's list of connections. Raises OSError."""

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from itertools import islice
-from typing import TYPE_CHECKING, Any, Callable, Iterator, List, Optional, Set, TextIO
+from typing import TYPE_CHECKING, Callable, Iterator, Optional, Sequence, Set, TextIO
 
 from ..ipvs import connections, transfer
 from . import slices
@@ -25,11 +25,11 @@ REST = 20
 _STEP = 50
 
 
-def sample(file: TextIO) -> List[List[Any]]:
-    """The keys of some established connections, for JSON."""
+def sample(file: TextIO) -> tuple[transfer.Key, ...]:
+    """The keys of some established connections."""
     with file:
         found = (one for one in connections.read(islice(file, connections.QUICK)) if one.state == "ESTABLISHED")
-        return [list(transfer.key(one)) for one in islice(found, MOST)]
+        return tuple(map(transfer.key, islice(found, MOST)))
 
 
 class SyncSampler:
@@ -40,12 +40,9 @@ class SyncSampler:
         self.share: Optional[float] = None
         self._next = float("-inf")
 
-    def look(self, told: List[List[Any]]) -> None:
-        """Compare with a sample from the serving director. Raises ValueError if it has another form."""
-        wanted: Set[transfer.Key] = set()
-        for row in told[:MOST]:
-            protocol, client, client_port, virtual, virtual_port = row
-            wanted.add((int(protocol), str(client), int(client_port), str(virtual), int(virtual_port)))
+    def compare_later(self, keys: Sequence[transfer.Key]) -> None:
+        """Compare with a sample from the serving director."""
+        wanted = set(keys[:MOST])
         if wanted and self._loop.now() >= self._next:
             self._next = float("inf")
             self._loop.wake(self, self._loop.now() + LATER, lambda _now: self._compare(wanted))

@@ -1,213 +1,179 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serves addresses together with the other directors (active_active): tells them this director's part, and applies it.
-
-shares/agreement.py decides. This file collects what it needs: the states of the virtual routers, requests to stand by,
-and what the other directors tell over the link.
+"""Serves addresses together with the other directors (active_active): exchanges the reports of all shared addresses
+with those directors and with the VRRP process.
 """
 
 from __future__ import annotations
 
-import logging
-from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Mapping, Tuple
+import math
+import os
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Callable, Collection, Mapping
 
-from ..shares.agreement import CELLS, Share, ShareState, decide, parse_state
-from .sharing_io import Kernel, own_name
+from ..shares.agreement import CELLS, ShareState, digest_weights
+from ..shares.fallback import REPORT_TTL, Election, SharesReport, VrrpReport
+from .shared_address import BEACON_TTL, RENEW_INTERVAL, Context, SharedAddress
 
 if TYPE_CHECKING:
+    from ..ipc.direct_io import DirectLine
     from ..loop import Loop
     from ..plan.shares import Shared
+    from .sharing_io import Kernel
 
-log = logging.getLogger("peers")
+UPDATE_INTERVAL = 0.25
+"""Seconds between two decisions, if nothing changes in between."""
+STOP_DELAY = 0.05
+"""Seconds after this process's end in which the VRRP process ends too, if the whole agent stops."""
 
-LOOK = 0.2
-"""Seconds between two decisions, if nothing is heard in between."""
-RENEW = 0.8
-"""Seconds after which the rules are renewed and the others hear of this director again."""
-STEADY = 0.3
-"""Seconds after a virtual router left FAULT in which the VRRP process may say that it waits for connections."""
-DEAF = 4.0
-"""Seconds without a frame to the shared MAC address after which the switch does not send them here."""
-_SERVES = ("MASTER", "BACKUP")
+
+@dataclass(frozen=True)
+class Link:
+    """The link to the other directors: who answers, sending them the reports, and fetching their connections."""
+
+    answering: Callable[[], Collection[str]]
+    send_reports: Callable[[], None]
+    fetch_connections: Callable[[], None]
 
 
 class Sharing:
-    """The shared addresses. `answering` gives the directors that answer on the link, `tell` sends `told()` to them,
-    `fetch` gets their connections, because clients of theirs come here.
-    """
+    """All shared addresses."""
 
-    def __init__(
-        self,
-        loop: Loop,
-        answering: Callable[[], FrozenSet[str]],
-        tell: Callable[[], None],
-        fetch: Callable[[], None],
-    ) -> None:
-        self._loop, self._answering, self._tell, self._fetch = loop, answering, tell, fetch
-        self.kernel = Kernel()
-        self.name = ""
+    def __init__(self, loop: Loop, kernel: Kernel, line: DirectLine, link: Link) -> None:
+        self._loop, self._kernel, self._line, self._link = loop, kernel, line, link
+        self.context = Context("", os.urandom(4).hex(), has_key=False, complete=False)
         self.ready = True
-        """Whether this director may accept clients; not while it waits for the connections of the others."""
-        self.shared: Tuple[Shared, ...] = ()
-        self.shares: Dict[str, Share] = {}
-        self.states: Mapping[str, str] = {}
-        self._well: Dict[str, float] = {}
-        """By virtual router: since when it is in no fault."""
-        self.requests: Mapping[str, Tuple[str, float]] = {}
-        self._peers: Tuple[str, ...] = ()
-        self._others: Dict[str, Tuple[str, Dict[str, ShareState]]] = {}
-        """By the address of the link: the name that a director gives itself, and its stands by shared address."""
-        self._served: Dict[str, Shared] = {}
-        self._renewed = float("-inf")
-        self._heard: Dict[str, float] = {}
-        """By shared address: when a frame of another director to its MAC address last arrived, or nobody sent any."""
+        """Whether this director wants clients; not while it waits for the connections of the others."""
+        self.requests: Mapping[str, tuple[str, float]] = {}
+        self.addresses: dict[str, SharedAddress] = {}
+        self.reports: dict[str, ShareState] = {}
+        """What the other directors are to hear, by shared address."""
+        self._peers: tuple[str, ...] = ()
+        self._others: dict[str, tuple[str, Mapping[str, ShareState]]] = {}
+        """By the address of the link: the name that a director gives itself, and its reports."""
+        self._vrrp = VrrpReport()
+        self._sent_at = -math.inf
+        line.watch(loop, self._read_line)
 
     @property
     def serving(self) -> bool:
         """Whether this director accepts clients of any shared address."""
-        return any(share.cells for share in self.shares.values())
+        return any(one.share.cells for one in self.addresses.values())
 
-    def configure(self, shared: Tuple[Shared, ...], peers: Tuple[str, ...]) -> None:
-        """Use this plan. An address that has changed is set anew."""
-        for one in set(self._served.values()) - set(shared):
-            self._leave(one)
-        self.shared, self._peers = shared, peers
-        self.shares = {one.key: self.shares.get(one.key, Share()) for one in shared}
-        self._others = {peer: told for peer, told in self._others.items() if peer in peers}
-        self.look()
+    def configure(
+        self, planned: tuple[Shared, ...], peers: tuple[str, ...], configured: Collection[str], *, has_key: bool
+    ) -> None:
+        """Use this plan. configured: all virtual addresses of the file."""
+        plans = {plan.key: plan for plan in planned}
+        for key, one in list(self.addresses.items()):
+            if key in plans and (plans[key].rules, plans[key].addresses) == (one.plan.rules, one.plan.addresses):
+                one.plan = plans[key]
+            else:
+                self.addresses.pop(key).close(self.context, configured)
+        for key in plans.keys() - self.addresses.keys():
+            fetch = self._link.fetch_connections
+            self.addresses[key] = SharedAddress(self._loop, self._kernel, plans[key], self.request_update, fetch)
+        self._peers, self._sent_at = peers, -math.inf
+        self._others = {peer: heard for peer, heard in self._others.items() if peer in peers}
+        self.context = replace(self.context, has_key=has_key)
+        self.update()
 
     def close(self) -> None:
-        """Give the clients to the others, then remove everything that was set."""
-        self.ready = False
-        self.look()
-        for one in tuple(self._served.values()):
-            self._leave(one)
-        self._loop.wake(self, None, lambda _now: None)
+        """Remove everything that was set. A leader gives its clients to the others with its last report."""
+        self.reports = {}
+        for key, one in self.addresses.items():
+            report, weights = one.share.report, dict(one.share.weights)
+            one.close(self.context)
+            weights.pop(self.context.name, None)
+            if report is not None and report.agreed and weights:  # only its own cells move, so nobody has to confirm
+                self.reports[key] = replace(report, weight=0, view=digest_weights(weights), weights=weights)
+        if self.addresses:
+            self._link.send_reports()
+            expired = len(self.reports) < len(self.addresses)
+            sent_at = self._loop.now() - (REPORT_TTL - STOP_DELAY if expired else 0.0)
+            self._line.send(SharesReport(sent_at, frozenset(self.addresses)))
+        self.addresses = {}
 
-    def follow(self, states: Mapping[str, str]) -> None:
-        """Take the states of this host's virtual routers."""
-        now = self._loop.now()
-        self._well = {name: self._well.get(name, now) for name, state in states.items() if state in _SERVES}
-        self.states = states
-        self.look()
+    def hear(self, peer: str, name: str, reports: Mapping[str, ShareState]) -> None:
+        """Take another director's reports."""
+        before = self._others.get(peer, (name, {}))[1]  # a master that withdraws has led until now
+        for key, report in (*before.items(), *reports.items()):
+            if report.master and key in self.addresses:
+                self.addresses[key].leader_at = self._loop.now()
+        if self._others.get(peer) != (name, reports):
+            self._others[peer] = (name, reports)
+            self.request_update()
 
-    # the link
+    def forget_others(self) -> None:
+        """The link is closed."""
+        self._others = {}
 
-    def told(self) -> Dict[str, Any]:
-        """What the other directors hear, JSON-able; empty without shared addresses."""
-        if not self.shared:
-            return {}
-        return {"name": self.name, "shares": {key: share.stand.told() for key, share in self.shares.items()}}
+    def _read_line(self) -> None:
+        report, before = self._line.receive(), self._vrrp
+        if isinstance(report, VrrpReport):
+            self._vrrp = report
+            states = [{key: (one.state, one.plain) for key, one in each.elections.items()} for each in (before, report)]
+            if states[0] != states[1]:
+                self.request_update()
 
-    def hear(self, peer: str, told: Mapping[str, Any]) -> None:
-        """Take what another director tells. Raises ValueError if it has another form."""
-        shares = told["shares"]
-        if not isinstance(shares, dict) or not isinstance(told.get("name"), str):
-            raise ValueError("shares of another form")  # noqa: TRY004 - as every fault in a message
-        heard = (told["name"], {str(key): parse_state(each) for key, each in shares.items()})
-        if self._others.get(peer) != heard:
-            self._others[peer] = heard
-            self.look()
+    def request_update(self) -> None:
+        """Decide when all waiting messages have been read: an older one may give cells that a newer one takes."""
+        if self.addresses:
+            self._loop.wake(self, self._loop.now(), self.update)
 
-    # decisions
-
-    def look(self, _now: float = 0.0) -> None:
-        """Decide and apply this director's part of each shared address."""
-        if not self.shared:
-            self._loop.wake(self, None, self.look)
+    def update(self, _now: float = 0.0) -> None:
+        """Decide and apply this director's part of each shared address, and report it."""
+        if not self.addresses and not self.reports:
             return
-        now = self._loop.now()
-        self.name = own_name(self._peers) or self.name
-        due = now - self._renewed >= RENEW
-        changed = [self._share(one, now, renew=due) for one in self.shared]
+        self._read_line()
+        now, answering = self._loop.now(), self._link.answering()
+        self._loop.wake(self, now + UPDATE_INTERVAL, self.update)
+        due = now - self._sent_at >= RENEW_INTERVAL
         if due:
-            self._renewed = now
-        self._loop.wake(self, now + LOOK, self.look)
-        if due or any(changed):
-            self._tell()
+            self.context = replace(self.context, name=self._kernel.find_name(self._peers) or self.context.name)
+        elections = self._vrrp.elections if now - self._vrrp.sent_at < REPORT_TTL else {}
+        heard = [self._others[peer] for peer in self._peers if peer in answering and peer in self._others]
+        for key, one in self.addresses.items():
+            others = {name: reports[key] for name, reports in heard if key in reports}
+            context = replace(self.context, complete=len(others) == len(self._peers))
+            one.update(
+                context, elections.get(key, Election()), others, willing=self.ready and not self._is_drained(one)
+            )
+        served = frozenset(key for key, one in self.addresses.items() if one.share.is_served(now))
+        self._line.send(SharesReport(self._loop.now(), served))
+        reports = {key: one.share.report for key, one in self.addresses.items() if one.share.report is not None}
+        if due or reports != self.reports:
+            self.reports, self._sent_at = reports, now
+            self._link.send_reports()
 
-    def _share(self, one: Shared, now: float, *, renew: bool) -> bool:
-        """Apply the part of one address; whether the others have to hear of a change."""
-        before, state = self.shares[one.key], self.states.get(one.instance, "")
-        well = now - self._well.get(one.instance, now) >= STEADY
-        others = self._others_of(one)
-        alone = not others or (state == "MASTER" and not any(each.weight for each in others.values()))
-        if self.kernel.hears(one) or alone:  # else the MASTER takes the clients, even if it may not get them
-            self._heard[one.key] = now
-        able = self.ready and well and not self.drained(one) and not self.kernel.trouble and not self._deaf(one, now)
-        own = ShareState(one.weight if able else 0, master=state == "MASTER")
-        after = decide(before, self.name, own, others, now, one.patience)
-        present = after.present and state in _SERVES
-        if present and one.key not in self._served:
-            if renew or not self.kernel.trouble:
-                before = self._serve(one)
-        elif one.key in self._served and not present:
-            self._leave(one)
-        elif one.key in self._served and renew:
-            if not self.kernel.renew(one):  # another program has removed the rules
-                before = self._serve(one)
-            self.kernel.call(one)
-        if one.key in self._served and after.cells != before.cells:
-            self.kernel.accept(one, after.cells)
-            log.info("%s: accepts %.1f %% of the clients", one.key, 100 * len(after.cells) / CELLS)
-            if after.cells - before.cells and set(before.weights) - set(after.weights) & set(others):
-                self._fetch()
-        self.shares[one.key] = after
-        return after.stand != before.stand
-
-    def _serve(self, one: Shared) -> Share:
-        """Set everything anew; the new rules accept nobody yet, as the returned share says."""
-        self._served.pop(one.key, None)
-        if self.kernel.serve(one):
-            self._served[one.key] = one
-            self.kernel.renew(one)
-            self.kernel.call(one)
-        return Share()
-
-    def drained(self, one: Shared) -> bool:
-        """Whether an operator told this director to stand by."""
-        return self.requests.get(one.instance, ("", 0.0))[0] == "standby"
-
-    def _deaf(self, one: Shared, now: float) -> bool:
-        """Whether the switch keeps the clients' frames from this director, so that another one has to take them."""
-        return now - self._heard.get(one.key, float("-inf")) >= DEAF
-
-    def _others_of(self, one: Shared) -> Dict[str, ShareState]:
-        answering = self._answering()
-        heard = (self._others[peer] for peer in self._others if peer in answering)
-        return {name: stands[one.key] for name, stands in heard if one.key in stands}
-
-    def _leave(self, one: Shared) -> None:
-        self.kernel.leave(one)
-        self._served.pop(one.key, None)
-        self.shares.pop(one.key, None)
-        self._heard.pop(one.key, None)
-        log.info("%s: this director does not serve it any more", one.key)
-
-    # status
-
-    def status(self) -> Dict[str, Any]:
-        """By shared address: the part of the clients that each director has, from 0 to 1, and whether all agree."""
-        found = {}
-        for one in self.shared:
-            share = self.shares[one.key]
-            total = sum(share.weights.values()) or 1
-            found[one.key] = {
-                "instance": one.instance,
-                "share": round(len(share.cells) / CELLS, 4),
-                "directors": {name: round(weight / total, 4) for name, weight in sorted(share.weights.items())},
-                "agreed": share.agreed,
-                "drained": self.drained(one),
-                "trouble": self._trouble(one),
-            }
-        return found
-
-    def _trouble(self, one: Shared) -> str:
-        if self.kernel.trouble or one.key not in self._served:
-            return self.kernel.trouble
-        if not self._deaf(one, self._loop.now()):
-            return ""
-        return (
-            f"the switch does not send frames for {one.rules.mac} to {one.rules.interface}, so this director gets no"
-            " clients; where no switch can do that, use routers with ECMP instead of active_active"
+    def find_better_served(self) -> tuple[str, ...]:
+        """The virtual routers whose master can share its clients while this director, without a key, cannot."""
+        return tuple(
+            one.plan.instance
+            for one in self.addresses.values()
+            if not self.context.has_key
+            and any(each.master and each.has_key for each in one.find_beacons(2 * BEACON_TTL))
         )
+
+    def _is_drained(self, one: SharedAddress) -> bool:
+        """Whether an operator told this director to stand by."""
+        return self.requests.get(one.plan.instance, ("", 0.0))[0] == "standby"
+
+    def status(self) -> dict[str, dict[str, object]]:
+        """By shared address: the part of the clients that each director has, from 0 to 1, and whether all agree."""
+        status: dict[str, dict[str, object]] = {}
+        for key, one in self.addresses.items():
+            share = one.share
+            weights = (
+                {self.context.name: 1} if one.election.plain else share.weights if share.cells or share.agreed else {}
+            )
+            total = sum(weights.values())
+            status[key] = {
+                "instance": one.plan.instance,
+                "share": 1.0 if one.election.plain else round(len(share.cells) / CELLS, 4),
+                "directors": {name: round(weight / total, 4) for name, weight in sorted(weights.items())},
+                "agreed": share.agreed,
+                "drained": self._is_drained(one),
+                "trouble": one.explain_trouble(),
+            }
+        return status

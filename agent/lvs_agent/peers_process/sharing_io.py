@@ -7,153 +7,153 @@ from __future__ import annotations
 import contextlib
 import logging
 import os
+import select
 import socket
 import struct
 import subprocess
-from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, Tuple
+from typing import TYPE_CHECKING, Callable, Iterable
 
 from ..link.netlink_io import Netlink, batch
-from ..shares import lease
+from ..shares import beacon, lease_io
 from ..shares.rules import shared_mac
 from ..vrrp import announce
 
 if TYPE_CHECKING:
     from ..link.state import Address
+    from ..loop import Loop
     from ..plan.shares import Shared
 
 log = logging.getLogger("peers")
 
 COMMAND_TIMEOUT = 5.0
-ANNOUNCEMENTS = 3
+FRAMES_PER_TURN = 64
 _PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
-_CALL = 0x88B5
-"""The Ethernet type of the frames by which directors find out whether the switch sends them what goes to the shared MAC
-address: the one for local experiments (IEEE 802)."""
-_NETFILTER = 12
 _SOL_PACKET, _ADD_MEMBERSHIP, _MR_UNICAST = 263, 1, 3
 
 
 class Kernel:
-    """What is set on this host, by the key of the shared address. Errors are logged once."""
+    """The kernel of this host. A method that returns text returns why it failed, or ''."""
 
-    def __init__(self) -> None:
-        self.trouble = ""
-        """Why the last change failed; '' if it did not."""
-        self._sockets: Dict[str, socket.socket] = {}
+    def __init__(self, loop: Loop) -> None:
+        self._loop = loop
+        self._sockets: dict[str, socket.socket] = {}
 
-    def serve(self, one: Shared) -> bool:
-        """Set the rules, then the MAC address, then the addresses, and announce them: in this order no neighbour ever
-        hears this director's own MAC address for them. Returns whether it worked.
-        """
-        if not self._nft(one.rules.commands()):
-            return False
+    def listen(self, one: Shared, on_beacon: Callable[[bytes, beacon.Beacon], None]) -> str:
+        """Receive frames to the shared MAC address, unless it does so already. on_beacon gets the sender's MAC too."""
+        sock = self._sockets.get(one.key)
+        if sock is not None and sock.getsockname()[0] == one.rules.interface:
+            return ""
+        self.stop_listening(one)  # the interface was deleted or renamed
         try:
-            self._sockets[one.key] = sock = receive_too(one.rules.interface, shared_mac(one.rules.vrid))
-            self._set(one.addresses, one.rules.interface, remove=False)
-            own = sock.getsockname()[4]
-            for _turn in range(ANNOUNCEMENTS):
-                for address in one.addresses:
-                    frame = announce.garp(shared_mac(one.rules.vrid), address.address)
-                    sock.send(frame[:6] + own + frame[12:])  # the shared MAC address is never a frame's source
+            self._sockets[one.key] = opened = receive_too(one.rules.interface, shared_mac(one.rules.vrid))
         except OSError as error:
-            self._say(f"{one.rules.interface}: {error.strerror}")
-            self.leave(one)
-            return False
-        return True
+            return f"{one.rules.interface}: {error.strerror or error}"
 
-    def leave(self, one: Shared) -> None:
-        """Remove all that `serve` sets."""
-        self._set(one.addresses, one.rules.interface, remove=True)
+        def read(_events: int) -> None:
+            for _frame in range(FRAMES_PER_TURN):
+                try:
+                    frame = opened.recv(2048)
+                except OSError:
+                    return
+                if frame[:6] == shared_mac(one.rules.vrid):
+                    on_beacon(frame[6:12], beacon.decode(frame[14:]))
+
+        self._loop.watch(opened.fileno(), select.EPOLLIN, read)
+        return ""
+
+    def stop_listening(self, one: Shared) -> None:
+        """Undo `listen`."""
         sock = self._sockets.pop(one.key, None)
         if sock is not None:
+            self._loop.forget(sock.fileno())
             sock.close()
-        self._nft(one.rules.removal())
 
-    def call(self, one: Shared) -> None:
+    def send_beacon(self, one: Shared, sent: beacon.Beacon) -> None:
         """Send a frame to the shared MAC address, which all other directors should receive."""
+        self._send(one, shared_mac(one.rules.vrid), beacon.ETHERTYPE.to_bytes(2, "big") + beacon.encode(sent))
+
+    def announce(self, one: Shared) -> None:
+        """Announce the addresses with the shared MAC address."""
+        for address in one.addresses:
+            frame = announce.garp(shared_mac(one.rules.vrid), address.address)
+            self._send(one, frame[:6], frame[12:])
+
+    def _send(self, one: Shared, destination: bytes, rest: bytes) -> None:
+        """The shared MAC address is never a frame's source."""
         sock = self._sockets.get(one.key)
         if sock is not None:
-            with contextlib.suppress(OSError):
-                frame = shared_mac(one.rules.vrid) + sock.getsockname()[4] + _CALL.to_bytes(2, "big")
-                sock.send(frame + one.key.encode().ljust(46, b"\0"))
+            with contextlib.suppress(OSError):  # as a lost frame: the next one follows
+                sock.send(destination + sock.getsockname()[4] + rest)
 
-    def hears(self, one: Shared) -> bool:
-        """Whether such a frame of another director has arrived since the last call."""
-        sock, heard = self._sockets.get(one.key), False
-        while sock is not None:
-            try:
-                heard = bool(sock.recv(2048)) or heard
-            except OSError:
-                break
-        return heard
+    def probe(self, one: Shared) -> str:
+        """Find out whether the rules can be set, and leave none."""
+        return _run_nft(f"{one.rules.commands()}\n{one.rules.removal()}")
 
-    def accept(self, one: Shared, cells: FrozenSet[int]) -> bool:
+    def install(self, one: Shared, cells: frozenset[int]) -> str:
+        """Set the rules. They accept these cells from the next `renew`."""
+        return _run_nft(f"{one.rules.commands()}\n{one.rules.accept(cells)}")
+
+    def accept(self, one: Shared, cells: frozenset[int]) -> str:
         """Accept exactly the clients of these cells."""
-        return self._nft(one.rules.accept(cells))
+        return _run_nft(one.rules.accept(cells))
 
-    def renew(self, one: Shared) -> bool:
-        """Accept clients for some more seconds, and set the addresses again if another program has removed them."""
-        self._set(one.addresses, one.rules.interface, remove=False)
-        trouble = ""
-        try:
-            with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETFILTER) as sock:
-                sock.settimeout(COMMAND_TIMEOUT)
-                sock.send(one.rules.renew())
-                errors = [number for number in lease.outcome(sock.recv(65536)) if number]
-            trouble = os.strerror(errors[0]) if errors else ""
-        except OSError as error:
-            trouble = str(error)
-        self._say(f"nftables: {trouble}" * bool(trouble))
-        return not trouble
+    def renew(self, one: Shared) -> str:
+        """Accept clients for some more seconds, and set the addresses. The rules come first, so that no neighbour hears
+        this director's own MAC address for them.
+        """
+        error = lease_io.send_batch(one.rules.renew())
+        return f"nftables: {error}" if error else _set_addresses(one.addresses, one.rules.interface, remove=False)
 
-    def _set(self, addresses: Tuple[Address, ...], interface: str, *, remove: bool) -> None:
-        netlink = Netlink()
-        with contextlib.closing(netlink), contextlib.suppress(OSError):  # an interface that is gone has no address
-            indexes = {interface: socket.if_nametoindex(interface)}
-            for failure in netlink.apply(batch(addresses, indexes, remove=remove)):
-                log.error("the kernel refused %s", failure)
+    def leave(self, one: Shared, addresses: tuple[Address, ...]) -> None:
+        """Remove these of the addresses, and the rules."""
+        error = _set_addresses(addresses, one.rules.interface, remove=True)
+        if error:
+            log.error("%s: %s", one.key, error)
+        lease_io.delete_tables(one.rules.table)
 
-    def _nft(self, commands: str) -> bool:
-        try:
-            done = subprocess.run(
-                ("nft", "-f", "-"),
-                input=commands.encode(),
-                stdout=subprocess.DEVNULL,
-                stderr=subprocess.PIPE,
-                timeout=COMMAND_TIMEOUT,
-                check=False,
-                env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
-            )
-        except (OSError, subprocess.TimeoutExpired) as error:
-            self._say(f"nft: {error}")
-            return False
-        self._say(f"nft: {done.stderr.decode(errors='replace').strip().partition(chr(10))[0]}" * (done.returncode != 0))
-        return done.returncode == 0
+    def find_name(self, peers: Iterable[str]) -> str:
+        """The address by which the other directors know this host; '' without a route to them."""
+        for address in sorted(peers):
+            family = socket.AF_INET6 if ":" in address else socket.AF_INET
+            with contextlib.suppress(OSError), socket.socket(family, socket.SOCK_DGRAM) as sock:
+                sock.connect((address, 9))  # sends nothing: the kernel only chooses the source address
+                return str(sock.getsockname()[0])
+        return ""
 
-    def _say(self, trouble: str) -> None:
-        if trouble and trouble != self.trouble:
-            log.error("active_active does not work here: %s", trouble)
-        self.trouble = trouble
+
+def _set_addresses(addresses: tuple[Address, ...], interface: str, *, remove: bool) -> str:
+    try:
+        with contextlib.closing(Netlink()) as netlink:
+            failures = netlink.apply(batch(addresses, {interface: socket.if_nametoindex(interface)}, remove=remove))
+    except OSError as error:
+        return "" if remove else f"{interface}: {error}"  # an interface that is gone has no address
+    return f"the kernel refused {failures[0]}" if failures else ""
+
+
+def _run_nft(commands: str) -> str:
+    try:
+        done = subprocess.run(
+            ("nft", "-f", "-"),
+            input=commands.encode(),
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            timeout=COMMAND_TIMEOUT,
+            check=False,
+            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return f"nft: {error}"
+    return "nft: " + done.stderr.decode(errors="replace").strip().partition("\n")[0] if done.returncode else ""
 
 
 def receive_too(interface: str, mac: bytes) -> socket.socket:
     """Let the interface receive frames to this MAC address too, while the returned socket is open."""
     sock = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_CLOEXEC | socket.SOCK_NONBLOCK, 0)
     try:
-        sock.bind((interface, _CALL))
+        sock.bind((interface, beacon.ETHERTYPE))
         request = struct.pack("=iHH8s", socket.if_nametoindex(interface), _MR_UNICAST, len(mac), mac)
         sock.setsockopt(_SOL_PACKET, _ADD_MEMBERSHIP, request)
     except OSError:
         sock.close()
         raise
     return sock
-
-
-def own_name(peers: Iterable[str]) -> str:
-    """Return the address by which the other directors know this host; '' without a route to them."""
-    for address in sorted(peers):
-        family = socket.AF_INET6 if ":" in address else socket.AF_INET
-        with socket.socket(family, socket.SOCK_DGRAM) as sock, contextlib.suppress(OSError):
-            sock.connect((address, 9))  # sends nothing: the kernel only chooses the source address
-            return str(sock.getsockname()[0])
-    return ""

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict
+from typing import TYPE_CHECKING
 
 from ..peers import returning, two_masters
 
@@ -12,31 +12,33 @@ if TYPE_CHECKING:
     from .directors import Directors
 
 
-def report(here: Directors) -> Dict[str, Any]:
+def report(directors: Directors) -> dict[str, object]:
     """The status. `missing_share` is from 0 to 1, None on a serving director."""
+    cluster, host = directors.cluster, directors.host
     return {
-        "directors": {name: _director(here, name) for name in here.peers},
-        "waits_for": list(here.waits),
-        "missing_share": None if here.here.master else here.missing.share,
-        "ping_nodes": len(here.plan.nodes) if here.plan is not None else 0,
-        "reached": here.here.reached,
-        "gives_way": here.reach.gives_way,
-        "handed_over_again": here.exchange.taker.again if here.exchange.taker is not None else 0,
-        "shown_out": here.listener.refused if here.listener is not None else 0,
-        "port": here.trouble or "ok",
-        "shares": here.sharing.status(),
+        "directors": {name: _describe_director(directors, name) for name in cluster.peers},
+        "waits_for": list(directors.handover.waits),
+        "missing_share": None if cluster.here.master else directors.missing.share,
+        "ping_nodes": len(cluster.plan.nodes),
+        "reached": cluster.here.reached,
+        "gives_way": directors.reach.gives_way,
+        "handed_over_again": host.exchange.taker.again if host.exchange.taker is not None else 0,
+        "shown_out": host.streams.refused,
+        "port": host.streams.port_error or "ok",
+        "key": cluster.plan.key_error or "ok",
+        "shares": directors.sharing.status(),
     }
 
 
-def _director(here: Directors, name: str) -> Dict[str, Any]:
-    peer, caller, taken = here.peers[name], here.callers.get(name), here.exchange.taken.get(name)
-    answers = returning.is_alive(peer, here.loop.now())
-    why = (caller.trouble if caller is not None else "") or "no answer yet"
+def _describe_director(directors: Directors, name: str) -> dict[str, object]:
+    peer, taken, now = directors.cluster.peers[name], directors.host.exchange.taken.get(name), directors.loop.now()
+    answers = returning.is_alive(peer, now)
     return {
         "answers": answers,
-        "trouble": "" if answers else why,
-        **peer.said.told(),
-        "both_master": two_masters.lasting(here.both_master.get(name, {}), here.loop.now()) if answers else [],
-        "same_services": peer.said.services == here.here.services,
+        "trouble": "" if answers else directors.host.streams.explain_silence(name),
+        **vars(peer.said),
+        "both_master": two_masters.lasting(directors.both_master.get(name, {}), now) if answers else [],
+        "same_services": peer.said.services == directors.cluster.here.services,
+        "other_revision_seconds": round(now - directors.revision_differs.get(name, now), 3),
         "connections_taken": taken.connections if taken is not None else 0,
     }

@@ -17,7 +17,7 @@ import struct
 from typing import TYPE_CHECKING, BinaryIO, Callable, Deque, Dict, Iterator, List, Sequence, Set, TextIO
 
 from ..ipvs import connections, sync, transfer
-from . import slices
+from . import slices, wire
 
 if TYPE_CHECKING:
     from ..ipvs.stats import Daemon
@@ -90,7 +90,7 @@ class ConnectionSender:
             for lines in connections.read_in_pieces(files) if len(files) > 1 else _pieces(files[0]):
                 for datagram in sync.datagrams(syncid, transfer.records(connections.read(new(lines)), ways), LENGTH):
                     count += datagram[4]
-                    self._stream.send(b"D" + datagram)
+                    self._stream.send(wire.encode(wire.Datagram(datagram)))
                 yield self._stream.full
 
         def over() -> None:
@@ -110,6 +110,8 @@ class ConnectionReceiver:
         self._loop, self._table = loop, table
         self._waiting: Deque[bytes] = collections.deque()
         self._in: List[Callable[[], None]] = []
+        self.active_at = float("-inf")
+        """When it last worked on connections."""
         self.again = 0
         """The number of connections that had to be repeated."""
         self._socket, self._place = _to_ourselves(daemon)
@@ -121,6 +123,7 @@ class ConnectionReceiver:
             self._loop.wake(self, self._loop.now(), self._pass_on)
 
     def _pass_on(self, now: float) -> None:
+        self.active_at = now
         for _turn in range(min(AT_ONCE, len(self._waiting))):
             datagram = self._waiting.popleft()
             try:
@@ -157,7 +160,11 @@ class ConnectionReceiver:
         def steps() -> Iterator[bool]:
             nonlocal syncid, number
             for datagram in datagrams:
-                syncid, found = sync.read(datagram)
+                try:
+                    syncid, found = sync.read(datagram)
+                except ValueError as error:
+                    log.warning("a director sends malformed connections: %s", error)
+                    continue
                 lacking.update((transfer.key_of(one), one) for one in found)
                 yield False
             for number, one in enumerate(listed(self._table)):
@@ -165,6 +172,7 @@ class ConnectionReceiver:
                 if not lacking:
                     return
                 if number % _LINES == 0:
+                    self.active_at = self._loop.now()
                     yield False
 
         def compared() -> None:

@@ -47,6 +47,10 @@ class Plan:
     """The virtual routers whose addresses all directors serve."""
     routers: Tuple[Tuple[str, str], ...] = ()
     """The other virtual routers: the name in this file, and what identifies the router on every director."""
+    key_error: str = ""
+    """Why the key is unusable; `key` is empty then, and there is no link."""
+    extends_wait: bool = False
+    """Whether peer_wait is the default, which a transfer that makes progress extends."""
 
 
 def wanted(document: model.Document) -> bool:
@@ -55,19 +59,29 @@ def wanted(document: model.Document) -> bool:
     return bool(glob.peers and glob.peer_key and document.vrrp_instances)
 
 
+def read_key(document: model.Document) -> tuple[bytes, str]:
+    """The key and '', or b'' and why it is unusable."""
+    from .hmac_keys import key_bytes  # noqa: PLC0415 - the parent asks `wanted` at each start
+
+    try:
+        return key_bytes("peer_key", effective.global_defs(document).peer_key or ""), ""
+    except ValueError as error:
+        return b"", str(error)
+
+
 def plan(document: model.Document) -> Plan:
-    """Make the plan. Raises ValueError for an unusable key."""
+    """Make the plan; it reads the key file."""
     from . import shares as plan_shares  # noqa: PLC0415 - the parent asks `wanted` at each start
-    from .hmac_keys import key_bytes  # noqa: PLC0415
 
     glob = effective.global_defs(document)
     peers = tuple((str(ip_address(one.address)), one.port or PORT) for one in glob.peers)
     ports = {port for _address, port in peers}
     services = plan_checks.plan(document)
+    key, key_error = read_key(document)
     return Plan(
         peers,
         min(ports, default=PORT),
-        key_bytes("peer_key", glob.peer_key or ""),
+        key,
         _digest(services),
         bool(services.checks),
         _quiet(document, services),
@@ -76,6 +90,8 @@ def plan(document: model.Document) -> Plan:
         document.net_namespace_ipvs,
         plan_shares.plan(document),
         tuple((one.name, _identity(one)) for one in document.vrrp_instances if not one.active_active),
+        key_error,
+        glob.peer_wait is None,
     )
 
 

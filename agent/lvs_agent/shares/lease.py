@@ -1,8 +1,8 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The netlink message that renews the set `served` of rules.py. Pure.
+"""The netlink messages that renew the set `served` of rules.py, and that delete its tables. Pure.
 
-It is encoded here because it is sent more than once a second: starting nft that often takes too long on a busy host.
+The first is sent more than once a second, which is too often to start nft. The second must work when nft does not.
 The numbers are those of linux/netfilter/nfnetlink.h and nf_tables.h.
 """
 
@@ -15,7 +15,10 @@ from ..system.netlink import ACK, CREATE, ERROR, REQUEST, attribute, error, fram
 
 FAMILY = 5
 """NFPROTO_NETDEV."""
+ARP_FAMILY = 3
+"""NFPROTO_ARP."""
 _SUBSYSTEM = 10
+_DELETE_TABLE = _SUBSYSTEM << 8 | 2
 _BEGIN, _END, _NEW, _DELETE = 0x10, 0x11, _SUBSYSTEM << 8 | 12, _SUBSYSTEM << 8 | 14
 _TABLE, _SET, _ELEMENTS = 1, 2, 3
 _ELEMENT, _KEY, _VALUE, _TIMEOUT = 1, 1, 1, 4
@@ -34,6 +37,12 @@ def renewal(table: str, name: str, keys: Iterable[bytes], seconds: float) -> byt
             _message(_END, REQUEST, 0, _SUBSYSTEM),
         )
     )
+
+
+def deletion(family: int, table: str) -> bytes:
+    """Delete a table with all that is in it."""
+    request = _message(_DELETE_TABLE, REQUEST | ACK, family, 0, attribute(_TABLE, table.encode() + b"\0"))
+    return _message(_BEGIN, REQUEST, 0, _SUBSYSTEM) + request + _message(_END, REQUEST, 0, _SUBSYSTEM)
 
 
 def outcome(answer: bytes) -> Tuple[int, ...]:

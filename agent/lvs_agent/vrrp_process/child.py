@@ -26,25 +26,30 @@ from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..plan import runnable
+from ..plan import shares as plan_shares
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
 from ..system import open_files_io
 from ..system.title_io import rename
 from . import problems, status
 from .routers import Routers
+from .shared_addresses import PlainService, SharedAddresses
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipc.channel import Channel
+    from ..ipc.direct_io import DirectLine
 
 log = logging.getLogger("lvs-agent")
 
 
-def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *, keep: bool = False) -> int:
+def run(
+    channel: Channel, document: model.Document, resume: Mapping[str, str], line: DirectLine, *, keep: bool = False
+) -> int:
     """Serve until Stop, SIGTERM or the parent's end; return 0 after a graceful stop.
 
-    keep: leave addresses, routes and rules in the kernel.
+    line: leads to the peers process. keep: leave addresses, routes and rules in the kernel.
     """
     open_files_io.raise_limit()
     gc.disable()  # objects made before it serves live as long as the process
@@ -53,7 +58,18 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     scripts = Scripts(insecure)
     if plan.process.name:
         rename(plan.process.name)
-    routers = Routers(loop, channel.send, scripts, time.time)
+
+    def send(message: messages.Message) -> None:
+        channel.send(message)
+        if isinstance(message, messages.States):
+            shared.request_update()
+
+    def reload(document: model.Document) -> None:
+        routers.reload(plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning)))
+        shared.configure(plan_shares.plan(document))
+
+    routers = Routers(loop, send, scripts, time.time)
+    shared = SharedAddresses(loop, routers.routers, line, PlainService(routers.netlink, routers.pacer.announcer))
 
     stays = [keep]
 
@@ -68,13 +84,16 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     follow_parent(
         channel,
         loop,
-        lambda document: routers.reload(plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning))),
-        lambda: {**status.report(routers), "process": {"pid": os.getpid(), **scheduling}},
+        reload,
+        lambda: {**status.report(routers), "fallback": shared.status(), "process": {"pid": os.getpid(), **scheduling}},
         handlers={
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
             messages.Stop: lambda message: stays.append(message.keep),
-            messages.Returned: lambda message: routers.returning.returned(switch=message.switch),
+            messages.Returned: lambda message: routers.returning.returned(
+                switch=message.switch, held_back=message.held_back
+            ),
+            messages.ExtendReturn: lambda message: routers.returning.extend(message.routers),
             messages.GiveWay: lambda message: routers.returning.give_way(gives=message.gives),
             messages.Advertise: lambda message: routers.advertise(message.router),
             messages.Announce: lambda message: routers.announce(message.router),
@@ -88,12 +107,15 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], *
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
     Supervision(loop, scripts, report_overdue)
+    shared.configure(plan_shares.plan(document))
     freeze_heap()
     # Only now: on a host with one processor, preparing at real-time priority holds up the previous process's adverts.
     scheduling = real_time(plan.process)
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     routers.stop(keep=stays[-1])
+    if not stays[-1]:
+        shared.close()
     channel.send(messages.Released())
     scripts.wait()
     return 0
@@ -107,6 +129,8 @@ def release(document: model.Document, but: Optional[model.Document] = None) -> N
     stays = _objects_of(plan_vrrp.plan(but)) if but is not None else {}
     plan = plan_vrrp.plan(document)
     gone = [thing for thing in _objects_of(plan) if thing not in stays]
+    shared = {address for one in plan_shares.plan(but) for address in one.addresses} if but is not None else set()
+    gone += [each for one in plan_shares.plan(document) for each in one.addresses if each not in {*stays, *shared}]
     addresses = [thing for thing in gone if isinstance(thing, link.Address)]
     monitor, netlink = Monitor(), Netlink()
     with contextlib.closing(monitor), contextlib.closing(netlink):

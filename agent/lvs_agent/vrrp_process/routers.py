@@ -429,6 +429,7 @@ class Routers:
         )
         if advert.priority and (router.sending.is_blocked or router.sending.faults):
             self._check_sending(router, heard)
+        self.returning.check_pause(name, now)
         self._deliver(name, event, now)
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)
@@ -461,6 +462,7 @@ class Routers:
             self._deliver(name, _EXPIRED, ahead)
             return
         router.late(now)
+        self.returning.check_pause(name, now)
         if router.router.state is State.BACKUP:
             # after a stall the master's adverts wait in the socket: read them before treating it as gone
             self.sockets.read(router)

@@ -159,19 +159,19 @@ class Segment:
         assert took is not None, f"not these share it: {names}"
         return took
 
-    def ask(self, count: int, port: int = 80) -> List[Optional[str]]:
+    def ask(self, count: int, port: int = 80, timeout: float = 5.0) -> List[Optional[str]]:
         """Who answers each of so many clients: always the same addresses."""
         with self.client:
-            return [_ask(f"10.64.{number // 250}.{number % 250 + 1}", port) for number in range(count)]
+            return [_ask(f"10.64.{number // 250}.{number % 250 + 1}", port, timeout) for number in range(count)]
 
     def close(self) -> None:
         for host in (self.client, *self.directors.values()):
             host.close()
 
 
-def _ask(source: str, port: int) -> Optional[str]:
+def _ask(source: str, port: int, timeout: float) -> Optional[str]:
     try:
-        with socket.create_connection((VIP, port), 5.0, (source, 0)) as connection:
+        with socket.create_connection((VIP, port), timeout, (source, 0)) as connection:
             connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n")
             return connection.recv(4096).rpartition(b"\n")[2].decode()
     except OSError:

@@ -15,14 +15,14 @@ from typing import Any, Callable, Iterator
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent.ipc import messages
+from lvs_agent.ipc import direct_io, messages
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 from lvs_agent.loop import Loop
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import exchange, samples, transfer_io
-from lvs_agent.peers_process.directors import Directors
+from lvs_agent.peers_process.directors import Directors, Host
 from lvs_agent.peers_process.status import report
 from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.peers import plan as plan_peers
@@ -77,7 +77,7 @@ class Kernel:
 
 @pytest.fixture
 def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
-    loop, made, kernels = Loop(), [], {}
+    loop, made, kernels, line_ends = Loop(), [], {}, direct_io.open_line()
 
     def make(connections: int, loses: int = 0, keys: tuple[bytes, bytes] = (KEY, KEY)) -> tuple[Any, ...]:
         ports = []
@@ -86,8 +86,6 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
                 ports.append(probe.getsockname()[1])
         for number, lines in enumerate(([line(n) for n in range(connections)], [])):
             told: list[object] = []
-            one = Directors(loop, told.append)
-            kernels[id(one.exchange)] = kernel = Kernel(lines, loses if number else 0)
             plan = Plan(
                 (("127.0.0.1", ports[1 - number]),),
                 ports[number],
@@ -96,6 +94,8 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
                 checked=False,
                 quiet=TakeoverFilter(),
             )
+            one = Directors(loop, told.append, line_ends[number], Host.open(loop), plan)
+            kernels[id(one.host.exchange)] = kernel = Kernel(lines, loses if number else 0)
             made.append((one, told, kernel, plan))
         return (loop, *made)
 
@@ -121,6 +121,8 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
     for one, _told, kernel, _plan in made:
         one.close()
         kernel.sock.close()
+    for end in line_ends:
+        end.close()
     loop.close()
 
 
@@ -134,31 +136,57 @@ def until(loop: Loop, condition: Callable[[], object], limit: float = 20.0) -> N
 @pytest.mark.parametrize("loses", [0, 2])
 def test_one_that_returns_gets_everything(pair: Callable[..., Any], loses: int) -> None:
     loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500, loses)
-    serves.hear({"VI_1": "MASTER"})
+    serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     returns.configure(other)
-    returns.returning()
+    returns.on_returning()
     until(loop, lambda: messages.Returned(switch=True) in told)
     kernel.connections()
     assert {entry.split()[1] for entry in kernel.lines} == {f"0A{n:06X}" for n in range(500)}
     assert (report(returns)["handed_over_again"] > 0) is bool(loses)
 
 
+@pytest.mark.parametrize("default_wait", [True, False])
+def test_a_transfer_that_makes_progress_extends_the_default_wait(pair, monkeypatch, default_wait) -> None:
+    monkeypatch.setattr(transfer_io, "AT_ONCE", 1)
+    monkeypatch.setattr(transfer_io.slices, "REST", 0.08)
+    loop, (serves, _told, _kernel, plan), (returns, told, _other, other) = pair(500)
+    serves.on_states({"VI_1": "MASTER"})
+    serves.configure(plan)
+    returns.configure(replace(other, extends_wait=default_wait))
+    returns.on_returning()
+    until(loop, lambda: messages.Returned(switch=True) in told or returns.on_returning())
+    assert (messages.ExtendReturn(None) in told) is default_wait
+
+
+def test_another_revision_is_noticed_and_an_unknown_one_is_not(pair) -> None:
+    loop, (one, *_rest, plan), (two, *_rest, other) = pair(0)
+    one.on_revision("aaaa")
+    one.configure(plan)
+    two.configure(other)
+    until(loop, lambda: report(one)["directors"]["127.0.0.1"]["answers"])
+    assert not one.revision_differs
+    two.on_revision("bbbb")
+    until(loop, lambda: report(one)["directors"]["127.0.0.1"]["other_revision_seconds"] > 0)
+    two.on_revision("aaaa")
+    until(loop, lambda: not one.revision_differs)
+
+
 def test_nobody_there_is_not_waited_for(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lvs_agent.peers.returning.LOOK", 0.3)
     loop, _serves, (returns, told, _kernel, other) = pair(0)
     returns.configure(other)
-    returns.returning()
+    returns.on_returning()
     until(loop, lambda: messages.Returned(switch=False) in told)
 
 
 def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lvs_agent.peers.returning.LOOK", 1.0)
     loop, (serves, _told, _kernel, plan), (returns, told, _other, other) = pair(5, keys=(KEY, b"x" * 32))
-    serves.hear({"VI_1": "MASTER"})
+    serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     returns.configure(other)
-    returns.returning()
+    returns.on_returning()
     until(loop, lambda: messages.Returned(switch=False) in told)
     assert not report(returns)["directors"]["127.0.0.1"]["answers"]
     assert report(serves)["shown_out"] > 0
@@ -169,11 +197,11 @@ def test_what_a_failure_would_cost_now(pair: Callable[..., Any], monkeypatch: py
     loop, (serves, _told, _kernel, plan), (waits, _other, kernel, other) = pair(100)
     kernel.lines += [line(number) for number in range(80)]
     monkeypatch.setattr("lvs_agent.peers_process.samples.EVERY", 0.5)
-    serves.hear({"VI_1": "MASTER"})
+    serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)
     waits.configure(other)
-    waits.returning()  # which looks for the sync daemon of this kernel
-    until(loop, lambda: waits.here.syncid == 7 and not waits.here.returning)
+    waits.on_returning()  # which looks for the sync daemon of this kernel
+    until(loop, lambda: waits.cluster.here.syncid == 7 and not waits.cluster.here.returning)
     kernel.lines[:] = [line(number) for number in range(80)]
     until(loop, lambda: report(waits)["missing_share"] == pytest.approx(0.2))
 
@@ -189,7 +217,7 @@ def test_a_table_that_is_slow_to_read_is_sampled_seldom() -> None:
 
     missing = samples.SyncSampler(SimpleNamespace(now=lambda: now, wake=lambda _key, _when, call: call(now)), slow)
     while now < 1800:
-        missing.look([[6, "10.0.0.1", 1, "10.0.0.100", 80]])
+        missing.compare_later([(6, "10.0.0.1", 1, "10.0.0.100", 80)])
         now += samples.EVERY
     assert read == [0, 630, 1260]
 
@@ -213,7 +241,7 @@ def test_the_masters_of_a_thousand_routers_are_compared(pair: Callable[..., Any]
     loop, *both = pair(0)
     routers = tuple((f"V{number}", f"{number:08}") for number in range(1000))
     for one, _told, _kernel, plan in both:
-        one.hear(dict.fromkeys(dict(routers), "MASTER"))
+        one.on_states(dict.fromkeys(dict(routers), "MASTER"))
         one.configure(replace(plan, routers=routers))
     until(loop, lambda: all(messages.Advertise("V999") in told for _one, told, *_rest in both))
 

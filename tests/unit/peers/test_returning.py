@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.peers.returning import LOOK, SILENCE, Peer, PeerState, parse_state, takeover_blockers, wanted
+from lvs_agent.peers.returning import LOOK, SILENCE, Peer, PeerState, takeover_blockers, wanted
 
 HERE = PeerState(settled=True, services="s", syncid=7, returning=True)
 SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
@@ -60,10 +60,3 @@ def test_an_idle_third_director_is_not_waited_for() -> None:
 def test_a_sync_daemon_that_does_not_run_yet() -> None:
     here = PeerState(settled=True, services="s", syncid=-1)
     assert takeover_blockers(here, {"d2": Peer(SERVES, 1.0)}, 0.0, 1.0, syncs=True) == ("the sync daemon of this host",)
-
-
-def test_what_was_said_comes_back() -> None:
-    assert parse_state(SERVES.told()) == SERVES
-    assert parse_state({"master": True, "a newer word": 3}) == PeerState(master=True)
-    with pytest.raises(ValueError, match="master of another type"):
-        parse_state({"master": 1})

@@ -1,124 +1,146 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Directors that tell one another their stands, in any order: no client is ever accepted by two, and in the end each by one."""
+"""Directors whose reports arrive in any order: no client is ever accepted by two, and in the end each by one."""
 
 from __future__ import annotations
 
-from typing import Optional
+import collections
+import itertools
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lvs_agent.shares.agreement import CELLS, Share, ShareState, decide, parse_state
+from lvs_agent.peers import gate, hold, takeover
+from lvs_agent.shares import beacon, fallback, machine
+from lvs_agent.shares.agreement import CELLS, ShareState, digest_weights
+from lvs_agent.shares.fallback import Election
+from lvs_agent.shares.machine import Inputs, Phase, Share
 
 NAMES = ("a", "b", "c")
-PATIENCE = 5.0
+TIMEOUT = 5.0
 
 
 class Directors:
-    """Three directors and what each last heard of the others."""
+    """Three directors, what each last heard of the others, and the reports on their way."""
 
     def __init__(self) -> None:
         self.shares = {name: Share() for name in NAMES}
-        self.weights = dict.fromkeys(NAMES, 1)
-        self.master: Optional[str] = "a"
-        self.heard: dict[str, dict[str, ShareState]] = {name: {} for name in NAMES}
-        self.now = 0.0
+        self.weights, self.master, self.now = dict.fromkeys(NAMES, 1), "a", 0.0
+        self.heard = {name: {} for name in NAMES}
+        self.queues = collections.defaultdict(collections.deque)
 
-    def look(self, name: str) -> None:
-        own = ShareState(self.weights[name], master=name == self.master)
-        self.shares[name] = decide(self.shares[name], name, own, self.heard[name], self.now, PATIENCE)
+    def decide(self, name: str) -> None:
+        election = Election("MASTER" if name == self.master else "BACKUP")
+        flags = {"willing": True, "unlinked_claim": False, "unlinked_master": False}
+        heard = {"others": self.heard[name], "leader_at": 0.0, "election_timeout": TIMEOUT}
+        inputs = Inputs(name, name, election, self.weights[name], **flags, **heard)
+        self.shares[name] = machine.step(self.shares[name], inputs, self.now)
+        for other in self.shares.keys() - {name}:
+            self.queues[name, other].append(self.shares[name].report)
+        cells = [share.cells for share in self.shares.values()]
+        assert len(frozenset().union(*cells)) == sum(map(len, cells))
 
-    def tell(self, teller: str, hearer: str) -> None:
-        self.heard[hearer][teller] = self.shares[teller].stand
-        self.look(hearer)
+    def deliver(self, sender: str, receiver: str) -> None:
+        if self.queues[sender, receiver]:
+            self.heard[receiver][sender] = self.queues[sender, receiver].popleft()
+            self.decide(receiver)
 
-    def talk(self) -> None:
-        """Until nobody has news."""
-        for _turn in range(4):
-            for teller in self.shares:
-                self.look(teller)
-                for hearer in self.shares:
-                    if hearer != teller:
-                        self.tell(teller, hearer)
+    def settle(self) -> None:
+        for _turn in range(5):
+            for sender, receiver in itertools.permutations(self.shares, 2):
+                self.decide(sender)
+                self.heard[receiver][sender] = self.shares[sender].report
+        self.queues.clear()
 
-    def lose(self, name: str) -> Share:
-        lost = self.shares.pop(name)
-        for heard in self.heard.values():
-            heard.pop(name, None)
-        return lost
-
-    def counts(self) -> dict[str, int]:
-        return {name: len(share.cells) for name, share in self.shares.items()}
+    def count(self) -> int:
+        return sum(len(share.cells) for share in self.shares.values())
 
 
-def test_all_clients_are_served_by_one_each() -> None:
-    directors = Directors()
-    directors.talk()
-    assert sum(directors.counts().values()) == CELLS
+@pytest.fixture
+def directors() -> Directors:
+    return start()
+
+
+def start() -> Directors:
+    cluster = Directors()
+    for name in NAMES:
+        cluster.heard[name] = {other: ShareState(1, proposal="") for other in NAMES if other != name}
+    cluster.settle()
+    return cluster
+
+
+def test_all_clients_are_served_by_one_each(directors) -> None:
+    assert directors.count() == CELLS
     assert all(share.agreed and share.cells for share in directors.shares.values())
 
 
-def test_those_of_a_dead_one_are_taken_and_the_others_stay() -> None:
-    directors = Directors()
-    directors.talk()
-    before = dict(directors.shares)
-    directors.lose("a")  # the MASTER: the others go on while they elect another one
-    directors.master = None
-    directors.talk()
-    assert sum(directors.counts().values()) == CELLS
+def test_those_of_a_dead_one_are_taken_and_the_others_stay(directors) -> None:
+    before, directors.master = dict(directors.shares), "b"
+    del directors.shares["a"], directors.heard["b"]["a"], directors.heard["c"]["a"]
+    directors.settle()
+    assert directors.count() == CELLS
     assert all(before[name].cells < share.cells for name, share in directors.shares.items())
 
 
-def test_a_drained_one_gives_its_clients_away() -> None:
-    directors = Directors()
-    directors.talk()
+def test_a_drained_one_gives_its_clients_away(directors) -> None:
     directors.weights["b"] = 0
-    directors.look("b")
+    directors.decide("b")
     assert not directors.shares["b"].cells  # before anybody else takes them
-    assert sum(directors.counts().values()) < CELLS
-    directors.talk()
-    assert sum(directors.counts().values()) == CELLS
+    directors.settle()
+    assert directors.count() == CELLS
 
 
-def test_one_that_is_cut_off_serves_nobody() -> None:
-    directors = Directors()
-    directors.talk()
-    directors.heard["c"] = {}
-    directors.look("c")
-    assert directors.shares["c"].present  # it may be an election
-    directors.now += PATIENCE
-    directors.look("c")
-    assert not directors.shares["c"].present
-    assert not directors.shares["c"].cells
+def test_one_that_is_cut_off_takes_no_more_and_then_serves_nobody(directors) -> None:
+    before, directors.heard["c"] = directors.shares["c"].cells, {}
+    directors.decide("c")
+    assert directors.shares["c"].cells == before  # it may be an election
+    directors.now += TIMEOUT
+    directors.decide("c")
+    assert (directors.shares["c"].phase, directors.shares["c"].cells) == (Phase.ABSENT, frozenset())
 
 
-@given(st.lists(st.tuples(st.sampled_from(NAMES), st.sampled_from(NAMES), st.integers(0, 2)), max_size=40))
-def test_never_two_for_one_client(news: list[tuple[str, str, int]]) -> None:
-    """Each step: one director tells another one, which then may get another weight. What is told is heard at once."""
-    directors = Directors()
-    for teller, hearer, weight in news:
-        if teller == hearer:
-            directors.weights[teller] = weight
-            directors.look(teller)
-            for other in NAMES:
-                if other != teller:
-                    directors.heard[other][teller] = directors.shares[teller].stand
+def test_an_older_master_is_followed_by_its_view(directors) -> None:
+    view = digest_weights({"a": 1, "c": 1})
+    del directors.shares["a"], directors.shares["b"]
+    before, directors.heard["c"] = directors.shares["c"].cells, {"a": ShareState(1, "another", master=True)}
+    directors.decide("c")
+    assert (directors.shares["c"].cells, directors.shares["c"].report.view) == (before, view)
+    directors.heard["c"] = {"a": ShareState(1, view, master=True)}
+    directors.decide("c")
+    assert directors.shares["c"].cells > before
+
+
+@given(st.lists(st.tuples(st.sampled_from(NAMES), st.sampled_from(NAMES), st.integers(0, 3)), max_size=60))
+def test_never_two_for_one_client(steps: list[tuple[str, str, int]]) -> None:
+    """Each step delivers the oldest report of one director to another, or changes a weight or the master."""
+    directors = start()
+    for sender, receiver, weight in steps:
+        if sender != receiver:
+            directors.deliver(sender, receiver)
+        elif weight == 3:
+            directors.master = sender
         else:
-            directors.tell(teller, hearer)
-        shares = [share.cells for share in directors.shares.values()]
-        assert len(frozenset().union(*shares)) == sum(map(len, shares))
+            directors.weights[sender] = weight
+        directors.decide(sender)
 
 
 @pytest.mark.parametrize(
-    "told", [None, [], {"weight": "1"}, {"weight": 11}, {"weight": True}, {"view": 1}, {"master": 1}]
+    ("table", "states", "events"),
+    [
+        (machine.TABLE, Phase, machine.Situation),
+        (fallback.TABLE, fallback.State, fallback.Input),
+        (gate.TABLE, gate.State, gate.Event),
+        (hold.TABLE, hold.State, hold.Event),
+        (takeover.TABLE, takeover.State, takeover.Event),
+    ],
 )
-def test_a_stand_of_another_form_is_refused(told: object) -> None:
-    with pytest.raises(ValueError, match="share"):
-        parse_state(told)
+def test_the_tables_of_the_link_are_complete(table, states, events) -> None:
+    assert set(table) == set(itertools.product(states, events))
 
 
-def test_a_stand_is_read_as_it_was_told() -> None:
-    assert parse_state(ShareState(3, "x", master=True).told()) == ShareState(3, "x", master=True)
-    assert parse_state({"weight": 2, "of a newer version": 1}) == ShareState(2)
+def test_beacons() -> None:
+    sent = beacon.Beacon("192.168.100.100", "2001:db8:1111:2222:3333:4444:5555:6666", claims=True, has_key=True)
+    assert beacon.decode(beacon.encode(sent)) == sent
+    assert beacon.decode(b"10.0.0.100".ljust(46, b"\0")) == beacon.Beacon("10.0.0.100")  # of an older agent
+    assert beacon.decode(b"") == beacon.Beacon("")

@@ -1,0 +1,91 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Packet filter rules for a serving director that may be cut off from another master. Text for nft(8) and
+iptables-restore(8). Pure.
+
+They catch the same packets as takeover_filter.py, but can stay for as long as a director is off: each connection is
+affected only for DELAY seconds, in which the link can bring it. After that its client gets the reset. Refusals of new
+connections pass at once, and so do new connections to a server's own address.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+TABLE = "lvs_agent_partition"
+_CHAIN, _DELAY_CHAIN = "LVS-AGENT-PARTITION", "LVS-AGENT-DELAY"
+DELAY = 5
+MEMORY = 300
+"""Seconds after its last packet for which a connection is not delayed again."""
+_FAMILIES = (("ip", "ipv4_addr", False), ("ip6", "ipv6_addr", True))
+
+
+@dataclass(frozen=True)
+class PartitionGuard:
+    """The virtual addresses, and the (address, port) of their servers with NAT."""
+
+    addresses: tuple[str, ...] = ()
+    servers: tuple[tuple[str, int], ...] = ()
+
+    def nft(self) -> str:
+        """The nft commands to set the rules. When a set is full, packets pass."""
+        table = f"inet {TABLE}"
+        lines = [
+            self.nft_removal(),
+            f"add table {table}",
+            f"add chain {table} own {{ type filter hook output priority 0; policy accept; }}",
+            f"add chain {table} servers {{ type filter hook postrouting priority 0; policy accept; }}",
+        ]
+        for word, kind, wide in _FAMILIES:
+            flow, delay = f"{word} daddr . tcp dport", f"{word}_delay"
+            for name, seconds in (("young", DELAY), ("seen", MEMORY)):
+                options = f"type {kind} . inet_service; size 262144; flags dynamic,timeout; timeout {seconds}s;"
+                lines.append(f"add set {table} {word}_{name} {{ {options} }}")
+            remember = f"update @{word}_seen {{ {flow} }}"
+            lines += [
+                f"add chain {table} {delay}",
+                f"add rule {table} {delay} tcp flags & syn == syn {remember} accept",
+                f"add rule {table} {delay} {flow} @{word}_young drop",
+                f"add rule {table} {delay} {flow} @{word}_seen {remember} accept",
+                f"add rule {table} {delay} {remember} add @{word}_young {{ {flow} }} drop",
+            ]
+            addresses = ", ".join(address for address in self.addresses if (":" in address) is wide)
+            servers = ", ".join(f"{address} . {port}" for address, port in self.servers if (":" in address) is wide)
+            if addresses:
+                resets = f"{word} saddr {{ {addresses} }} tcp flags & (rst | ack) == rst"
+                lines.append(f"add rule {table} own {resets} jump {delay}")
+            if servers:
+                lines.append(f"add rule {table} servers {word} saddr . tcp sport {{ {servers} }} jump {delay}")
+        return "\n".join(lines)
+
+    def iptables(self, *, wide: bool) -> str:
+        """The input for iptables-restore, or with `wide` for ip6tables-restore; '' if there are no rules. These count
+        by the client's address, and remember as many as the module xt_recent is set to.
+        """
+        own = (address for address in self.addresses if (":" in address) is wide)
+        matches = [f"-s {address} --tcp-flags RST,ACK RST" for address in own]
+        matches += [f"-s {address} --sport {port}" for address, port in self.servers if (":" in address) is wide]
+        if not matches:
+            return ""
+        young, seen = (f"-m recent --rdest --name lvs_agent_{name}" for name in ("young", "seen"))
+        delays = (
+            f"-p tcp --tcp-flags SYN SYN {seen} --set -j RETURN",
+            f"{young} --rcheck --seconds {DELAY} -j DROP",
+            f"{seen} --update --seconds {MEMORY} -j RETURN",
+            f"{seen} --set {young} --set -j DROP",
+        )
+        rules = [f"-A {_DELAY_CHAIN} {rule}" for rule in delays]
+        rules += [f"-A {_CHAIN} -p tcp {match} -j {_DELAY_CHAIN}" for match in matches]
+        chains = (f":{_CHAIN} - [0:0]", f":{_DELAY_CHAIN} - [0:0]")
+        return "\n".join(["*mangle", *chains, *rules, f"-I POSTROUTING -j {_CHAIN}", "COMMIT", ""])
+
+    @staticmethod
+    def nft_removal() -> str:
+        """The nft commands to remove the rules, whether or not they exist."""
+        return f"add table inet {TABLE}; delete table inet {TABLE}"
+
+    @staticmethod
+    def iptables_removal() -> str:
+        """The iptables-restore input to remove the rules; it fails if they do not exist."""
+        chains = (f"-{action} {chain}" for action in "FX" for chain in (_CHAIN, _DELAY_CHAIN))
+        return "\n".join(["*mangle", f"-D POSTROUTING -j {_CHAIN}", *chains, "COMMIT", ""])

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which packet filters (takeover_filter.py) protect connections that this director does not know yet. Pure.
+
+A switch is planned, so its filter is set just before it. The end of a partition is not: the clients of another master
+may arrive before the link is back. So the guard is set as soon as such a master is possible.
+"""
+
+from __future__ import annotations
+
+import enum
+from typing import Mapping
+
+REFETCH_DELAYS = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
+"""Seconds after a switch at which to request connections that began on the other director in the meantime."""
+SWITCH_DURATION = REFETCH_DELAYS[-1] + 1.0
+
+
+class State(enum.Enum):
+    """The filters that are set."""
+
+    UNKNOWN = "an earlier process may have left the guard"
+    OPEN = "none"
+    GUARDING = "the guard"
+    SWITCHING = "the switch's"
+    BOTH = "the guard until the switch has settled, and maybe the switch's too"
+
+
+class Event(enum.Enum):
+    """ISOLATED and LINKED are results of a periodic check."""
+
+    SWITCH = "clients of another director come here"
+    HEALED = "they may come, because a partition has ended"
+    SETTLED = "SWITCH_DURATION has passed since the last of these"
+    ISOLATED = "this director serves, and another one may be serving the same address"
+    LINKED = "that is not so"
+
+
+class Effect(enum.Enum):
+    """What the peers process has to do."""
+
+    SET_FILTER = "set the switch's filter, or renew it"
+    REMOVE_FILTER = "remove it"
+    SET_GUARD = "set the guard"
+    REMOVE_GUARD = "remove the guard"
+
+
+TABLE: Mapping[tuple[State, Event], tuple[State, Effect | None]] = {
+    (State.UNKNOWN, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
+    (State.UNKNOWN, Event.HEALED): (State.BOTH, Effect.SET_FILTER),
+    (State.UNKNOWN, Event.SETTLED): (State.UNKNOWN, None),
+    (State.UNKNOWN, Event.ISOLATED): (State.GUARDING, Effect.SET_GUARD),
+    (State.UNKNOWN, Event.LINKED): (State.OPEN, Effect.REMOVE_GUARD),
+    (State.OPEN, Event.SWITCH): (State.SWITCHING, Effect.SET_FILTER),
+    (State.OPEN, Event.HEALED): (State.SWITCHING, Effect.SET_FILTER),
+    (State.OPEN, Event.SETTLED): (State.OPEN, None),
+    (State.OPEN, Event.ISOLATED): (State.GUARDING, Effect.SET_GUARD),
+    (State.OPEN, Event.LINKED): (State.OPEN, None),
+    (State.GUARDING, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
+    (State.GUARDING, Event.HEALED): (State.BOTH, None),
+    (State.GUARDING, Event.SETTLED): (State.GUARDING, None),
+    (State.GUARDING, Event.ISOLATED): (State.GUARDING, None),
+    (State.GUARDING, Event.LINKED): (State.OPEN, Effect.REMOVE_GUARD),
+    (State.SWITCHING, Event.SWITCH): (State.SWITCHING, Effect.SET_FILTER),
+    (State.SWITCHING, Event.HEALED): (State.SWITCHING, None),
+    (State.SWITCHING, Event.SETTLED): (State.OPEN, Effect.REMOVE_FILTER),
+    (State.SWITCHING, Event.ISOLATED): (State.BOTH, Effect.SET_GUARD),
+    (State.SWITCHING, Event.LINKED): (State.SWITCHING, None),
+    (State.BOTH, Event.SWITCH): (State.BOTH, Effect.SET_FILTER),
+    (State.BOTH, Event.HEALED): (State.BOTH, None),
+    (State.BOTH, Event.SETTLED): (State.GUARDING, Effect.REMOVE_FILTER),
+    (State.BOTH, Event.ISOLATED): (State.BOTH, None),
+    (State.BOTH, Event.LINKED): (State.BOTH, None),
+}

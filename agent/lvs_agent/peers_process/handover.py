@@ -1,0 +1,234 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gets the connections of other directors: at a return, at a switch, and after the link was interrupted.
+
+peers/gate.py and peers/takeover.py decide; exchange.py transfers.
+"""
+
+from __future__ import annotations
+
+import functools
+import logging
+import math
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Callable, Collection, Iterable
+
+from ..ipc import messages
+from ..peers import gate, returning, takeover
+from ..peers.partition_guard import PartitionGuard
+from ..peers.returning import Peer, PeerState
+from ..peers.takeover_filter import TakeoverFilter
+from .exchange import TransferProgress
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..peers.takeover_filter_io import Rules
+    from ..plan.peers import Plan
+    from .exchange import Exchange
+    from .streams import Streams
+
+log = logging.getLogger("peers")
+
+MAX_RETURN_DURATION = 3600.0
+"""Seconds after which progress does not extend a return any more."""
+
+
+@dataclass
+class Cluster:
+    """What this process knows of all directors."""
+
+    plan: Plan
+    here: PeerState = field(default_factory=PeerState)
+    peers: dict[str, Peer] = field(default_factory=dict)
+
+    def find_answering(self, now: float) -> list[str]:
+        """The directors that answer on the link."""
+        return [name for name, peer in self.peers.items() if returning.is_alive(peer, now)]
+
+    def find_serving(self, now: float) -> list[str]:
+        """Those of them that serve clients."""
+        return [name for name in self.find_answering(now) if self.peers[name].said.master]
+
+
+class Handover:
+    """`send` sends to the parent; `find_held_back` gives the virtual routers that stay delayed after a return."""
+
+    def __init__(
+        self,
+        loop: Loop,
+        cluster: Cluster,
+        streams: Streams,
+        exchange: Exchange,
+        rules: Callable[[], Rules],
+        send: messages.Send,
+    ) -> None:
+        self._loop, self._cluster, self._streams, self._exchange, self._send = loop, cluster, streams, exchange, send
+        self.find_held_back: Callable[[], tuple[str, ...]] = tuple
+        self.gate = gate.Gate()
+        self.waits: tuple[str, ...] = ()
+        self.outdated: set[str] = set()
+        """The directors that may have connections which the sync daemon could not bring here."""
+        self.blocked_until = -math.inf
+        """When this process last waited for a program that sets rules, and so could hear no other director."""
+        self._filter, self._guard = rules(), rules()
+        self._takeover = takeover.State.UNKNOWN
+        self._guarded = PartitionGuard()
+        self._switched_at = self._extended_at = -math.inf
+
+    def close(self) -> None:
+        """Remove the packet filters."""
+        self._filter.remove()
+        self._guard.remove()
+
+    def find_daemon(self) -> None:
+        """Update the state of this host's sync daemon."""
+        self._cluster.here = replace(self._cluster.here, syncid=self._exchange.find_daemon())
+
+    # the return
+
+    def on_held(self) -> bool:
+        """The VRRP process reports that it delays its takeover; return whether that begins a return."""
+        now, cluster = self._loop.now(), self._cluster
+        if self._step_gate(gate.Event.HELD) is not gate.Effect.BEGIN:
+            return False
+        self._exchange.restart()
+        cluster.peers = {name: replace(peer, given=False, refused="") for name, peer in cluster.peers.items()}
+        for name in cluster.peers.keys() - cluster.find_answering(now):
+            self._streams.reconnect(name)
+        return True
+
+    def check_return(self, *, pings: bool) -> None:
+        """Request what is missing, and let the VRRP process continue if nothing is. pings: as for takeover_blockers."""
+        now, cluster = self._loop.now(), self._cluster
+        if not self.gate.is_closed:
+            return
+        for name, peer in cluster.peers.items():
+            if returning.wanted(cluster.here, peer, now):
+                self._ask(name)
+        waits = returning.takeover_blockers(
+            cluster.here, cluster.peers, self.gate.since, now, syncs=cluster.plan.syncs, pings=pings
+        )
+        if waits and waits != self.waits:
+            log.info("before it takes over, this director waits for %s", ", ".join(waits))
+        self.waits, serving = waits, cluster.find_serving(now)
+        late = [name for name in serving if cluster.peers[name].given and not self._has_last_answer(name)]
+        effect = self._step_gate(gate.Event.BLOCKED if waits else gate.Event.NEARLY_READY if late else gate.Event.READY)
+        if effect is gate.Effect.REPEAT_LAST:
+            for taken in self._exchange.taken.values():
+                taken.last = False
+        elif effect is gate.Effect.ASK_LAST:
+            for name in late:
+                self._ask(name, last=True)
+        elif effect is gate.Effect.PERMIT:
+            self._permit(serving)
+        self._extend(now)
+
+    def _step_gate(self, event: gate.Event) -> gate.Effect | None:
+        self.gate, effect = gate.step(self.gate, event, self._loop.now())
+        self._cluster.here = replace(self._cluster.here, returning=self.gate.is_closed)
+        if not self.gate.is_closed:
+            self.waits = ()
+        return effect
+
+    def _has_last_answer(self, name: str) -> bool:
+        taken = self._exchange.taken.get(name, TransferProgress())
+        return bool(self._cluster.peers[name].refused) or (taken.last and not taken.asking)
+
+    def _extend(self, now: float) -> None:
+        """Ask for more time while that helps."""
+        if now - self._extended_at < 0.5:
+            return
+        progresses = self._exchange.is_progressing(self._extended_at) and now - self.gate.since < MAX_RETURN_DURATION
+        self._extended_at, held_back = now, self.find_held_back()
+        if progresses and self._cluster.plan.extends_wait:
+            self._send(messages.ExtendReturn(None))
+        elif held_back:
+            self._send(messages.ExtendReturn(held_back))
+
+    def _permit(self, serving: list[str]) -> None:
+        """With a planned switch if another director serves, else as without the link."""
+        for name in serving:
+            taken, refused = self._exchange.taken.get(name, TransferProgress()), self._cluster.peers[name].refused
+            lacking = f", {taken.lacking} did not arrive" if taken.lacking else ""
+            log.info("%d connections of %s are here%s%s", taken.connections, name, lacking, refused and f"; {refused}")
+        if serving:
+            self._switch(serving)
+        self._send(messages.Returned(switch=bool(serving), held_back=self.find_held_back()))
+
+    # switches and partitions
+
+    def fetch(self, names: Collection[str]) -> None:
+        """Clients of these directors come here: get their newest connections, and protect them meanwhile."""
+        if names and self._cluster.plan.syncs:
+            self.find_daemon()
+            self._switch(names)
+
+    def _switch(self, names: Iterable[str], event: takeover.Event = takeover.Event.SWITCH) -> None:
+        if self._loop.now() - self._switched_at > takeover.REFETCH_DELAYS[-1]:
+            self._step_takeover(event)
+            self._switched_at = self._loop.now()
+            settled_at = self._switched_at + takeover.SWITCH_DURATION
+            self._loop.wake("settled", settled_at, lambda _now: self._step_takeover(takeover.Event.SETTLED))
+        now = self._loop.now()
+        for name in names:
+            for seconds in takeover.REFETCH_DELAYS:
+                self._loop.wake(("refetch", name, seconds), now + seconds, functools.partial(self._ask, name))
+
+    def catch_up(self, name: str) -> None:
+        """A director was out of reach, or master beside this one: get the connections that it had meanwhile."""
+        if not self._cluster.plan.syncs:
+            return
+        self.find_daemon()
+        if self._cluster.here.syncid >= 0:
+            self.outdated.add(name)
+            self._ask(name)
+        if self._cluster.here.master:
+            self._switch([name], takeover.Event.HEALED)
+
+    def check_partition(self, *, isolated: bool) -> None:
+        """The periodic work. isolated: another director may be serving the same addresses unnoticed."""
+        cluster = self._cluster
+        self.outdated &= set(cluster.find_answering(self._loop.now()))
+        for name in sorted(self.outdated):
+            self._ask(name)
+        guards = cluster.plan.syncs and cluster.here.master and (isolated or bool(self.outdated))
+        if cluster.plan.syncs or self._takeover is not takeover.State.UNKNOWN:
+            self._step_takeover(takeover.Event.ISOLATED if guards else takeover.Event.LINKED)
+        if guards and self._guarded != self._plan_guard():  # after a reload
+            self._set_guard()
+
+    def _plan_guard(self) -> PartitionGuard:
+        return PartitionGuard(self._cluster.plan.quiet.addresses, self._cluster.plan.quiet.servers)
+
+    def _set_guard(self) -> None:
+        self._guarded = self._plan_guard()
+        self._guard.set(self._guarded)
+
+    def _step_takeover(self, event: takeover.Event) -> None:
+        inherited = self._takeover is takeover.State.UNKNOWN
+        self._takeover, effect = takeover.TABLE[self._takeover, event]
+        if inherited and effect is not None:
+            self._guard.remove_leftovers(PartitionGuard(), TakeoverFilter())
+        if effect is takeover.Effect.SET_FILTER:
+            self._filter.set(self._cluster.plan.quiet)
+        elif effect is takeover.Effect.REMOVE_FILTER:
+            self._filter.remove()
+        elif effect is takeover.Effect.SET_GUARD:
+            self._set_guard()
+        elif effect is takeover.Effect.REMOVE_GUARD:
+            self._guard.remove()
+        if effect is not None:
+            self.blocked_until = self._loop.now()
+
+    # requests
+
+    def _ask(self, name: str, _now: float = 0.0, *, last: bool = False) -> None:
+        first = self.gate.is_closed and not self._exchange.taken.get(name, TransferProgress()).rounds
+        self._exchange.ask(name, self._streams.find_stream(name), last=last, whole=first or name in self.outdated)
+
+    def on_answered(self, name: str, *, complete: bool = False, refused: str = "") -> None:
+        """A request is answered. complete: all connections of that director are here."""
+        peers = self._cluster.peers
+        if name in peers and (complete or refused):
+            peers[name] = replace(peers[name], given=peers[name].given or complete, refused=refused)
+            self.outdated.discard(name)

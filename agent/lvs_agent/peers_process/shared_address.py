@@ -1,0 +1,236 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One shared address on this director: collects the inputs of shares/machine.py, and applies its decisions."""
+
+from __future__ import annotations
+
+import logging
+import math
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Callable, Collection, Mapping
+
+from ..peers.returning import SILENCE
+from ..shares import machine
+from ..shares.agreement import CELLS, ShareState
+from ..shares.beacon import Beacon
+from ..shares.fallback import Election
+from ..shares.machine import Inputs, Phase, Share
+from ..shares.rules import LEASE
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..plan.shares import Shared
+    from .sharing_io import Kernel
+
+log = logging.getLogger("peers")
+
+RENEW_INTERVAL = 0.7
+"""Seconds after which the rules are renewed and a beacon is sent."""
+BEACON_TTL = 1.2
+"""Seconds in which the next beacon of a working director arrives."""
+STEADY_PERIOD = 0.3
+"""Seconds after a virtual router left FAULT in which the VRRP process may report that it waits for connections."""
+DEAF_TIMEOUT = 4.0
+"""Seconds without a beacon of a linked director after which the switch does not send the clients' frames here."""
+RETRY_INTERVAL = 5.0
+"""Seconds between two attempts to set rules that failed."""
+ANNOUNCE_PERIOD, ANNOUNCE_INTERVAL = 3.0, 5.0
+"""The leader announces the addresses at each renewal for so long after an agreement, and then at this interval."""
+MAX_SENDERS = 64
+
+
+@dataclass(frozen=True)
+class Context:
+    """What is the same for all shared addresses. complete: every configured director answers on the link."""
+
+    name: str
+    process: str
+    has_key: bool
+    complete: bool
+
+
+class SharedAddress:
+    """`on_change` asks for an update; `on_gain` is called before clients of another director come here."""
+
+    def __init__(
+        self, loop: Loop, kernel: Kernel, plan: Shared, on_change: Callable[[], None], on_gain: Callable[[], None]
+    ) -> None:
+        self._loop, self._kernel, self._on_change, self._on_gain = loop, kernel, on_change, on_gain
+        self.plan, self.share, self.election = plan, Share(), Election()
+        self.error = ""
+        """Why the kernel cannot be set."""
+        self.leader_at = -math.inf
+        self._beacons: dict[bytes, tuple[Beacon, float]] = {}
+        self._sent = Beacon(plan.key)
+        self._dirty = True
+        """Whether an earlier process may have left rules or addresses."""
+        self._active_since = self._listening_since = math.inf
+        self._renewed_at = self._heard_at = self._failed_at = self._announced_at = self._changed_at = -math.inf
+
+    def update(self, context: Context, election: Election, others: Mapping[str, ShareState], *, willing: bool) -> None:
+        """Decide, and change the kernel accordingly."""
+        now, self.election = self._loop.now(), election
+        if self._dirty and election.state in ("", "INIT"):
+            return  # the VRRP process may be serving the address
+        due = now - self._renewed_at >= RENEW_INTERVAL
+        if now - self._renewed_at >= LEASE:  # it was stuck, and the beacons that it knows are out of date
+            self._listening_since = now
+        if self._dirty or (self.share.phase is not Phase.ABSENT and now - self._renewed_at >= LEASE):
+            self.reset()  # the others may have taken the cells of a process that was stuck
+        if due:
+            self._check_kernel(now)
+        before = self.share
+        inputs = self._collect(context, others, now, willing=willing)
+        self.share = machine.step(before, inputs, now)
+        if not self._apply(before, others, now, renew=due):
+            self.reset()
+            self._on_change()
+        if self._loop.now() - now >= LEASE:
+            return
+        if due:
+            self._renewed_at = now
+        self._send_beacon(context, due=due)
+        if self.share.phase is Phase.LEADING and self.share.agreed:
+            self._announce(before, now, due=due)
+
+    def reset(self, configured: Collection[str] | None = None) -> None:
+        """Accept nobody. A MASTER leaves its addresses, or those still `configured`, to the VRRP process."""
+        texts = self.plan.rules.addresses
+        kept = () if self.election.state != "MASTER" else texts if configured is None else configured
+        self._kernel.leave(self.plan, tuple(one for one, text in zip(self.plan.addresses, texts) if text not in kept))
+        if self.share.phase is not Phase.ABSENT:
+            log.info("%s: this director does not share it any more", self.plan.key)
+        self.share, self._dirty = machine.withdraw(self.share), False
+
+    def close(self, context: Context, configured: Collection[str] = ()) -> None:
+        """Remove all that was set, and let the others know that they can take the clients."""
+        self.reset(configured)
+        self._send_beacon(context, due=False)
+        self._kernel.stop_listening(self.plan)
+
+    # inputs
+
+    def _on_beacon(self, sender: bytes, beacon: Beacon) -> None:
+        if beacon.address != self.plan.key:
+            return
+        before, _at = self._beacons.pop(sender, (None, 0.0))
+        self._heard_at = self._loop.now()
+        self._beacons[sender] = (beacon, self._heard_at)
+        if len(self._beacons) > MAX_SENDERS:
+            del self._beacons[next(iter(self._beacons))]
+        elif beacon != before:
+            self._on_change()
+
+    def find_beacons(self, max_age: float) -> list[Beacon]:
+        """The latest beacon of each other director, if it is recent."""
+        now = self._loop.now()
+        return [beacon for beacon, at in self._beacons.values() if now - at < max_age]
+
+    def _check_kernel(self, now: float) -> None:
+        if self.error and now - self._failed_at < RETRY_INTERVAL:
+            return
+        error = self._kernel.listen(self.plan, self._on_beacon) if self.election.state in ("MASTER", "BACKUP") else ""
+        if self.error and not error:
+            error = self._kernel.probe(self.plan)
+        self._set_error(error)
+
+    def _collect(self, context: Context, others: Mapping[str, ShareState], now: float, *, willing: bool) -> Inputs:
+        if self.election.state not in ("MASTER", "BACKUP"):
+            self._active_since = math.inf
+        elif self._active_since > now:
+            self._active_since = self._listening_since = now
+            self._check_kernel(now)
+        if not others and (self.election.state == "MASTER" or self.share.cells):  # there is nobody to hear
+            self._heard_at = now
+        unlinked = [each for each in self.find_beacons(SILENCE) if each.name not in others]
+        starting = now - self._listening_since < BEACON_TTL and not context.complete
+        return Inputs(
+            context.name,
+            context.process,
+            self.election,
+            weight=0 if self.error or self._is_deaf(now) else self.plan.weight,
+            willing=willing and now - self._active_since >= STEADY_PERIOD,
+            others=others,
+            leader_at=self.leader_at,
+            unlinked_claim=starting or any(each.claims for each in unlinked),
+            unlinked_master=any(each.master and each.name not in others for each in self.find_beacons(BEACON_TTL)),
+            election_timeout=self.plan.patience,
+            broken=bool(self.error),
+            starting=starting,
+        )
+
+    def _is_deaf(self, now: float) -> bool:
+        return now - self._heard_at >= DEAF_TIMEOUT
+
+    # effects
+
+    def _apply(self, before: Share, others: Mapping[str, ShareState], now: float, *, renew: bool) -> bool:
+        """Make the kernel match the share; return whether it does."""
+        share, plan, kernel = self.share, self.plan, self._kernel
+        if share.phase is Phase.ABSENT or self.error:  # with an error, rules would answer ARP for a deaf director
+            if before.phase is not Phase.ABSENT:
+                self.reset()
+            self.share = replace(share, phase=Phase.ABSENT)
+            return True
+        moved = share.cells is not before.cells and share.cells != before.cells
+        if moved and others and not share.cells <= before.cells:
+            self._on_gain()
+        error = ""
+        if before.phase is Phase.ABSENT:
+            error, renew = kernel.install(plan, share.cells), True
+        elif moved:
+            error = kernel.accept(plan, share.cells) and kernel.install(plan, share.cells)
+            renew = True
+        if self._loop.now() - now >= LEASE:  # the decision is out of date
+            self._set_error(error)
+            return False
+        if renew and not error and kernel.renew(plan):  # another program may have removed the rules
+            error = kernel.install(plan, share.cells) or kernel.renew(plan)
+        if renew and before.phase is Phase.ABSENT:
+            self._renewed_at = now
+        if moved and not error:
+            log.info("%s: accepts %.1f %% of the clients", plan.key, 100 * len(share.cells) / CELLS)
+        self._set_error(error)
+        return not error
+
+    def _set_error(self, error: str) -> None:
+        if error and error != self.error:
+            log.error("active_active does not work here: %s", error)
+        self.error, self._failed_at = error, self._loop.now()
+
+    def _send_beacon(self, context: Context, *, due: bool) -> None:
+        share = self.share
+        # a director that has confirmed a proposal takes its cells whenever the leader's answer arrives
+        confirmed = share.report is not None and bool(share.report.view) and context.name in share.weights
+        claims = bool(share.cells) or (confirmed and share.report is not None and share.report.weights is None)
+        master = share.report is not None and share.report.master
+        beacon = Beacon(self.plan.key, context.name, claims, master, context.has_key)
+        if beacon != self._sent or (due and share.report is not None):
+            self._kernel.send_beacon(self.plan, beacon)
+        self._sent = beacon
+
+    def _announce(self, before: Share, now: float, *, due: bool) -> None:
+        """Neighbours may have a director's own MAC address from a fallback, here or in another partition."""
+        if before.phase is not Phase.LEADING or not before.agreed:
+            self._changed_at, due = now, True
+        if due and (now - self._changed_at < ANNOUNCE_PERIOD or now - self._announced_at >= ANNOUNCE_INTERVAL):
+            self._announced_at = now
+            self._kernel.announce(self.plan)
+
+    def explain_trouble(self) -> str:
+        """Why this director does not take its part of the clients; '' if it does, or need not."""
+        now, rules = self._loop.now(), self.plan.rules
+        if self.error:
+            return self.error
+        if not self.election.state:
+            return "the VRRP process does not report, so this director accepts no clients"
+        if now - self._active_since < DEAF_TIMEOUT:
+            return ""
+        if self._is_deaf(now) and self.share.report is not None and self.share.report.view:
+            return (
+                f"the switch does not send frames for {rules.mac} to {rules.interface}, so this director gets no"
+                " clients; where no switch can do that, use routers with ECMP instead of active_active"
+            )
+        if self.share.phase is Phase.ABSENT and self.election.state == "BACKUP":
+            return "there is no agreement with the VRRP master, so this director accepts no clients"
+        return ""

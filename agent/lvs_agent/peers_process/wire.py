@@ -1,0 +1,200 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The messages between directors, and their JSON. Pure.
+
+All that arrives is validated here. Unknown keys and messages come from a newer agent and are ignored; keys that an
+older one does not send have defaults.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Callable, Mapping, Union
+
+import voluptuous as vol
+
+from ..peers.returning import PeerState
+from ..shares.agreement import MOST_WEIGHT, ShareState
+
+if TYPE_CHECKING:
+    from ..ipvs.transfer import Key
+
+MAX_DIRECTORS = 64
+
+
+@dataclass(frozen=True)
+class Report:
+    """A director's state. name: its name in the weights. Reports take either of two connections, so one may overtake
+    another: `sequence` counts those of one `process`.
+    """
+
+    state: PeerState
+    name: str = ""
+    shares: Mapping[str, ShareState] = field(default_factory=dict)
+    process: str = ""
+    sequence: int = 0
+
+
+@dataclass(frozen=True)
+class Masters:
+    """The identities of the virtual routers that are MASTER there."""
+
+    identities: frozenset[str]
+
+
+@dataclass(frozen=True)
+class AskConnections:
+    """A request for the connections not sent yet. whole: miss none, which takes twice as long."""
+
+    syncid: int
+    whole: bool = False
+
+
+@dataclass(frozen=True)
+class Datagram:
+    """Connections, as the kernel's sync daemon takes them."""
+
+    data: bytes
+
+
+@dataclass(frozen=True)
+class Given:
+    """The end of the answer to AskConnections."""
+
+    count: int
+
+
+@dataclass(frozen=True)
+class Refused:
+    """The answer to AskConnections if they cannot be read."""
+
+    reason: str
+
+
+@dataclass(frozen=True)
+class AskSample:
+    """A request for Sample."""
+
+
+@dataclass(frozen=True)
+class Sample:
+    """Some established connections."""
+
+    keys: tuple[Key, ...]
+
+
+Message = Union[Report, Masters, AskConnections, Datagram, Given, Refused, AskSample, Sample]
+GREETING = b"{}"
+"""The first message of a connection, which has to be short. It has no meaning."""
+
+
+def _integer(lowest: int, highest: int) -> Callable[[object], int]:
+    def validate(value: object) -> int:
+        if type(value) is not int or not lowest <= value <= highest:
+            raise vol.Invalid(f"expected an integer from {lowest} to {highest}")
+        return value
+
+    return validate
+
+
+_TEXT = vol.All(str, vol.Length(max=256), vol.Match(r"[ -~]*\Z"))
+_COUNT, _PORT = _integer(0, 2**63), _integer(0, 65535)
+_STATE = {
+    "master": bool,
+    "returning": bool,
+    "settled": bool,
+    "services": _TEXT,
+    "syncid": _integer(-1, 255),
+    "reached": _COUNT,
+    "revision": _TEXT,
+}
+_WEIGHTS = vol.All(vol.Schema({_TEXT: _integer(1, MOST_WEIGHT)}), vol.Length(max=MAX_DIRECTORS))
+_SHARE = {
+    "weight": _integer(0, MOST_WEIGHT),
+    "view": _TEXT,
+    "master": bool,
+    "proposal": _TEXT,
+    "weights": _WEIGHTS,
+    "agreed": bool,
+    "plain": bool,
+}
+_SCHEMA = vol.Schema(
+    {
+        "said": _STATE,
+        vol.Inclusive("name", "shares"): _TEXT,
+        vol.Inclusive("shares", "shares"): {str: _SHARE},
+        "process": _TEXT,
+        "sequence": _COUNT,
+        "masters": [str],
+        "ask": str,
+        "syncid": _integer(0, 255),
+        "whole": bool,
+        "given": _COUNT,
+        "refused": str,
+        "sample": [
+            vol.All(
+                list,
+                vol.ExactSequence([_integer(0, 255), str, _PORT, str, _PORT], msg="expected the key of a connection"),
+            )
+        ],
+    },
+    extra=vol.REMOVE_EXTRA,
+)
+
+
+def decode(body: bytes) -> Message | None:
+    """The message in an authenticated body; None if it is unknown. Raises ValueError if it is malformed."""
+    if body[:1] == b"D":
+        return Datagram(body[1:])
+    try:
+        fields = _SCHEMA(json.loads(body))
+    except (vol.Invalid, RecursionError) as error:
+        raise ValueError(str(error)) from error
+    message: Message | None = None
+    if "said" in fields:
+        shares = {address: ShareState(**share) for address, share in fields.get("shares", {}).items()}
+        name, process = fields.get("name", ""), fields.get("process", "")
+        message = Report(PeerState(**fields["said"]), name, shares, process, fields.get("sequence", 0))
+    elif "masters" in fields:
+        message = Masters(frozenset(fields["masters"]))
+    elif fields.get("ask") == "connections":
+        if "syncid" not in fields:
+            raise ValueError("a request for connections without a syncid")
+        message = AskConnections(fields["syncid"], fields.get("whole", False))
+    elif fields.get("ask") == "sample":
+        message = AskSample()
+    elif "given" in fields:
+        message = Given(fields["given"])
+    elif "refused" in fields:
+        message = Refused(fields["refused"])
+    elif "sample" in fields:
+        message = Sample(tuple(tuple(row) for row in fields["sample"]))
+    return message
+
+
+def encode(message: Message) -> bytes:
+    """The body of a message."""
+    fields: Mapping[str, object]
+    if isinstance(message, Datagram):
+        return b"D" + message.data
+    if isinstance(message, Report):
+        shares = {
+            address: {key: value for key, value in vars(share).items() if value is not None}
+            for address, share in message.shares.items()
+        }
+        fields = {"said": vars(message.state), "name": message.name, "shares": shares}
+        fields = {**fields, "process": message.process, "sequence": message.sequence}
+    elif isinstance(message, Masters):
+        fields = {"masters": sorted(message.identities)}
+    elif isinstance(message, AskConnections):
+        fields = {"ask": "connections", "syncid": message.syncid, "whole": message.whole}
+    elif isinstance(message, AskSample):
+        fields = {"ask": "sample"}
+    elif isinstance(message, Given):
+        fields = {"given": message.count}
+    elif isinstance(message, Refused):
+        fields = {"refused": message.reason}
+    else:
+        fields = {"sample": message.keys}
+    return json.dumps(fields, separators=(",", ":")).encode()

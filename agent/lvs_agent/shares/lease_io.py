@@ -1,0 +1,30 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sends the messages of lease.py to nftables."""
+
+from __future__ import annotations
+
+import os
+import socket
+
+from . import lease
+
+TIMEOUT = 5.0
+_NETLINK_NETFILTER = 12
+
+
+def send_batch(batch: bytes) -> str:
+    """Send one transaction; return why it failed, or ''."""
+    try:
+        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETLINK_NETFILTER) as sock:
+            sock.settimeout(TIMEOUT)
+            sock.send(batch)
+            return next((os.strerror(number) for number in lease.outcome(sock.recv(65536)) if number), "")
+    except OSError as error:
+        return str(error)
+
+
+def delete_tables(table: str) -> None:
+    """Delete the tables of one shared address. It fails only where they do not exist."""
+    for family in (lease.ARP_FAMILY, lease.FAMILY):
+        send_batch(lease.deletion(family, table))

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules of a director that may be cut off, on the real nftables: a reset is delayed, a refusal is not."""
+
+from __future__ import annotations
+
+import socket
+import time
+
+import pytest
+from netns import Host, bridge, plug
+
+from lvs_agent.peers import partition_guard
+from lvs_agent.peers.takeover_filter_io import Rules
+
+pytestmark = pytest.mark.netns(limit=60)
+TCP_REPAIR = 19
+
+
+@pytest.mark.parametrize("prefix", ["10.0.0.", "fd00::"])
+def test_the_reset_of_an_unknown_connection_comes_late(monkeypatch, prefix):
+    monkeypatch.setattr(partition_guard, "DELAY", 1)
+    family, name = (socket.AF_INET6, "6") if ":" in prefix else (socket.AF_INET, "4")
+    bridge(f"br{name}")
+    director, client = Host(f"d{name}"), Host(f"c{name}")
+    for last, host in enumerate((director, client), 1):
+        plug(host, "eth0", f"br{name}", f"10.0.0.{last}/24", f"fd00::{last}/64 nodad")
+    with director:
+        Rules().set(partition_guard.PartitionGuard(("10.0.0.1", "fd00::1"), (("10.1.0.1", 80), ("fd01::1", 80))))
+        server = socket.create_server((f"{prefix}1", 80), family=family)
+    with client, server, socket.create_connection((f"{prefix}1", 80), 20) as connection:
+        with server.accept()[0] as accepted:
+            accepted.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)  # it is forgotten without a packet
+        with pytest.raises(ConnectionRefusedError):
+            socket.create_connection((f"{prefix}1", 81), 0.9)
+        began = time.monotonic()
+        connection.send(b"x")
+        with pytest.raises(ConnectionResetError):
+            connection.recv(1)
+        assert time.monotonic() - began >= 1
+    with director:
+        Rules().remove_leftovers(partition_guard.PartitionGuard())
+    assert not director.run("nft", "list", "tables")
+    director.close()
+    client.close()

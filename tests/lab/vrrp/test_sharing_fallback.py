@@ -1,0 +1,124 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""active_active when the key, the peers process or the switch fails: every client is answered, and none twice."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+from netns import wait
+from sharing import VIP, Director, Segment
+
+from lvs_agent.control import unix
+
+pytestmark = pytest.mark.netns(limit=300)
+CLIENTS = 12
+
+
+@pytest.fixture(scope="module")
+def segment():
+    made = Segment()
+    try:
+        for name in ("d1", "d2"):
+            made.boot(name)
+        yield made
+    finally:
+        for director in made.directors.values():
+            print(f"--- {director.name}\n{director.log()[-6000:]}")
+        made.close()
+
+
+def read_status(director: Director) -> dict:
+    return unix.ask({"command": "status"}, f"{director.folder}/sock", 10)["status"]
+
+
+def find_problems(director: Director) -> set[str]:
+    return {problem["code"] for problem in read_status(director)["problems"]}
+
+
+def set_key(director: Director, key: str) -> None:
+    path = director.folder / "conf"
+    path.write_text(re.sub(r"peer_key \S+", f"peer_key {key}", path.read_text()))
+
+
+def await_answers(segment: Segment, *names: str) -> None:
+    assert wait(lambda: set(segment.ask(CLIENTS, timeout=0.3)) == set(names), 20, 0.1) is not None
+
+
+@contextlib.contextmanager
+def no_client_answered_twice(segment: Segment):
+    log = Path("/run/ping.log")
+    log.write_text("")
+    sources = [f"10.64.0.{last}" for last in range(1, CLIENTS + 1)]
+    pings = [segment.client.start("ping", "-n", "-i", "0.02", "-I", one, VIP, log=str(log)) for one in sources]
+    yield
+    for ping in pings:
+        segment.client.stop(ping, signal.SIGINT)
+    assert "64 bytes from" in log.read_text()
+    assert "DUP" not in log.read_text()
+
+
+@pytest.mark.parametrize(("first", "second"), [("d2", "d1"), ("d1", "d2")])
+def test_the_key_is_changed_one_director_at_a_time(segment: Segment, first: str, second: str) -> None:
+    segment.settle("d1", "d2")
+    with no_client_answered_twice(segment):
+        for name, serving in ((first, ["d1"]), (second, ["d1", "d2"])):
+            director = segment.directors[name]
+            set_key(director, first * 16)
+            director.run(*director.agent("reload"))
+            segment.settle(*serving)
+            await_answers(segment, *serving)
+            assert ("share-failed" in find_problems(segment.directors["d2"])) is (name == first)
+
+
+def test_the_peers_process_of_the_master_is_stuck(segment: Segment) -> None:
+    segment.settle("d1", "d2")
+    pid = read_status(segment.directors["d1"])["processes"]["peers"]["pid"]
+    assert pid > 1
+    with no_client_answered_twice(segment):
+        os.kill(pid, signal.SIGSTOP)
+        try:
+            assert wait(lambda: "serves all clients" in segment.directors["d1"].log(), 20) is not None
+            assert wait(lambda: None not in segment.ask(CLIENTS, timeout=0.3), 20) is not None
+        finally:
+            with contextlib.suppress(ProcessLookupError):  # the parent may have replaced it
+                os.kill(pid, signal.SIGCONT)
+        segment.settle("d1", "d2")
+        await_answers(segment, "d1", "d2")
+
+
+def test_the_switch_floods_to_nobody(segment: Segment) -> None:
+    def flood(word: str) -> None:
+        for name in segment.directors:
+            subprocess.run(["bridge", "link", "set", "dev", f"{name}-eth0", "flood", word], check=True)
+
+    segment.settle("d1", "d2")
+    flood("off")
+    try:
+        await_answers(segment, "d1")
+        assert "share-fallback" in find_problems(segment.directors["d1"])
+    finally:
+        flood("on")
+    await_answers(segment, "d1", "d2")
+
+
+def test_the_preferred_director_starts_without_its_key_file(segment: Segment) -> None:
+    key = re.findall(r"peer_key (\S+)", (segment.directors["d2"].folder / "conf").read_text())[0]
+    segment.cut("d1")
+    segment.settle("d2")
+    segment.directors["d1"] = d1 = Director("d1")
+    set_key(d1, f"file:{d1.folder}/key")
+    d1.web()
+    d1.up()
+    assert wait(lambda: "no agreement" in d1.shares().get("trouble", ""), 30, 0.2) is not None
+    assert "link-no-key" in find_problems(d1)
+    assert segment.ask(CLIENTS) == ["d2"] * CLIENTS
+    (d1.folder / "key").write_text(key)
+    await_answers(segment, "d1", "d2")
+    assert "link-no-key" not in find_problems(d1)

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Faults that the agent had or could have, to prove that the simulator finds them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from unittest import mock
+
+from lvs_agent.peers import returning
+from lvs_agent.peers_process.handover import Handover
+from lvs_agent.peers_process.shared_address import SharedAddress
+from lvs_agent.shares import fallback, machine
+from lvs_agent.vrrp_process.returning import Returning
+
+
+def _wait_for_idle_directors():
+    find_blockers = returning.takeover_blockers
+
+    def wrong(here, peers, since, now, **options):
+        states = (peer.said for peer in peers.values() if returning.is_alive(peer, now))
+        idle = not here.master and any(not (state.master or state.returning) for state in states)
+        return find_blockers(here, peers, since, now, **options) + ("an idle director",) * idle
+
+    return mock.patch.object(returning, "takeover_blockers", wrong)
+
+
+def _change_inputs(**changes):
+    step = machine.step
+    return mock.patch.object(machine, "step", lambda share, inputs, now: step(share, replace(inputs, **changes), now))
+
+
+def _skip(owner, name):
+    return mock.patch.object(owner, name, return_value=None)
+
+
+DEFECTS = {
+    "idle-third-is-waited-for": _wait_for_idle_directors,
+    "no-fallback": lambda: mock.patch.object(fallback, "step", lambda before, *_rest, master: (before, ())),
+    "no-fetch-after-partition": lambda: _skip(Handover, "catch_up"),
+    "no-partition-guard": lambda: _skip(Handover, "_set_guard"),
+    "no-return-after-pause": lambda: _skip(Returning, "check_pause"),
+    "unlinked-claims-are-ignored": lambda: _change_inputs(unlinked_claim=False),
+    "backup-without-link-takes-all": lambda: mock.patch.dict(
+        machine.TABLE, {(machine.Phase.HOLDING, machine.Situation.ELECTION): (machine.Phase.HOLDING, _take_all)}
+    ),
+    "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),
+}
+
+
+def _take_all(_share, inputs):
+    return machine.divide({inputs.name: 1})[inputs.name]

@@ -1,0 +1,187 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What can happen to a director. Each function begins a fault, and returns what ends it, or None."""
+
+from __future__ import annotations
+
+from lvs_agent.vrrp.events import FaultCleared, FaultRaised
+
+from .machine import KEY
+
+SPLIT_DURATION = 5.0
+"""Seconds after a fault of the segment in which two masters, and two groups of directors, find each other."""
+
+
+def power_cut(world, name, _other):
+    world.kill(name)
+    return lambda: world.boot(name)
+
+
+def stop(world, name, other):
+    if not world.nodes[name].paused:
+        world.machines[name].stop()
+    return power_cut(world, name, other)
+
+
+def restart(world, name, _other):
+    machine = world.machines[name]
+    machine.stop_peers()
+    machine.parent.wake("restart", world.now + 0.4, lambda _now: (machine.start_peers(), machine.start_vrrp()))
+
+
+def cable(world, name, _other):
+    def plug(*, up):
+        world.nodes[name].linked = up
+        if name in world.machines:
+            world.machines[name].vrrp.run(lambda: world.give(name, (FaultCleared if up else FaultRaised)("link")))
+
+    plug(up=False)
+    return lambda: plug(up=True)
+
+
+def _add(world, group, *members, splits=False):
+    def end():
+        group.difference_update(members)
+        if splits:
+            world.split_until = world.now + SPLIT_DURATION
+
+    group.update(members)
+    return end
+
+
+def partition(world, name, _other):
+    return _add(world, world.cut_off, name, splits=True)
+
+
+def one_way_loss(world, name, _other):
+    return _add(world, world.deaf, name, splits=True)
+
+
+def no_flooding(world, _name, _other):
+    return _add(world, world.unflooded, *world.nodes)
+
+
+def no_flooding_to_one(world, name, _other):
+    return _add(world, world.unflooded, name)
+
+
+def link_cut(world, name, _other):
+    return _add(world, world.cut_links, *(frozenset((name, each)) for each in world.nodes))
+
+
+def one_link_cut(world, name, other):
+    return _add(world, world.cut_links, frozenset((name, other)))
+
+
+def loss(world, _name, _other):
+    def end():
+        world.loss, world.split_until = 0.0, world.now + SPLIT_DURATION
+
+    world.loss = 0.3
+    return end
+
+
+def delay(world, _name, _other):
+    world.delay = 0.1
+    return lambda: setattr(world, "delay", 0.001)
+
+
+def _stop_process(process):
+    process.stopped = True
+    return process.resume
+
+
+def stuck_peers(world, name, _other):
+    return _stop_process(world.machines[name].peers.loop)
+
+
+def stuck_parent(world, name, _other):
+    return _stop_process(world.machines[name].parent)
+
+
+def stuck_vrrp(world, name, _other):
+    process = world.machines[name].vrrp
+    resume = _stop_process(process)
+    world.pause(name)
+    return lambda: process.alive and (world.resume(name), resume())
+
+
+def pause(world, name, other):
+    ends = [fault(world, name, other) for fault in (stuck_vrrp, stuck_parent, stuck_peers)]
+    return lambda: [end() for end in ends]
+
+
+def killed_peers(world, name, _other):
+    world.machines[name].start_peers()
+
+
+def dead_peers(world, name, _other):
+    machine = world.machines[name]
+    machine.kill_peers()
+    return lambda: machine.parent.alive and machine.start_peers()
+
+
+def killed_vrrp(world, name, _other):
+    world.machines[name].start_vrrp()
+
+
+def no_nft(world, name, _other):
+    kernel = world.machines[name].kernel
+    kernel.nft_error = "nft: No such file or directory"
+    return lambda: setattr(kernel, "nft_error", "")
+
+
+def flushed_rules(world, name, _other):
+    world.machines[name].kernel.cells = None
+
+
+def _reload(world, name, values, value, usual):
+    def apply(value):
+        values[name] = value
+        if name in world.machines:
+            world.machines[name].reload()
+
+    apply(value)
+    return lambda: apply(usual)
+
+
+def other_key(world, name, _other):
+    return _reload(world, name, world.keys, b"new key", KEY)
+
+
+def missing_key(world, name, _other):
+    world.kill(name)
+    end = _reload(world, name, world.keys, b"", KEY)
+    world.boot(name)
+    return end
+
+
+def other_weight(world, name, _other):
+    return _reload(world, name, world.weights, 3, 1)
+
+
+def lost_ping_node(world, name, _other):
+    world.reached[name] = 1
+    return lambda: world.reached.update({name: 2})
+
+
+def _request(world, name, kind):
+    machine = world.machines[name]
+    machine.vrrp.run(lambda: machine.mastership.ask(1, kind, [name], 3600))
+    return lambda: machine.vrrp.run(lambda: machine.mastership.ask(2, "end", [name], 0))
+
+
+def standby(world, name, _other):
+    return _request(world, name, "standby")
+
+
+def takeover(world, name, _other):
+    return _request(world, name, "takeover")
+
+
+RETURNS = (power_cut, stop, cable, partition, pause, standby, takeover, restart)
+"""One of these at a time loses no connection that another director has."""
+LINK = (link_cut, one_link_cut, other_key, missing_key, stuck_peers, dead_peers, killed_peers, stuck_parent)
+OTHERS = (one_way_loss, loss, delay, stuck_vrrp, killed_vrrp, lost_ping_node)
+SHARES = (no_flooding, no_flooding_to_one, no_nft, flushed_rules, other_weight)
+BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES)}

@@ -1,0 +1,136 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a schedule and checks the guarantees, by what the clients get."""
+
+from __future__ import annotations
+
+import functools
+from dataclasses import dataclass
+
+from lvs_agent.peers_process import status
+from lvs_agent.vrrp.router import State
+
+from . import faults
+from .machine import SHARED_MAC, VIP
+from .world import CLIENTS, BrokenGuaranteeError, Cluster, simulated_sockets
+
+STEP = 0.5
+SERVICE_BOUND = 10.0
+"""Seconds after a fault began or ended in which all clients are served again, even if faults last."""
+CONVERGENCE_BOUND = 15.0
+"""Seconds after the last fault ended in which the cluster is as configured."""
+
+
+@dataclass
+class Run:
+    world: Cluster
+    changed_at: float = 0.0
+    longest_outage: float = 0.0
+
+
+def run(schedule) -> Run:
+    """Raises BrokenGuaranteeError."""
+    options = {word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int")}
+    world = Cluster(schedule.seed, schedule.directors, **options)
+    state, active = Run(world), set()
+
+    def begin(fault):
+        identity = (fault.kind, fault.director)
+        if fault.director in world.machines and identity not in active:
+            active.add(identity)
+            state.changed_at = world.now
+            undo = faults.BY_NAME[fault.kind](world, fault.director, fault.other) or tuple
+            world.at(world.now + fault.duration, lambda: end(identity, undo))
+
+    def end(identity, undo):
+        active.remove(identity)
+        state.changed_at = world.now
+        undo()
+
+    with simulated_sockets():
+        for name in world.nodes:
+            world.boot(name)
+        for fault in schedule.faults:
+            world.at(fault.at, functools.partial(begin, fault))
+        until = max((fault.at + fault.duration for fault in schedule.faults), default=0.0) + CONVERGENCE_BOUND
+        while world.now < until:
+            world.run(world.now + STEP)
+            world.check_answers()
+            _check_service(state)
+            if schedule.keeps_connections:
+                world.use_connections()
+                _require(not world.lost, f"connections: reset by {world.lost[:1]}")
+        _check_convergence(world)
+    return state
+
+
+def find_violation(schedule) -> str:
+    try:
+        run(schedule)
+    except BrokenGuaranteeError as error:
+        return str(error)
+    return ""
+
+
+def _require(condition, message):
+    if not condition:
+        raise BrokenGuaranteeError(message)
+
+
+def _find_unserved(world):
+    """The MAC addresses that the gateway has or may get by ARP, and with which a client is not answered."""
+    holders = [
+        each.kernel for name, each in world.machines.items() if world.is_reachable(name) and each.kernel.has_address
+    ]
+    macs = {world.neighbour} | {kernel.name if kernel.cells is None else SHARED_MAC for kernel in holders}
+    return sorted(str(mac) for mac in macs if not all(world.find_answering(cell, mac) for cell in CLIENTS))
+
+
+def _check_service(state):
+    """Wherever plain VRRP would serve. A stuck VRRP process is the parent's to replace."""
+    world = state.world
+    stuck = any(node.paused for node in world.nodes.values())
+    if world.loss or world.deaf or stuck or not any(map(world.is_reachable, world.machines)):
+        state.changed_at = world.now
+        return
+    elapsed = world.now - state.changed_at
+    if elapsed > state.longest_outage and (unserved := _find_unserved(world)):
+        state.longest_outage = elapsed
+        _require(elapsed < SERVICE_BOUND, f"service: clients of {unserved} are not answered at {world.now:.1f}")
+    if elapsed >= SERVICE_BOUND:
+        _check_status(world)
+
+
+def _check_status(world):
+    """A director that does not take its part, or lacks a link, says so."""
+    for name, machine in world.machines.items():
+        loop = machine.peers.loop
+        if not loop.alive or loop.stopped or machine.router.state is State.FAULT or machine.parent.stopped:
+            continue
+        report = status.report(machine.peers)
+        for other, director in report["directors"].items():
+            linked = world.is_link_open(name, other) and world.keys[name] == world.keys[other]
+            _require(linked or director["trouble"], f"status: {name} is silent about {other} at {world.now:.1f}")
+        if world.shared and not machine.kernel.accepted:
+            share = report["shares"][VIP]
+            shown = share["trouble"] or share["drained"] or machine.shared.status() or report["waits_for"]
+            silent = any(director["trouble"] for director in report["directors"].values())
+            _require(shown or silent, f"status: {name} accepts nobody and is clean at {world.now:.1f}")
+
+
+def _check_convergence(world):
+    states = {name: (router.state.value, router.priority) for name, router in world.routers.items()}
+    masters = [name for name, (state, _priority) in states.items() if state == "MASTER"]
+    _require(masters == ["d1"] if world.preempt else len(masters) == 1, f"convergence: {states}")
+    _require(
+        all(states[name][1] == node.settings.priority for name, node in world.nodes.items()), f"convergence: {states}"
+    )
+    _require(world.neighbour == (SHARED_MAC if world.shared else masters[0]), f"convergence: ARP has {world.neighbour}")
+    _require(not _find_unserved(world), "convergence: clients are not answered")
+    for name, machine in world.machines.items():
+        kernel = machine.kernel
+        right = (
+            kernel.accepted and not machine.shared.status() if world.shared else kernel.has_address is (name in masters)
+        )
+        _require(right, f"convergence: {name} does not have its part")
+        _require(not kernel.filters, f"convergence: {name} keeps a packet filter")

@@ -1,0 +1,269 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One director: a model of its kernel, and the agent's processes on it."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from dataclasses import replace
+from types import SimpleNamespace
+
+from lvs_agent.ipc import messages
+from lvs_agent.link.state import Address
+from lvs_agent.peers.partition_guard import PartitionGuard
+from lvs_agent.peers.takeover_filter import TakeoverFilter
+from lvs_agent.peers_process import nodes_io, wire
+from lvs_agent.peers_process.directors import Directors, Host
+from lvs_agent.peers_process.exchange import Exchange
+from lvs_agent.peers_process.streams import Streams
+from lvs_agent.plan.peers import Plan
+from lvs_agent.plan.process import PEER_WAIT
+from lvs_agent.plan.shares import Shared
+from lvs_agent.shares.rules import LEASE, Rules
+from lvs_agent.vrrp.events import Resume, Shutdown, Startup
+from lvs_agent.vrrp.router import State, create
+from lvs_agent.vrrp_process.mastership import Mastership, Ports
+from lvs_agent.vrrp_process.returning import Returning
+from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
+
+from .network import Line, Process
+
+VIP, SHARED_MAC, KEY = "192.0.2.80", "shared", b"key"
+
+
+class Kernel:
+    """What outlasts the processes, with the methods of the peers process's Kernel and the VRRP process's PlainService."""
+
+    def __init__(self, world, name):
+        self.world, self.name = world, name
+        self.has_address, self.cells, self.lease = False, None, -math.inf
+        self.listener, self.nft_error, self.connections, self.filters = None, "", set(), set()
+
+    @property
+    def accepted(self):
+        """The cells whose frames to the shared MAC address are answered."""
+        listens = self.listener is not None and self.listener[0].alive
+        return (
+            self.cells if self.cells and listens and self.has_address and self.lease > self.world.now else frozenset()
+        )
+
+    def listen(self, _one, on_beacon):
+        self.listener = self.world.machines[self.name].peers.loop, on_beacon
+        return ""
+
+    def stop_listening(self, _one):
+        self.listener = None
+
+    def send_beacon(self, _one, beacon):
+        self.world.send_beacon(self.name, beacon)
+
+    def announce(self, _one):
+        self.world.announce(self.name, SHARED_MAC)
+
+    def probe(self, _one):
+        return self.nft_error
+
+    def install(self, _one, cells):
+        if not self.nft_error:
+            self.cells, self.lease = cells, -math.inf
+        return self.nft_error
+
+    def accept(self, one, cells):
+        if self.nft_error or self.cells is None:
+            return self.nft_error or "nft: no such table"
+        self.cells = cells
+        self.world.check_answers()
+        return ""
+
+    def renew(self, _one):
+        if self.cells is None:
+            return "nftables: no such table"
+        self.lease, self.has_address = self.world.now + LEASE, True
+        self.world.check_answers()
+        return ""
+
+    def leave(self, one, addresses):
+        self.release(addresses, "", 0)
+        self.delete_rules(one)
+
+    def find_name(self, _peers):
+        return self.name
+
+    def delete_rules(self, _one):
+        self.cells = None
+
+    def serve(self, _one, _router):
+        self.has_address = True
+        self.world.announce(self.name, self.name)
+        return ""
+
+    def release(self, addresses, _interface, _index):
+        self.has_address = self.has_address and not addresses
+
+
+class Filter:
+    def __init__(self, kernel):
+        self._kernel, self._kind = kernel, None
+
+    def set(self, wanted):
+        self._kind = type(wanted)
+        if not self._kernel.nft_error:
+            self._kernel.filters.add(self._kind)
+
+    def remove(self):
+        self._kernel.filters.discard(self._kind)
+
+    def remove_leftovers(self, *_kinds):
+        self._kernel.filters -= {PartitionGuard, TakeoverFilter}
+
+
+class Transfer(Exchange):
+    """The agent's requests and rounds, with a set of numbers as the kernel's table."""
+
+    def __init__(self, loop, kernel):
+        super().__init__(loop)
+        self._kernel, self._daemon = kernel, SimpleNamespace(syncid=7)
+        self.taker = SimpleNamespace(take=self._take, compare=self._compare, when_in=loop.soon, close=tuple, again=0)
+        self.taker.active_at = -math.inf
+
+    def _take(self, datagram):
+        self._kernel.connections |= datagram
+
+    def _compare(self, datagrams, done):
+        self._kernel.connections.update(*datagrams)
+        done(0)
+
+    def find_daemon(self):
+        return 7
+
+    def give(self, stream, _syncid, *, whole):
+        new = frozenset(self._kernel.connections - self.givers.get(stream, frozenset()))
+        self.givers[stream] = frozenset(self._kernel.connections)
+        stream.send(wire.Datagram(new))
+        stream.send(wire.Given(len(new)))
+
+    def give_sample(self, _stream):
+        pass
+
+
+class Machine:
+    """A host that has just booted. It is also the VirtualRouter that the VRRP process's parts look at."""
+
+    def __init__(self, world, name):
+        self.world, self.name, self.kernel = world, name, Kernel(world, name)
+        self.vrrp = self.peers = None
+        self.counters, self.place, self.plan = Counter(), SimpleNamespace(index=1), SimpleNamespace(addresses=())
+        self.lines = Line(), Line()
+        self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
+        self.parent = self._make_process()
+        self.settled_at = world.now + world.random.uniform(0, 3)
+
+    @property
+    def router(self):
+        return self.world.routers[self.name]
+
+    def _make_process(self):
+        process = Process(self.world)
+        process.host = self.name
+        return process
+
+    def _plan_shares(self):
+        timeout = 4 * self.world.nodes[self.name].settings.advert_int + 3
+        address = Address(b"\xc0\x00\x02\x50", 32, "eth0")
+        one = Shared(self.name, self.world.weights[self.name], timeout, Rules(51, "eth0", (VIP,)), (address,))
+        return (one,) if self.world.shared else ()
+
+    def start_vrrp(self):
+        """Start the process, or replace it."""
+        world, routers = self.world, {self.name: self}
+        resumes = self.name in world.routers and self.router.state is State.MASTER
+        if self.vrrp:
+            self.vrrp.alive = False
+        self.vrrp, node = self._make_process(), world.nodes[self.name]
+        node.alive, node.paused, node.waiting = True, False, []
+        world.routers[self.name] = replace(create(node.settings), faults=frozenset(() if node.linked else {"link"}))
+        self.returning = Returning(self.vrrp, routers, world.give, self.send)
+        self.returning.wait = PEER_WAIT
+        ports = Ports(routers, dict, lambda name: (name,), world.give, self.send, self.returning.asked)
+        self.mastership = Mastership(self.vrrp, ports)
+        self.send(messages.MastershipRequests({}))
+        self.shared = SharedAddresses(self.vrrp, routers, self.lines[0], self.kernel)
+        self.shared.configure(self._plan_shares())
+        if not resumes:
+            self.returning.hold(self.name)
+        world.give(self.name, Resume() if resumes else Startup())
+
+    def start_peers(self):
+        """Start the process, or replace it."""
+        self.kill_peers()
+        world, loop = self.world, self._make_process()
+        nodes = SimpleNamespace(since=world.now + nodes_io.LATELY, configure=len, close=tuple)
+        nodes.reached = lambda: world.reached[self.name]
+        host = Host(Streams(loop), Transfer(loop, self.kernel), nodes, self.kernel, lambda: Filter(self.kernel))
+        self.peers = Directors(loop, self.send, self.lines[1], host, self._plan_link())
+        self.reload()
+        if self.name in world.routers:
+            self.send(messages.VrrpStates({self.name: self.router.state.value}))
+            self.send(messages.MastershipRequests(dict(self.mastership.mastership_requests)))
+
+    def kill_peers(self):
+        if self.peers:
+            self.peers.loop.alive = False
+
+    def stop_peers(self):
+        if self.peers.loop.alive and not self.peers.loop.stopped:
+            self.peers.close()
+        self.kill_peers()
+
+    def stop(self):
+        """A graceful stop of the agent."""
+        self.stop_peers()
+        self.world.give(self.name, Shutdown())
+        self.shared.close()
+
+    def reload(self):
+        peers = self.peers
+        peers.loop.run(lambda: peers.configure(self._plan_link()))
+
+    def _plan_link(self):
+        world = self.world
+        return Plan(
+            tuple((other, 1) for other in world.nodes if other != self.name),
+            1,
+            world.keys[self.name],
+            "same",
+            checked=True,
+            quiet=TakeoverFilter((VIP,)),
+            syncs=True,
+            nodes=(("a",), ("b",)) if world.pings else (),
+            shared=self._plan_shares(),
+            routers=() if world.shared else ((self.name, "51"),),
+            key_error="" if world.keys[self.name] else "no such file",
+        )
+
+    def send(self, message):
+        """Through the parent."""
+        self.parent.soon(lambda: self._relay(message))
+
+    def _relay(self, message):
+        peers, kind = self.peers, type(message)
+        to_peers = {
+            messages.VrrpStates: lambda: peers.on_states(message.states),
+            messages.Returning: peers.on_returning,
+            messages.TakingOver: peers.on_taking_over,
+            messages.AskSettled: lambda: peers.on_settled(settled=self.world.now >= self.settled_at),
+            messages.MastershipRequests: lambda: peers.on_requests(message.requests),
+        }
+        to_vrrp = {
+            messages.Returned: lambda: self.returning.returned(switch=message.switch, held_back=message.held_back),
+            messages.ExtendReturn: lambda: self.returning.extend(message.routers),
+            messages.GiveWay: lambda: self.returning.give_way(gives=message.gives),
+            messages.Advertise: lambda: self.world.advertise(self.name),
+            messages.Announce: lambda: self.router.state is State.MASTER and self.world.announce(self.name, self.name),
+            messages.Answer: tuple,
+        }
+        if kind in to_peers:
+            peers.loop.soon(to_peers[kind])
+        else:
+            self.vrrp.soon(to_vrrp[kind])

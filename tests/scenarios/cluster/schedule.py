@@ -1,0 +1,66 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster and its faults as a value: drawn from a seed, and shrunk to the faults that matter."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import dataclass, replace
+from typing import Callable, NamedTuple
+
+from . import faults
+
+WARM_UP = 8.0
+
+
+class Fault(NamedTuple):
+    """`other` is a second director, for faults between two."""
+
+    at: float
+    duration: float
+    kind: str
+    director: str
+    other: str = ""
+
+
+@dataclass(frozen=True)
+class Schedule:
+    """keeps_connections: the faults come one at a time, and are of the kinds that lose no connection."""
+
+    seed: int
+    directors: int
+    faults: tuple[Fault, ...]
+    shared: bool = False
+    preempt: bool = True
+    pings: bool = False
+    advert_int: float = 1.0
+    keeps_connections: bool = False
+
+
+def draw(seed: int) -> Schedule:
+    rng = random.Random(seed)
+    count, shared, returns = rng.choice((2, 2, 2, 3, 3, 3, 4, 5)), rng.random() < 0.6, rng.random() < 0.3
+    kinds = faults.RETURNS if returns else (*faults.RETURNS, *faults.LINK * 2, *faults.OTHERS, *faults.SHARES * shared)
+    names, drawn, at = (
+        [f"d{number}" for number in range(1, count + 1)],
+        [],
+        WARM_UP if returns else rng.uniform(0, WARM_UP),
+    )
+    for _fault in range(rng.randint(1, 2) if returns else rng.randint(2, 5)):
+        name = rng.choice(["d1", *names])
+        duration = round(rng.choice((0.5, 2.0, 4.0, 8.0, 16.0)) * rng.uniform(0.7, 1.3), 2)
+        other = rng.choice([each for each in names if each != name])
+        drawn.append(Fault(round(at, 2), duration, rng.choice(kinds).__name__, name, other))
+        at += duration + 12 if returns else rng.choice((0.02, 0.5, 2.0, 5.0)) * rng.uniform(0.5, 1.5)
+    preempt, pings, advert_int = rng.random() < 0.8, rng.random() < 0.2, rng.choice((0.5, 1.0, 1.0))
+    return Schedule(seed, count, tuple(drawn), shared, preempt, pings, advert_int, returns)
+
+
+def shrink(schedule: Schedule, fails: Callable[[Schedule], bool]) -> Schedule:
+    """A schedule that still fails, from which no fault and no director can be left out."""
+    drawn = schedule.faults
+    smaller = [replace(schedule, faults=drawn[:index] + drawn[index + 1 :]) for index in range(len(drawn))]
+    if schedule.directors > 2 and all(fault.director != f"d{schedule.directors}" for fault in drawn):
+        smaller.append(replace(schedule, directors=schedule.directors - 1))
+    found = next(filter(fails, smaller), None)
+    return schedule if found is None else shrink(found, fails)

@@ -1,0 +1,192 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The directors on their segment, with a gateway and its clients."""
+
+from __future__ import annotations
+
+import contextlib
+import logging
+import math
+from unittest import mock
+
+from lvs_agent.ipc import messages
+from lvs_agent.peers.partition_guard import DELAY, PartitionGuard
+from lvs_agent.peers.takeover_filter import TakeoverFilter
+from lvs_agent.peers_process import streams, wire
+from lvs_agent.vrrp.events import AdvertReceived, Announce, RemoveAddresses, SetAddresses, TimerExpired
+from lvs_agent.vrrp.router import Settings, State
+
+from ..segment import World, packed
+from . import network
+from .machine import KEY, SHARED_MAC, VIP, Machine
+
+CLIENTS = range(0, 8192, 331)
+"""The cells of the clients that are watched."""
+SYNC_DELAY = 1.0
+
+
+class BrokenGuaranteeError(AssertionError):
+    """The first word names the guarantee."""
+
+
+@contextlib.contextmanager
+def simulated_sockets():
+    """Messages travel as values: tests/unit/peers/test_wire.py has their encoding."""
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(mock.patch.multiple(streams, Caller=network.Caller, Listener=network.Listener))
+        stack.enter_context(mock.patch.multiple(wire, encode=lambda one: one, decode=lambda one: one, GREETING=()))
+        logging.disable(logging.CRITICAL)
+        stack.callback(logging.disable, logging.NOTSET)
+        yield
+
+
+class Cluster(World):
+    """Directors d1, d2, ... with falling priorities, all off."""
+
+    def __init__(self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0):
+        super().__init__(seed)
+        self.shared, self.preempt, self.pings = shared, preempt, pings
+        for number in range(1, count + 1):
+            own = {"name": f"d{number}", "priority": 220 - 40 * number, "source": packed(f"192.0.2.{number}")}
+            common = {"version": 3, "vrid": 51, "addresses": (VIP,), "linked": True, "preempt": preempt}
+            self.add(own["name"], Settings(advert_int=advert_int, **own, **common))
+        self.keys, self.weights, self.reached = (dict.fromkeys(self.nodes, value) for value in (KEY, 1, 2))
+        self.machines, self.listeners = {}, {}
+        self.cut_off, self.deaf, self.unflooded, self.cut_links = set(), set(), set(), set()
+        """Directors in another partition than the gateway; that receive nothing; that get no frames to the shared MAC
+        address; pairs without a link."""
+        self.neighbour = None
+        """The gateway's entry for the address: a director's name, or SHARED_MAC."""
+        self.split_until = -math.inf
+        """Until then VRRP itself may have two masters."""
+        self.connections, self.lost, self._count_opened, self._delayed = {}, [], 0, {}
+
+    def boot(self, name):
+        self.machines[name] = machine = Machine(self, name)
+        machine.start_peers()
+        machine.start_vrrp()
+
+    def kill(self, name):
+        machine = self.machines.pop(name)
+        machine.parent.alive = machine.vrrp.alive = machine.peers.loop.alive = False
+        super().kill(name)
+
+    # the VRRP process, as vrrp_process/routers.py joins its parts
+
+    def give(self, name, event):
+        machine = self.machines[name]
+        if isinstance(event, (AdvertReceived, TimerExpired)):
+            machine.returning.check_pause(name, self.now)
+        before = self.routers[name].state
+        super().give(name, event)
+        if isinstance(event, AdvertReceived):
+            machine.counters["advert_received"] += 1
+            if event.priority < machine.router.priority:
+                machine.returning.heard_lower(name)
+        if machine.router.state is not before:
+            machine.returning.moved({name: before})
+            machine.shared.request_update()
+            machine.send(messages.VrrpStates({name: machine.router.state.value}))
+
+    def advertise(self, name):
+        router = self.routers[name]
+        if router.state is State.MASTER and not (router.farewells or router.settle_at):
+            self._send(name, self.nodes[name], router.priority)
+
+    def _execute(self, name, effect):
+        if not isinstance(effect, (SetAddresses, RemoveAddresses, Announce)):
+            super()._execute(name, effect)
+        elif isinstance(effect, Announce):
+            if not self.shared:
+                self.announce(name, name)
+        elif not self.shared:
+            self.machines[name].kernel.has_address = isinstance(effect, SetAddresses)
+
+    def _measure(self, until):
+        """guarantees.py judges instead."""
+
+    # the network
+
+    def _hears(self, one, other):
+        cabled = self.nodes[one].linked and self.nodes[other].linked
+        return cabled and other not in self.deaf and (one in self.cut_off) is (other in self.cut_off)
+
+    def is_link_open(self, one, other):
+        powered = one in self.machines and other in self.machines
+        return (
+            powered
+            and self._hears(one, other)
+            and self._hears(other, one)
+            and frozenset((one, other)) not in self.cut_links
+        )
+
+    def is_reachable(self, name):
+        """From the gateway."""
+        return name in self.machines and self.nodes[name].linked and name not in self.cut_off
+
+    def announce(self, name, mac):
+        if self.is_reachable(name) and self.random.random() >= self.loss:
+            self.neighbour = mac
+
+    def send_beacon(self, sender, beacon):
+        for name, machine in self.machines.items():
+            arrives = name != sender and name not in self.unflooded and self._hears(sender, name)
+            if arrives and machine.kernel.listener and self.random.random() >= self.loss:
+                loop, on_beacon = machine.kernel.listener
+                self.at(self.now + self.delay, lambda a=loop, b=on_beacon: a.run(lambda: b(sender.encode(), beacon)))
+
+    # the clients
+
+    def find_answering(self, cell, mac):
+        """The directors that answer a client's frame to this MAC address."""
+        if mac != SHARED_MAC:
+            return [mac] if self.is_reachable(mac) and self.machines[mac].kernel.has_address else []
+        flooded = (name for name in self.machines if self.is_reachable(name) and name not in self.unflooded)
+        return [name for name in flooded if cell in self.machines[name].kernel.accepted]
+
+    def check_answers(self):
+        """No client is answered twice, unless plain VRRP could have two masters too."""
+        if self.loss or self.deaf or self.now < self.split_until:
+            return
+        taken = {}
+        for name, machine in self.machines.items():
+            if self.is_reachable(name) and name not in self.unflooded:
+                for other, cells in taken.items():
+                    if not cells.isdisjoint(machine.kernel.accepted):
+                        raise BrokenGuaranteeError(f"twice: {name} and {other} answer a client at {self.now:.3f}")
+                taken[name] = machine.kernel.accepted
+
+    def use_connections(self):
+        """Open one more connection, and send a packet on each. `lost` gets those that are reset although another
+        director has them.
+        """
+        self._count_opened += 1
+        opened, cell = self._count_opened, CLIENTS[self._count_opened % len(CLIENTS)]
+        for name in self.find_answering(cell, self.neighbour)[:1]:
+            self.connections[opened], kernel = cell, self.machines[name].kernel
+            kernel.connections.add(opened)
+            self.at(self.now + SYNC_DELAY, lambda kernel=kernel: self._sync(kernel, opened))
+        self.connections.pop(opened - 60, None)
+        answering = {cell: self.find_answering(cell, self.neighbour) for cell in set(self.connections.values())}
+        for number, cell in list(self.connections.items()):
+            for name in answering[cell]:
+                reset = self._is_reset(name, number) and self.connections.pop(number, None) is not None
+                if reset and any(number in each.kernel.connections for each in self.machines.values()):
+                    self.lost.append((self.now, name))
+
+    def _sync(self, kernel, number):
+        if not self.is_reachable(kernel.name) or self.machines[kernel.name].kernel is not kernel:
+            self.connections.pop(number, None)  # too young to be kept
+        else:
+            for name, machine in self.machines.items():
+                if self._hears(kernel.name, name):
+                    machine.kernel.connections.add(number)
+
+    def _is_reset(self, name, number):
+        kernel = self.machines[name].kernel
+        if number in kernel.connections or TakeoverFilter in kernel.filters:
+            return False
+        return (
+            PartitionGuard not in kernel.filters
+            or self.now - self._delayed.setdefault((name, number), self.now) > DELAY
+        )

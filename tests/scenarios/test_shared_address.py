@@ -1,0 +1,104 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""active_active in the simulator: what each director accepts, and reports, under one fault at a time."""
+
+from __future__ import annotations
+
+import pytest
+
+from lvs_agent.shares.agreement import CELLS
+
+from .cluster import faults
+from .cluster.machine import SHARED_MAC, VIP
+from .cluster.world import CLIENTS, Cluster, simulated_sockets
+
+
+@pytest.fixture
+def world():
+    with simulated_sockets():
+        cluster = Cluster(1, 3, shared=True)
+        for name in cluster.nodes:
+            cluster.boot(name)
+        cluster.run(15)
+        yield cluster
+
+
+def find_serving(world):
+    answers = [world.find_answering(cell, world.neighbour) for cell in CLIENTS]
+    assert {len(names) for names in answers} == {1}
+    return {names[0] for names in answers}
+
+
+def test_each_gets_a_third(world):
+    assert all(0.3 < one.peers.sharing.status()[VIP]["share"] < 0.37 for one in world.machines.values())
+    assert sum(len(one.kernel.accepted) for one in world.machines.values()) == CELLS
+
+
+@pytest.mark.parametrize(
+    ("fault", "name", "serving", "mac", "trouble"),
+    [
+        ("power_cut", "d1", "d2 d3", SHARED_MAC, None),
+        ("cable", "d1", "d2 d3", SHARED_MAC, ""),
+        ("standby", "d2", "d1 d3", SHARED_MAC, ""),
+        ("flushed_rules", "d2", "d1 d2 d3", SHARED_MAC, ""),
+        ("one_link_cut", "d2", "d1 d2 d3", SHARED_MAC, ""),
+        ("stuck_parent", "d1", "d1 d2 d3", SHARED_MAC, ""),
+        (
+            "no_flooding_to_one",
+            "d3",
+            "d1 d2",
+            SHARED_MAC,
+            "the switch does not send frames for 02:4c:56:53:04:33 to eth0",
+        ),
+        ("no_flooding", "d1", "d1", "d1", "the switch does not send frames"),
+        ("link_cut", "d1", "d1", SHARED_MAC, ""),
+        ("link_cut", "d2", "d1 d3", SHARED_MAC, "there is no agreement with the VRRP master"),
+        ("other_key", "d1", "d1", SHARED_MAC, ""),
+        ("other_key", "d3", "d1 d2", SHARED_MAC, "there is no agreement with the VRRP master"),
+        ("missing_key", "d1", "d2 d3", SHARED_MAC, "there is no agreement with the VRRP master"),
+        ("stuck_peers", "d1", "d1", "d1", None),
+        ("dead_peers", "d1", "d1", "d1", None),
+        ("dead_peers", "d2", "d1 d3", SHARED_MAC, None),
+        ("stuck_vrrp", "d1", "d2 d3", SHARED_MAC, "the VRRP process does not report"),
+    ],
+)
+def test_who_serves_while_a_fault_lasts(world, fault, name, serving, mac, trouble):
+    end = faults.BY_NAME[fault](world, name, "d3")
+    for seconds in (10, 70 if fault == "missing_key" else 0):  # it outlasts peer_wait
+        world.run(world.now + seconds)
+        assert (find_serving(world), world.neighbour) == (set(serving.split()), mac)
+    assert bool(world.machines["d1"].shared.status()) is (mac == "d1") if "d1" in world.machines else True
+    if trouble is not None:
+        shown = world.machines[name].peers.sharing.status()[VIP]["trouble"]
+        assert shown.startswith(trouble) if trouble else not shown
+    (end or tuple)()
+    world.run(world.now + 15)
+    assert (find_serving(world), world.neighbour) == ({"d1", "d2", "d3"}, SHARED_MAC)
+
+
+@pytest.mark.parametrize(("names", "serving"), [(["d2"], {"d1", "d3"}), (["d1"], {"d1"}), (["d1", "d2", "d3"], {"d1"})])
+def test_without_nft(world, names, serving):
+    for name in names:
+        faults.no_nft(world, name, "")
+        faults.flushed_rules(world, name, "")
+    world.run(world.now + 5)
+    assert find_serving(world) == serving
+    assert world.machines[names[0]].peers.sharing.status()[VIP]["trouble"].startswith("nft")
+
+
+@pytest.mark.parametrize(
+    ("fault", "name"), [("power_cut", "d1"), ("power_cut", "d2"), ("stop", "d1"), ("restart", "d1")]
+)
+def test_the_clients_of_the_others_notice_nothing(world, fault, name):
+    before = world.machines["d3"].kernel.accepted
+    faults.BY_NAME[fault](world, name, "")
+    for _step in range(500):
+        world.run(world.now + 0.02)
+        assert world.neighbour == SHARED_MAC
+        assert before <= world.machines["d3"].kernel.accepted
+
+
+def test_a_stop_leaves_nothing(world):
+    for one in world.machines.values():
+        one.stop()
+        assert (one.kernel.has_address, one.kernel.cells, one.kernel.listener) == (False, None, None)
