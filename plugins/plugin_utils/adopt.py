@@ -49,7 +49,7 @@ class Adopted(t.NamedTuple):
 class _Cluster(t.NamedTuple):
     """The cluster as the directors' files describe it. documents: the configuration of each director. shared and own:
     the variables for all hosts and for single hosts. servers and services: the addresses of real servers and of
-    services. files: scripts and the like, by their path in the folder.
+    services. files: scripts and the like, by their path in the folder. peers: the addresses of unicast adverts.
     """
 
     documents: dict[str, t.Any]
@@ -58,6 +58,7 @@ class _Cluster(t.NamedTuple):
     servers: set[str]
     services: set[str]
     files: t.Mapping[str, str] = {}
+    peers: frozenset[str] = frozenset()
 
 
 def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[str, t.Any]]) -> Adopted:
@@ -102,8 +103,9 @@ def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[st
         findings.append(
             f"no host of the inventory has {', '.join(unknown)}: these real servers are served and not prepared"
         )
+    named = cluster.servers | cluster.peers
     groups = {
-        name: {"hosts": {host: _host(variables(host), own[host], cluster.servers) for host in hosts}}
+        name: {"hosts": {host: _host(variables(host), own[host], named) for host in hosts}}
         for name, hosts in (("directors", directors), ("real_servers", real_servers))
     }
     files = {
@@ -245,7 +247,10 @@ def _from_other_tools(views: t.Mapping[str, View], directors: list[str], finding
     text = found.yaml()
     findings += [f"{name} has to be set, in a vault" for name in re.findall(r"\{\{ (lvs_check_secret_\d+) \}\}", text)]
     documents = dict.fromkeys(directors, found.first.document)
-    return _Cluster(documents, text, {}, {each["address"] for one in servers for each in one["real_servers"]}, services)
+    addresses = {each["address"] for one in servers for each in one["real_servers"]}
+    routers = found.description.get("vrrp_instances", ())
+    peers = frozenset(address for router in routers for address in getattr(router.get("unicast_peer"), "nodes", ()))
+    return _Cluster(documents, text, {}, addresses, services, peers=peers)
 
 
 def _names(known: View) -> t.Any:

@@ -37,6 +37,7 @@ ENDLESS = ("recursive-variable.bad", "expansion-limit.bad")
 OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-truth-value"}
 # mistakes in lines that it does not see
 OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-with-nat", "shared-without-link"}
+OTHER_MEANING |= {"bad-track-check"}
 EXAMPLES = [
     (f"{code}.{kind}", expand_placeholders(getattr(one, kind)))
     for code in explain.codes()

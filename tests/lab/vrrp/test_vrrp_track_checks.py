@@ -18,7 +18,10 @@ pytestmark = pytest.mark.netns(limit=180)
 HTTP = "HTTP_GET {\nconnect_port 8080\nurl {\npath /\n}\n}"
 TRACK = "@lvs_agent track_check {\n@lvs_agent web\n@lvs_agent }"
 SILENT = "import socket, time; s = socket.create_server(('127.0.0.1', 8080)); time.sleep(600)"
-VIRTUAL = """virtual_server 10.0.0.100 80 {
+VIRTUAL = """global_defs {
+ @lvs_agent ipvs_optional
+}
+virtual_server 10.0.0.100 80 {
  protocol TCP
  delay_loop 0.2
  real_server 127.0.0.1 8080 {
