@@ -80,7 +80,6 @@ report:
   returned: success
 """
 
-import getpass
 import os
 from typing import TYPE_CHECKING, Any
 
@@ -94,7 +93,8 @@ if TYPE_CHECKING:
 def examine_host(params: dict[str, Any]) -> Report:
     """The report of this host. Raises host_io.ProbeError."""
     if os.geteuid():
-        return {"user": getpass.getuser(), "root": False, "links": {}, "director": None, "paths": {}}
+        user = (host_io.run("id", "-un") or f"user {os.geteuid()}").strip()
+        return {"user": user, "root": False, "links": {}, "director": None, "paths": {}}
     cluster = next((one for one in params["expected"].values() if params["host"] in one["directors"]), None)
     expected = cluster["directors"][params["host"]] if cluster else None
     if cluster and expected and not expected["namespace"]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Mapping, Sequence
 
-from .records import ERROR, Finding
+from .records import ERROR, WARNING, Finding
 
 if TYPE_CHECKING:
     from .records import Instance, Router
@@ -17,6 +17,8 @@ _STATE = re.compile(r"\((\S+)\):? Entering (MASTER|BACKUP|FAULT) STATE")
 _SCRIPT = re.compile(r"VRRP_Script\((\S+)\) (?:considered )?(succeeded|successful|failed|unsuccessful|timed.out)")
 _PROCESS = re.compile(r"Quorum (gained|lost) for tracked process (\S+)")
 _PRIORITY = re.compile(r"\((\S+)\):? Changing effective priority from \d+ to (\d+)")
+_JUDGED_ELSEWHERE = ("all-servers-down", "kernel-refuses", "no-ipvs", "process-down", "tracked-failing", "vrrp-fault")
+"""The agent's own problems that have a finding of their own."""
 _RESTART = "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause"
 
 
@@ -48,8 +50,13 @@ def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
     kernel = (status.get("checker") or {}).get("kernel", "ok")
     if kernel != "ok":
         cause = f"lvs-agent cannot set the kernel's table: {kernel}"
-        findings.append(Finding(ERROR, "engine-stuck", cause, "run `lvs-agent doctor` there"))
-    return findings
+        findings.append(Finding(ERROR, "engine-stuck", cause, "`journalctl -u lvs-agent` has the details"))
+    # Whether clients fail is decided by the holders and the table, which are observed and not taken from the agent.
+    return findings + [
+        Finding(WARNING, problem["code"], problem["text"], "`lvs-agent status` has the details")
+        for problem in status.get("problems", ())
+        if problem["code"] not in _JUDGED_ELSEWHERE
+    ]
 
 
 def list_failed_checks(status: Mapping[str, Any]) -> dict[str, str]:

@@ -55,13 +55,18 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
 
 
 def _list_trackers(document: model.Document, instance: model.VrrpInstance) -> Iterator[str]:
-    """The tracked scripts and processes of an instance and its group, without the reversed ones."""
+    """The tracked scripts, checks and processes of an instance and its group, without the reversed ones."""
     groups = [group for group in document.vrrp_sync_groups if instance.name in (group.group or ())]
     declared = {("script", one.name): one.weight for one in document.vrrp_scripts}
     declared.update({("process", one.name): one.weight for one in document.vrrp_track_processes})
+    declared.update({("check", one.name): one.weight for one in document.vrrp_track_checks})
     blocks: list[model.VrrpInstance | model.VrrpSyncGroup] = [instance, *groups]
     for block in blocks:
-        for kind, tracks in (("script", block.track_script), ("process", block.track_process)):
+        for kind, tracks in (
+            ("script", block.track_script),
+            ("check", block.track_check),
+            ("process", block.track_process),
+        ):
             for track in tracks:
                 weight = declared.get((kind, track.name))
                 if not (bool(weight and weight.reverse) if track.reverse is None else track.reverse):

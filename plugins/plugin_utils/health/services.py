@@ -63,20 +63,31 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
     names = {endpoint: paths.get((service["name"], endpoint), (endpoint,))[0] for endpoint in down}
     reasons = join_names([f"{names[endpoint]} ({reason})" for endpoint, reason in down.items()])
     runs_checks = not service["suspended"] and any(report["engine"] for report in survey.directors.values())
+    latent = _list_latent_problems(
+        survey, service, [one for one in servers if _name_server(one) in down], serving, paths
+    )
     if not up and (serving or runs_checks):
         table = survey.directors[director]["table"]
         has_sorry = any(one["sorry"] and find_weight(table, service, one) for one in service["servers"])
         left = "only its sorry server" if has_sorry else "no server"
         cause = f"{service['name']} has {left}: {reasons or 'none is listed'}"
         remedy = "start the service on the real servers, and let the directors and the clients reach its port"
-        return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy))], [])
+        return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy)), *latent], [])
     problems, results = _judge_paths(survey, service, up, serving, paths)
     parts = [
         text,
         f"down: {reasons}" if down else "",
         *(f"{words} {join_names(each)}" for words, each in results if each),
     ]
-    return Result("; ".join(filter(None, parts)), problems, results[-1][1])
+    return Result("; ".join(filter(None, parts)), problems + latent, results[-1][1])
+
+
+def _list_latent_problems(
+    survey: Survey, service: Service, down: list[Server], serving: list[str], paths: Paths
+) -> list[Problem]:
+    """Warnings about NAT servers that are down, and that would lose their clients as soon as their checks pass."""
+    problems, _results = _judge_paths(survey, service, down, serving, paths)
+    return [Problem(host, one._replace(level=WARNING)) for host, one in problems if one.code == "no-way-back"]
 
 
 def _name_server(server: Server) -> str:

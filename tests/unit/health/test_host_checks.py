@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.health import ruleset_iptables, server_checks
+from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state, ruleset_iptables, server_checks
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import (
     CONNTRACK,
     CONNTRACK_COUNT,
@@ -107,3 +107,20 @@ def test_real_server(method, on_lo, bound, rules, codes):
     devices = links("192.0.2.11/24", on_lo=[f"{VIP}/32"] if on_lo else [])
     host = server_checks.Host(devices, [], {"tcp": [(bound, 80)]}, firewall(rules), {})
     assert [one.code for one in server_checks.check_server(host, web, web["servers"][0])] == codes
+
+
+def test_the_agent_s_status_has_failed_trackers_and_problems_of_its_own():
+    blocks = "vrrp_script peer {\nscript /bin/true\nweight 5 reverse\n}\n"
+    blocks += "@lvs_agent vrrp_track_check db {\n@lvs_agent unit db\n@lvs_agent weight 50\n@lvs_agent }\n"
+    tracking = "track_script {\npeer\n}\n@lvs_agent track_check {\n@lvs_agent db\n@lvs_agent }"
+    status = {
+        "vrrp": {
+            "instances": {"V": {"state": "BACKUP", "effective_priority": 105, "faults": []}},
+            "tracking": {"script peer": {"verdict": "down"}, "check db": {"verdict": "down"}},
+        },
+        "processes": {"vrrp": {"ready": True}, "checker": {"ready": True, "silent": True}},
+        "problems": [{"code": code, "text": ""} for code in ("tracked-failing", "bgp-session-down")],
+    }
+    instances = engine_state.parse_status(status, expect(blocks + router(tracking))["routers"])
+    assert instances["V"]["failed"] == ["check db"]
+    assert [one.code for one in engine_state.check_status(status)] == ["engine-stuck", "bgp-session-down"]

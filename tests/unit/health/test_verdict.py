@@ -157,6 +157,13 @@ def test_the_way_back_of_nat(gateway, routes, masquerades, serves):
     assert judge(cluster) == (serves, [] if serves else ["r1 error no-way-back"])
 
 
+def test_a_missing_way_back_is_a_warning_while_the_server_is_down():
+    cluster = Cluster(router() + service("NAT"))
+    cluster.path("r1")["gateway"] = "192.0.2.254"
+    del cluster.director("d1")["table"][WEB]["192.0.2.11:80"]
+    assert judge(cluster) == (True, ["r1 warning no-way-back"])
+
+
 def test_a_server_that_was_not_examined_is_named():
     verdict = judge_cluster(Cluster().survey(without=["r2"]))
     assert (verdict.serves, verdict.unchecked) == (True, ["192.0.2.12:80"])
