@@ -24,7 +24,12 @@ def main(arguments: List[str]) -> int:
     2: refused, as by the old tool, 3: unreadable.
     """
     p = parser("convert", "Files of other tools for LVS, converted.")
-    p.add_argument("file", nargs="+", help="ldirectord.cf, ha.cf, haresources, ipvsadm -S, lvs.cf: all of one site")
+    p.add_argument(
+        "file",
+        nargs="+",
+        help="all files of one site: ldirectord.cf, ha.cf, haresources, ipvsadm -S or a script, lvs.cf;"
+        " with --to yaml also the keepalived.conf of each director",
+    )
     p.add_argument("--to", choices=("conf", "yaml"), default="conf", help="keepalived.conf, or group_vars of the roles")
     p.add_argument("--engine", choices=("agent", "keepalived"), default="agent", help="keepalived: only words it knows")
     p.add_argument("--node", default="", help="the director whose keepalived.conf it is (the first owner of addresses)")
@@ -42,7 +47,9 @@ def main(arguments: List[str]) -> int:
         print(f"lvs-agent: {error.filename}: {error.strerror}", file=sys.stderr)
         return UNREADABLE
     describe = options.to == "yaml" and not options.prove
-    found = convert(files, HERE, keepalived=options.engine == "keepalived", describe=describe)
+    found = convert(
+        files, HERE, keepalived=options.engine == "keepalived", describe=describe, opener=_opener, node=options.node
+    )
     colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
     for finding in found.findings:
         print(finding.render(colour), file=sys.stderr)
@@ -58,6 +65,10 @@ def main(arguments: List[str]) -> int:
         return max(status, _checks(files, keepalived=options.engine == "keepalived")) if options.checks else status
     data(found.conf(options.node) if options.to == "conf" else found.yaml())
     return found.status
+
+
+def _opener(file: str) -> files_io.Opener:
+    return files_io.Opener(os.path.abspath(file))
 
 
 def _checks(files: List[Tuple[str, str]], *, keepalived: bool) -> int:

@@ -6,8 +6,11 @@ source          a file's text, and the findings about its lines
 names           host and port names of the old files, looked up
 ldirectord      ldirectord.cf -> services and servers, and `ldirectord_checks` -> their checks
 heartbeat       ha.cf, haresources, authkeys -> virtual routers
-ipvsadm         what `ipvsadm -S` saved
+ipvsadm         what `ipvsadm -S` saved, or what `ipvsadm_commands` finds in a script
+shell_run       the commands of a shell script, from `shell_words` and `shell_tree`; nothing is executed
 piranha         lvs.cf
+director_files  keepalived.conf files -> the directors that they belong to; `id_lines` finds the names in @ID lines
+rendered        the directors -> one description, by `merge` or `one_director`, and its proof
 conversion      which format a file has, all files together, the result as keepalived.conf or YAML
 yaml_text       plain values as YAML
 """

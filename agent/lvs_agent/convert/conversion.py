@@ -9,11 +9,14 @@ from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors
 
-from . import ipvsadm, rendered, yaml_text
+from . import ipvsadm, yaml_text
+from .peers import PEERS, Peers
 from .source import LOST, OPEN, UNUSED, RefusedError, Source
 
 if TYPE_CHECKING:
+    from .director_files import OpenerOf
     from .names import Names
 
 HIGHEST, STEP = 110, 10
@@ -22,13 +25,21 @@ WHOLE, DIFFERENT, REFUSED = 0, 1, 2
 """Exit statuses: converted completely, converted with differences, refused."""
 _AUTHKEYS = re.compile(r"^auth\s+\d+\s*\n(?:.*\n)*?^\d+\s+(?:crc|md5|sha1)\b", re.MULTILINE)
 _MARKS: Tuple[Tuple[str, str], ...] = (
-    ("keepalived", r"^\s*(?:vrrp_instance|virtual_server|global_defs|vrrp_script)\b.*\{?"),
+    (
+        "keepalived",
+        r"^\s*(?:@\S+\s+)?(?:vrrp_(?:instance|script|sync_group)|virtual_server(?:_group)?|global_defs)\b(?!\s*=)",
+    ),
     ("ldirectord", r"^virtual6?\s*=|^\s+real6?\s*="),
     ("piranha", r"^\s*virtual\s+\S+\s+\{|^\s*(?:primary|network|heartbeat_port|serial_no)\s+=\s"),
+    ("ipvsadm", r"(?:^[ \t]*|\bipvsadm[ \t]+|\$\{?\w+\}?\"?[ \t]+)(?:-[Aa][ \t]*-?[tuf]|-[Aa][ \t]+--|--add-se)"),
+    ("ipvsadm", r"^[ \t]*(?:\S*ipvsadm[ \t]+)?-A[ \t]|\bipvsadm(?:[ \t]+-[AaR]\b|-restore)"),
     ("listing", r"^IP Virtual Server version|^Prot LocalAddress:Port"),
-    ("ipvsadm", r"^\s*(?:\S*ipvsadm\s+)?(?:-A|--add-service|-a|--add-server)\s"),
-    ("ha.cf", r"^(?:keepalive|deadtime|warntime|initdead|auto_failback|udpport|bcast|ucast|logfacility|node)\s+\S"),
-    ("haresources", r"^[\w.-]+\s+(?:IPaddr2?::|ldirectord::|LVSSyncDaemonSwap|\d+\.\d+\.\d+\.\d+)"),
+    (
+        "ha.cf",
+        r"^[ \t]*(?:keepalive|deadtime|warntime|initdead|auto_failback|udpport|[bmu]cast|logfacility|node)[ \t]+\S",
+    ),
+    ("keepalived", r"^\s*(?:@\S+\s+)?(?:include[rmwba]?[ \t]+\S|(?:static_\w+|bfd_instance \S+)\s*\{)"),
+    ("haresources", r"^[ \t]*[\w.-]+[ \t](?:[^#\n]*[ \t]|[^#\n]*\\\r?\n[ \t]*)?(?:\w+::\S|LVSSync|\d+(?:\.\d+){3})"),
 )
 
 
@@ -41,12 +52,13 @@ class File(NamedTuple):
 
 class Conversion(NamedTuple):
     """The result. description: the document as a mapping, None if a file was refused. first: the keepalived.conf of the
-    first director.
+    first director. directors: the names of the directors whose keepalived.conf was converted.
     """
 
     description: Optional[Dict[str, Any]]
     findings: Tuple[Finding, ...]
     first: File = File("", None)
+    directors: Tuple[str, ...] = ()
 
     @property
     def status(self) -> int:
@@ -56,13 +68,14 @@ class Conversion(NamedTuple):
 
     def nodes(self) -> Tuple[str, ...]:
         """The directors in the files, beginning with the owner of the first addresses."""
-        return _nodes(self.description or {})
+        return self.directors or _nodes(self.description or {})
 
     def file(self, node: str = "") -> File:
         """The keepalived.conf of one director, by default of the first."""
-        if node in ("", next(iter(self.nodes()), "")):
+        first = next(iter(self.nodes()), "")
+        if node in ("", first) and self.first.document is not None:
             return self.first
-        text, findings = _write_conf(_of_node(self.description or {}, node))
+        text, findings = _write_conf(_of_node(self.description or {}, node or first))
         if text is None:
             raise ValueError("\n".join(finding.render() for finding in findings))
         return File(text, read(text, "converted").document)
@@ -84,28 +97,39 @@ def format_of(text: str) -> str:
 
 
 def convert(
-    files: Sequence[Tuple[str, str]], names: Names, *, keepalived: bool = False, describe: bool = False
+    files: Sequence[Tuple[str, str]],
+    names: Names,
+    *,
+    keepalived: bool = False,
+    describe: bool = False,
+    opener: Optional[OpenerOf] = None,
+    node: str = "",
 ) -> Conversion:
     """Convert all files of one site. keepalived: use only keywords that keepalived knows; describe: accept a
-    keepalived.conf too, because only the description is wanted.
+    keepalived.conf too, because only the description is wanted. opener: for its includes. node: its director's name.
     """
     findings: List[Finding] = []
     sources = [(format_of(text), Source(file, text, findings)) for file, text in files]
     found: Dict[str, Any] = {}
+    named: List[str] = []
+    current = [source for name, source in sources if name == "keepalived" and describe]
     try:
+        if current:
+            from . import rendered  # noqa: PLC0415 - only this format needs it
+
+            found, named = rendered.description(current, opener, node)
         for name, source in sources:
-            if name == "keepalived" and describe:
-                _merge(found, rendered.description(source))
-            elif name not in ("ha.cf", "haresources"):
+            if name not in ("ha.cf", "haresources") and source not in current:
                 _merge(found, _one(name, source, names, keepalived))
         clusters = [source for name, source in sources if name == "ha.cf"]
         groups = [source for name, source in sources if name == "haresources"]
         if clusters or groups:
-            _merge(found, _heartbeat(clusters, groups, found))
-        first = _first_file(found, [source for _name, source in sources])
+            _merge(found, _heartbeat(clusters, groups, found, names))
+        old = [source for _name, source in sources if source not in current]
+        first = _first_file(found, old, next(iter(named or _nodes(found)), "")) if old else File("", None)
     except RefusedError:
         return Conversion(None, tuple(findings))
-    return Conversion(found, tuple(findings), first)
+    return Conversion(found, tuple(dict.fromkeys(findings)), first, tuple(named))
 
 
 def _nodes(description: Mapping[str, Any]) -> Tuple[str, ...]:
@@ -122,9 +146,9 @@ def _write_conf(description: Mapping[str, Any]) -> Tuple[Optional[str], Tuple[ma
         return None, mapping.described(description).findings
 
 
-def _first_file(description: Mapping[str, Any], sources: List[Source]) -> File:
+def _first_file(description: Mapping[str, Any], sources: List[Source], node: str) -> File:
     """The first director's file. Raises RefusedError, with a finding, for what keepalived.conf cannot express."""
-    text, said = _write_conf(_of_node(description, next(iter(_nodes(description)), "")))
+    text, said = _write_conf(_of_node(description, node))
     reading = None if text is None else read(text, "converted")
     for finding in said if reading is None else reading.findings:
         if finding.level != ERROR:
@@ -149,7 +173,7 @@ def _one(name: str, source: Source, names: Names, keepalived: bool) -> Dict[str,
     if name == "piranha":
         from . import piranha  # noqa: PLC0415 - as above
 
-        return piranha.description(source, piranha.read(source))
+        return piranha.description(source, piranha.read(source), names, keepalived=keepalived)
     if name == "authkeys":
         source.note(UNUSED, 1, "the key is not carried", "signed adverts need a new one: auth_hmac")
         return {}
@@ -166,10 +190,15 @@ def _one(name: str, source: Source, names: Names, keepalived: bool) -> Dict[str,
     raise source.refuse(1, message, mend)
 
 
-def _heartbeat(clusters: List[Source], resources: List[Source], found: Mapping[str, Any]) -> Dict[str, Any]:
+def _heartbeat(
+    clusters: List[Source], resources: List[Source], found: Mapping[str, Any], names: Names
+) -> Dict[str, Any]:
     from . import heartbeat, heartbeat_routers  # noqa: PLC0415 - only this format needs them
 
     cluster = heartbeat.read_cluster(clusters[0]) if clusters else heartbeat.Cluster()
+    for first, *others in filter(None, (clusters, resources)):
+        for other in (other for other in others if other.text.split() != first.text.split()):
+            other.warn(LOST, 1, f"this file differs from {first.file}, and only that one is converted")
     if not resources:
         clusters[0].warn(OPEN, 1, "the addresses stand in haresources", "name it as well")
         return {}
@@ -180,7 +209,7 @@ def _heartbeat(clusters: List[Source], resources: List[Source], found: Mapping[s
     for group in owned:
         if any(resource.name == "ldirectord" for resource in group.resources) and "virtual_servers" not in found:
             groups.warn(LOST, group.line, "the services of ldirectord stand in its own file", "name it as well")
-    return heartbeat_routers.description(groups, cluster, list(owned))
+    return heartbeat_routers.description(groups, cluster, list(owned), names)
 
 
 def _merge(into: Dict[str, Any], more: Mapping[str, Any]) -> None:
@@ -193,7 +222,7 @@ def _merge(into: Dict[str, Any], more: Mapping[str, Any]) -> None:
 
 def _of_node(description: Mapping[str, Any], node: str) -> Dict[str, Any]:
     """The description for one director, with its priority in place of `directors`."""
-    found = dict(description)
+    found = dict(directors.select(description, node)[0] if node else description)
     if "vrrp_instances" in found:
         found["vrrp_instances"] = [_with_priority(router, node) for router in found["vrrp_instances"]]
     return found
@@ -201,7 +230,10 @@ def _of_node(description: Mapping[str, Any], node: str) -> Dict[str, Any]:
 
 def _with_priority(router: Mapping[str, Any], node: str) -> Dict[str, Any]:
     order = list(router.get("directors", ()))
-    rest = {key: value for key, value in router.items() if key != "directors" and value != rendered.PEERS}
+    rest = {key: value for key, value in router.items() if key != "directors" and value != PEERS}
+    peers = router.get("unicast_peer")
+    if isinstance(peers, Peers):
+        rest["unicast_peer"] = peers.of(node)
     return {**rest, "priority": HIGHEST - STEP * order.index(node)} if node in order else rest
 
 
@@ -212,7 +244,7 @@ def _without_secrets(value: Any, count: List[int], *, secret: bool = False) -> A
         return {key: _without_secrets(item, count, secret=secret or key in hidden) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
         return [_without_secrets(item, count, secret=secret) for item in value]
-    if secret:
+    if secret and value is not None:
         return _variable(count)
     if isinstance(value, str):  # Ansible would look for variables in it
         return re.sub(r"\{[{%#]", lambda found: f"{{{{ '{found[0]}' }}}}", value)

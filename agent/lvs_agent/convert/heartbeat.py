@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Dict, List, Tuple
 
 from .names import is_address
-from .source import MEANING, Source
+from .source import LOST, MEANING, UNUSED, Source
 
 TIMES = {"keepalive", "deadtime", "warntime", "initdead", "deadping"}
 LISTS = {"node", "ping", "ping6", "ping_group", "bcast", "mcast", "ucast", "ucast6", "mcast6", "serial", "respawn"}
@@ -22,6 +22,13 @@ KNOWN = TIMES | LISTS | {
     "syslogmsgfmt", "cluster", "udp", "record_config_changes", "record_pengine_inputs",
 }  # fmt: skip
 TRUE, FALSE = {"true", "on", "yes", "y", "1"}, {"false", "off", "no", "n", "0"}
+NOT_CARRIED = {
+    "serial": "a second path between the directors needs a second network",
+    "watchdog": "systemd has RuntimeWatchdogSec",
+    "stonith": "Pacemaker has fencing",
+    "stonith_host": "Pacemaker has fencing",
+    "hbaping": "a vrrp_script can test the adapter",
+}
 ADDRESSES = {"IPaddr", "IPaddr2", "IPv6addr"}
 
 
@@ -32,6 +39,9 @@ class Cluster:
     nodes: List[str] = field(default_factory=list)
     times: Dict[str, float] = field(default_factory=dict)
     interfaces: List[str] = field(default_factory=list)
+    """The interfaces with broadcast or multicast."""
+    ucasts: List[Tuple[str, str]] = field(default_factory=list)
+    """Interface and peer of each unicast line."""
     pings: List[Tuple[str, ...]] = field(default_factory=list)
     """The ping nodes; addresses of one tuple count as one node."""
     ipfail: bool = False
@@ -72,6 +82,14 @@ def read_cluster(source: Source) -> Cluster:
         if word in ("crm", "pacemaker") and values[0].lower() not in FALSE:
             mend = "its addresses stand in the CIB: crm configure show"
             raise source.refuse(at, "this cluster is Pacemaker's, and haresources is not read", mend)
+        if word in NOT_CARRIED:
+            source.warn(LOST, at, f"nothing here does what {word} does", NOT_CARRIED[word])
+        elif word == "respawn" and not values[-1].endswith("ipfail"):
+            source.warn(LOST, at, "nothing here starts this program", "give it a systemd unit")
+        elif word == "initdead":
+            source.note(
+                UNUSED, at, "a director that starts waits only for the next advert", "vrrp_startup_delay waits longer"
+            )
         if word in TIMES:
             found.times[word] = _seconds(source, at, word, values[0])
         elif word == "nice_failback":
@@ -93,8 +111,10 @@ def _take(found: Cluster, word: str, values: List[str]) -> None:
         found.nodes += [value.lower() for value in values]
     elif word in ("bcast", "udp"):
         found.interfaces += values
-    elif word in ("mcast", "ucast", "mcast6", "ucast6"):
+    elif word in ("mcast", "mcast6"):
         found.interfaces.append(values[0])
+    elif word in ("ucast", "ucast6"):
+        found.ucasts.append((values[0], values[-1]))
     elif word in ("ping", "ping6"):
         found.pings += [(value,) for value in values]
     elif word == "ping_group":
@@ -134,6 +154,7 @@ def read_groups(source: Source, nodes: List[str]) -> Tuple[Group, ...]:
 
 def _resource(word: str) -> Resource:
     name, *arguments = word.split("::")
+    name = name.rpartition("/")[2] if name.rpartition("/")[2] in ADDRESSES else name
     if is_address(name.partition("/")[0]):
         return Resource("IPaddr", (name,))
     return Resource(name, tuple(arguments))

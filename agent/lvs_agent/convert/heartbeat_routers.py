@@ -9,6 +9,8 @@ import shlex
 from typing import Any, Dict, List, Optional
 
 from .heartbeat import ADDRESSES, Cluster, Group, Resource
+from .names import Names, is_address
+from .peers import Peers
 from .source import DIFFERENT, LOST, OPEN, Source
 
 FIRST_ID = 51
@@ -17,20 +19,28 @@ PING_WEIGHT = -20
 nothing changes if both lose all."""
 MOST_PINGS = 4
 STORAGE = {"Filesystem", "drbddisk", "drbdupper", "MailTo", "LVM", "Raid1", "ServeRAID"}
+RESOURCE_D = "/etc/ha.d/resource.d"
+SHIPPED = {
+    "AudibleAlarm", "Delay", "ICP", "IPsrcaddr", "LinuxSCSI", "OCF", "SendArp", "WAS", "WinPopup", "Xinetd", "apache",
+    "db2", "hto-mapfuncs", "ids", "portblock",
+}  # fmt: skip
+"""The scripts that heartbeat installs in resource.d."""
 LOST_TIME = 3.5
 """The approximate number of missed advertisements before a backup takes over."""
 EVERY_SECOND = 4
 
 
-def description(source: Source, cluster: Cluster, groups: List[Group]) -> Dict[str, Any]:
+def description(source: Source, cluster: Cluster, groups: List[Group], names: Names) -> Dict[str, Any]:
     """The virtual routers, each with its `directors`: the owner first."""
     pings = cluster.pings[:MOST_PINGS] if cluster.ipfail else []
+    if cluster.ipfail and len(cluster.pings) > MOST_PINGS:
+        source.warn(LOST, 1, f"only the first {MOST_PINGS} ping nodes of ha.cf are tracked", "ping_node takes more")
     scripts = [
         {"name": f"ping_{at}", "script": _ping(group), "interval": 2, "timeout": 2, "weight": PING_WEIGHT, "fall": 3}
         for at, group in enumerate(pings, 1)
     ]
     routers = [
-        _router(source, cluster, group, at, [f"ping_{number}" for number in range(1, len(pings) + 1)])
+        _router(source, cluster, group, at, [str(script["name"]) for script in scripts], names)
         for at, group in enumerate(groups)
     ]
     found: Dict[str, Any] = {}
@@ -51,15 +61,23 @@ def _ping(group: Any) -> List[str]:
     return ["/bin/sh", "-c", asked]
 
 
-def _router(source: Source, cluster: Cluster, group: Group, at: int, tracked: List[str]) -> Optional[Dict[str, Any]]:
-    addresses = [_address(resource) for resource in group.resources if resource.name in ADDRESSES]
+def _router(
+    source: Source, cluster: Cluster, group: Group, at: int, tracked: List[str], names: Names
+) -> Optional[Dict[str, Any]]:
+    addresses = [_address(resource, names) for resource in group.resources if resource.name in ADDRESSES]
     if not addresses:
         source.warn(LOST, group.line, "a group without an address is nothing for a virtual router")
         return None
     interfaces = [found[1] for found in (re.search(r" dev (\S+)", text) for text in addresses) if found]
-    interface = (interfaces or [name.partition(":")[0] for name in cluster.interfaces] or ["eth0"])[0]
-    if not interfaces and not cluster.interfaces:
-        source.warn(OPEN, group.line, "no file names the interface: eth0 is taken", "set interface")
+    interface = (interfaces or ["eth0"])[0]
+    if len(interfaces) < len(addresses):
+        message = (
+            f"heartbeat takes an address's interface from the routing table, which no file has: {interface} is taken"
+        )
+        source.warn(OPEN, group.line, message, "set interface to the one that `ip route get ADDRESS` shows")
+    if any("/" not in text.partition(" ")[0] for text in addresses):
+        message = "heartbeat takes a missing prefix length from the routing table; here the address stands alone"
+        source.note(DIFFERENT, group.line, message, "write ADDRESS/LENGTH if the network's route depends on it")
     number = FIRST_ID + at
     source.warn(
         OPEN, group.line, f"virtual_router_id {number} is taken, as heartbeat has none",
@@ -77,22 +95,62 @@ def _router(source: Source, cluster: Cluster, group: Group, at: int, tracked: Li
         source.warn(DIFFERENT, group.line, "the address returns to its owner: auto_failback off is not kept", mend)
     elif not cluster.failback:
         found.update(nopreempt=True, state="BACKUP")
-    found["virtual_ipaddress"] = addresses
+    found["virtual_ipaddress"] = [text for text in addresses if _is_ipv6(text) == _is_ipv6(addresses[0])]
+    if found["virtual_ipaddress"] != addresses:  # an advert has addresses of one family
+        found["virtual_ipaddress_excluded"] = [text for text in addresses if text not in found["virtual_ipaddress"]]
+    _transport(source, cluster, group, found, names)
     if tracked:
         found["track_script"] = tracked
     _others(source, group, found)
     return found
 
 
-def _address(resource: Resource) -> str:
+def _is_ipv6(line: str) -> bool:
+    return ":" in line.partition(" ")[0]
+
+
+def _transport(source: Source, cluster: Cluster, group: Group, found: Dict[str, Any], names: Names) -> None:
+    """Send adverts by unicast if heartbeat had only that on the interface, and report what changes."""
+    interface, six = found["interface"], _is_ipv6(found["virtual_ipaddress"][0])
+    if interface in cluster.interfaces or not (cluster.interfaces or cluster.ucasts):
+        return
+    family = 6 if six else 4
+    hosts = [
+        peer if is_address(peer) else names.host(peer, family) for link, peer in cluster.ucasts if link == interface
+    ]
+    peers = [peer for peer in hosts if peer and _is_ipv6(peer) == six]
+    if not peers:
+        links = ", ".join(
+            dict.fromkeys([*cluster.interfaces, *(f"{link} by unicast" for link, _peer in cluster.ucasts)])
+        )
+        message = f"heartbeat used {links}; the adverts go by multicast on {interface}, where the addresses are"
+        source.warn(DIFFERENT, group.line, message, "if that network carries no multicast, set unicast_peer")
+        return
+    owners = {names.host(node, family): node for node in cluster.nodes} if len(peers) > 1 else {}
+    found["unicast_peer"] = Peers.at({peer: owners.get(peer, "") for peer in peers})
+    source.warn(
+        OPEN, group.line, f"the adverts go by unicast, as ucast did; ha.cf does not tell who has {', '.join(peers)}",
+        "in keepalived.conf, unicast_peer must name the other directors only; the roles take each one's lvs_address",
+    )  # fmt: skip
+
+
+def _script_path(name: str) -> str:
+    """Where heartbeat finds a resource's script: in resource.d, or else in init.d."""
+    return name if name.startswith("/") else f"{RESOURCE_D if name in SHIPPED else '/etc/init.d'}/{name}"
+
+
+def _address(resource: Resource, names: Names) -> str:
     """Convert IP[/LENGTH[/INTERFACE[:LABEL]][/BROADCAST]] to a line of virtual_ipaddress."""
     address, *parts = "/".join(resource.arguments).split("/")
     words = [address]
-    if parts and parts[0]:
+    link = names.link(address) if names.link else None
+    if parts and parts[0][:1].isdigit():
         mask = parts.pop(0)
         if "." in mask:
             mask = str(sum(bin(int(byte)).count("1") for byte in mask.split(".") if byte.isdigit()))
         words[0] += f"/{mask}"
+    elif link:
+        words[0] += f"/{link[1]}"
     for part in parts:
         if part and part[0].isdigit():
             words += ["brd", part]
@@ -100,7 +158,7 @@ def _address(resource: Resource) -> str:
             words += ["dev", part.partition(":")[0]]
             if ":" in part:
                 words += ["label", part]
-    return " ".join(words)
+    return " ".join([*words, "dev", link[0]] if link and "dev" not in words else words)
 
 
 def _others(source: Source, group: Group, found: Dict[str, Any]) -> None:
@@ -116,10 +174,13 @@ def _others(source: Source, group: Group, found: Dict[str, Any]) -> None:
             interface = resource.arguments[1] if len(resource.arguments) > 1 else found["interface"]
             found["lvs_sync"] = f"{interface} {found['name']}"
         else:
-            scripts.append([f"/etc/init.d/{resource.name}", *resource.arguments])
+            scripts.append([_script_path(resource.name), *resource.arguments])
     if not scripts:
         return
-    source.warn(DIFFERENT, group.line, "scripts start and stop with the state; their result counts for nothing")
+    source.warn(
+        DIFFERENT, group.line, "scripts start and stop with the state; their result counts for nothing",
+        f"check their paths: heartbeat takes a script from {RESOURCE_D} if it is there, and keep those when it goes",
+    )  # fmt: skip
     start = "; ".join(shlex.join([*script, "start"]) for script in scripts)
     stop = "; ".join(shlex.join([*script, "stop"]) for script in reversed(scripts))
     found["notify_master"] = ["/bin/sh", "-c", start]

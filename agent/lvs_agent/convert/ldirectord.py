@@ -18,6 +18,8 @@ from .source import MEANING, Source
 
 GLOBAL_NUMBERS = {"checktimeout", "negotiatetimeout", "checkinterval", "checkcount", "failurecount", "emailalertfreq"}
 SECTION_NUMBERS = {*GLOBAL_NUMBERS, "checkport", "persistent"}
+MAY_BE_ZERO = {"emailalertfreq", "persistent"}
+CHECKTYPES = {"connect", "negotiate", "ping", "off", "on", "external", "external-perl"}
 GLOBAL_CHOICES = {"autoreload", "fork", "supervised", "quiescent", "readdquiescent", "cleanstop"}
 SECTION_CHOICES = {"quiescent", "cleanstop", "ops"}
 GLOBAL_QUOTED = {"logfile", "callback"}
@@ -52,6 +54,7 @@ class Server:
     receive: str = ""
     lower: int = 0
     upper: int = 0
+    has_port: bool = True
 
 
 @dataclass
@@ -83,6 +86,11 @@ class Section:
         """negotiate, connect, ping, external, external-perl, on, off, or a number of connects."""
         return self.options.get("checktype", "negotiate")
 
+    def check_port(self, server: Server) -> int:
+        """The port that ldirectord checks: checkport, the server's own, or the usual one of the service. 0 if none."""
+        usual = next((port for port, service in SERVICES.items() if service == self.service), 0)
+        return int(self.options.get("checkport") or (server.port if server.has_port else usual))
+
 
 @dataclass(frozen=True)
 class Configuration:
@@ -100,6 +108,11 @@ class Configuration:
         check = own("checktimeout") or own("negotiatetimeout") or all_("checktimeout") or all_("negotiatetimeout")
         whole = own("negotiatetimeout") or own("checktimeout") or all_("negotiatetimeout") or all_("checktimeout")
         return int(check or 5), int(whole or 30)
+
+    def interval(self, section: Section) -> int:
+        """The seconds between two checks. A section's own checkinterval counts only with fork=yes."""
+        forks = self.options.get("fork") == "yes"
+        return int(self.option(section, "checkinterval", "10") if forks else self.options.get("checkinterval", "10"))
 
     def option(self, section: Section, name: str, default: str = "") -> str:
         """The value of a directive in the section, else the global one."""
@@ -124,7 +137,7 @@ class _Reader:
     def read(self) -> Configuration:
         section: Optional[Section] = None
         for at, line in enumerate(self.source.lines, 1):
-            if line.startswith("#"):
+            if line.lstrip().startswith("#"):
                 continue
             indented = re.match(r"(?: *\t| {4})(.+)", line, re.DOTALL)
             if section is not None and indented:
@@ -156,7 +169,9 @@ class _Reader:
         if equals and word in ("virtual", "virtual6"):
             self.sections.append(self._virtual(at, value.strip(), six=word.endswith("6")))
             return self.sections[-1]
-        if equals and word in ("fallback", "fallback6"):
+        if word == "supervised" and not equals:
+            self.options[word] = "yes"
+        elif equals and word in ("fallback", "fallback6"):
             six = word.endswith("6")
             self.fallbacks[6 if six else 4] = self._server(at, value, Section(at, "", 0, six=six), fallback=True)
         elif not equals or not self._take(at, word, value, self.options, (
@@ -180,6 +195,10 @@ class _Reader:
         )):  # fmt: skip
             known = GLOBAL_TEXTS | GLOBAL_QUOTED | GLOBAL_CHOICES
             raise self._unknown(at, word, text, "in a section" if word in known else "")
+        if word == "protocol" and section.options[word] not in (("fwm",) if section.mark else ("tcp", "udp")):
+            raise self.source.refuse(
+                at, f"protocol must be {'fwm for a firewall mark' if section.mark else 'tcp or udp'}"
+            )
         section.lines[word] = at
 
     def _unknown(self, at: int, word: str, line: str, where: str) -> Exception:
@@ -194,8 +213,8 @@ class _Reader:
         """Store a directive's value if it has a valid form; return whether it has."""
         numbers, choices, quoted, texts = (kind if isinstance(kind, set) else set() for kind in kinds)
         if word in numbers:
-            found = re.match(r"(\d+)", value)
-            if not found or not int(found[1]):
+            found = re.search(r"(\d{1,9})", value)
+            if not found or not (int(found[1]) or word in MAY_BE_ZERO):
                 raise self.source.refuse(at, f"{word} must be a number greater than 0")
             into[word] = str(int(found[1]))
         elif word in choices:
@@ -212,6 +231,8 @@ class _Reader:
             into[word] = self._text(word, value.rstrip("\r"))
             if word == "service" and into[word] not in {*SERVICES.values(), "simpletcp", "none"}:
                 raise self.source.refuse(at, f"ldirectord has no check of the service '{into[word]}'")
+            if word == "checktype" and not (into[word].isdigit() or into[word] in CHECKTYPES):
+                raise self.source.refuse(at, f"ldirectord has no checktype '{into[word]}'")
         else:
             return False
         return True
@@ -220,6 +241,9 @@ class _Reader:
     def _text(word: str, value: str) -> str:
         if word == "scheduler":
             found = re.search(r"[a-z]+", value)
+            return found[0] if found else ""
+        if word in ("checktype", "service", "protocol", "httpmethod"):
+            found = (word == "checktype" and re.search(r"\d+", value)) or re.search(r"[\w-]+", value)
             return found[0] if found else ""
         text = value.rstrip()
         return text[1:-1] if len(text) > 1 and text[0] == text[-1] == '"' else text
@@ -230,7 +254,7 @@ class _Reader:
             mark = re.match(r"\d+", value)
             if not mark:
                 raise self.source.refuse(at, f"'{value}' is no ADDRESS:PORT and no firewall mark")
-            if not value.isdigit():
+            if not value.partition("#")[0].strip().isdigit():
                 self.source.warn(
                     MEANING, at, f"without a port '{value}' is the firewall mark {mark[0]} to ldirectord",
                     f"write {value}:PORT where the address was meant",
@@ -305,7 +329,7 @@ class _Reader:
                 )
                 number_ = section.port
         own = self._own(at, rest[len(forward) :].strip()) if not fallback else {}
-        return Server(at, address, number_, forward or "gate", **own)  # type: ignore[arg-type]
+        return Server(at, address, number_, forward or "gate", has_port=bool(port and number_), **own)  # type: ignore[arg-type]
 
     def _own(self, at: int, rest: str) -> Dict[str, object]:
         """The weight, request and thresholds of one server."""
@@ -345,6 +369,6 @@ def _unread(words: str) -> str:
 
 
 def _split(value: str) -> Tuple[str, Optional[str]]:
-    """Split HOST:PORT or [HOST]:PORT; the port is None if missing."""
-    found = re.match(r"(?:\[([^\]]+)\]|([^\s:]+)):(\S+)\s*$", value)
+    """Split HOST:PORT or [HOST]:PORT; the port is None if missing. ldirectord ignores what follows."""
+    found = re.match(r"(?:\[([^\]]+)\]|([\w.+-]+)):([\w-]+)", value)
     return (found[1] or found[2], found[3]) if found else (value, None)

@@ -5,15 +5,19 @@
 from __future__ import annotations
 
 import re
+from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Dict, List
 
-from .source import DIFFERENT, LOST, MEANING, Source
+from ..text import octets
+from .names import is_address
+from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 
 if TYPE_CHECKING:
     from .ldirectord import Configuration, Section, Server
 
 Check = Dict[str, Dict[str, Any]]
 
+DNS_ID = "4c56"
 OWN = {
     "ftp": "FTP_CHECK", "pop": "POP_CHECK", "pops": "POP_CHECK", "imap": "IMAP_CHECK", "imaps": "IMAP_CHECK",
     "ldap": "LDAP_CHECK", "ldaps": "LDAP_CHECK", "nntp": "NNTP_CHECK", "mysql": "MYSQL_CHECK", "pgsql": "PGSQL_CHECK",
@@ -49,6 +53,7 @@ class Checks:
         self.source, self.configuration, self.section, self.keepalived = source, configuration, section, keepalived
         self.check_time, self.whole_time = configuration.timeouts(section)
         self._said: List[str] = []
+        self.port: Dict[str, int] = {}
 
     def of(self, server: Server) -> List[Check]:
         """The checks of one server; none if ldirectord always counts it as up."""
@@ -57,13 +62,19 @@ class Checks:
         if kind in ("on", "off"):
             return []
         if kind == "ping":
-            return [{"PING_CHECK": self._times(self.check_time)}]
+            times = self._times(self.check_time)
+            tries = int(self.configuration.option(self.section, "checkcount", "1"))
+            return [{"PING_CHECK": {**times, "retry": (times["retry"] + 1) * tries - 1}}]
         if kind in ("external", "external-perl"):
             return [self._script(server)]
+        connects_only = kind == "connect" or bool(connects)
+        has_port = (connects_only and self.section.protocol != "udp") or self.section.service != "none"
+        if has_port and not self._choose_port(server):
+            return []
         if kind == "connect" or (connects and self.section.service == "none"):
             if self.section.protocol == "udp":
                 return [{"PING_CHECK": self._times(self.check_time)}]
-            return [{"TCP_CHECK": {**self._port(), **self._times(self.check_time)}}]
+            return [{"TCP_CHECK": {**self.port, **self._times(self.check_time)}}]
         return self._negotiated(server, int(connects[0]) if connects else 0)
 
     def _say(self, code: str, directive: str, message: str, mend: str = "") -> None:
@@ -73,12 +84,41 @@ class Checks:
 
     def _times(self, timeout: int) -> Dict[str, Any]:
         failures = int(self.configuration.option(self.section, "failurecount", "1"))
-        interval = int(self.configuration.option(self.section, "checkinterval", "10"))
+        interval = self.configuration.interval(self.section)
         return {"connect_timeout": timeout, "retry": failures - 1, "delay_before_retry": interval}
 
-    def _port(self) -> Dict[str, Any]:
-        port = self.section.options.get("checkport")
-        return {"connect_port": int(port)} if port else {}
+    def _choose_port(self, server: Server) -> bool:
+        """Set the port of the server's checks. Returns whether there is one."""
+        implied, port = server.port or self.section.port, self.section.check_port(server)
+        explicit = "checkport" in self.section.options
+        self.port = {"connect_port": port} if port and (explicit or port != implied) else {}
+        if port and implied and port != implied and not explicit:
+            message = f"ldirectord checks a server without a port at port {port}, the usual one of its service"
+            self._say(MEANING, "real", message, f"write the servers with :{implied} if that was meant")
+        elif not port:
+            result = f"port {implied} is checked" if implied else "the server gets no check"
+            self._say(
+                OPEN,
+                "real",
+                f"ldirectord has no port to check, so the server was always down: {result}",
+                "set checkport",
+            )
+        return bool(port or implied)
+
+    def _dns(self, options: Dict[str, str], base: Dict[str, Any]) -> Check:
+        name = options.get("request", "").strip("/")
+        self._say(DIFFERENT, "receive", "the address or name that the answer has is not compared")
+        if self.section.protocol == "tcp":
+            self._say(DIFFERENT, "service", "the query goes by UDP, not by TCP")
+        if not is_address(name):
+            return {"DNS_CHECK": {"type": "A", "name": name, **base} if name else base}
+        self._say(
+            DIFFERENT, "request", "DNS_CHECK has no type PTR: a UDP_CHECK sends the query and wants no error back"
+        )
+        labels = ip_address(name).reverse_pointer.split(".")
+        question = "".join(f"{len(label):02x}{label.encode().hex()}" for label in labels)
+        reply = {"require_reply": f"{DNS_ID}8xx0", "max_reply_length": 512}  # RFC 1035 4.1.1: a response, RCODE 0
+        return {"UDP_CHECK": {"payload": f"{DNS_ID}01000001000000000000{question}00000c0001", **reply, **base}}
 
     def _script(self, server: Server) -> Check:
         times = self._times(self.check_time)
@@ -98,7 +138,7 @@ class Checks:
                     MEANING, "checktype", "ldirectord checks nothing here: it knows no service by this port", mend
                 )
             return []
-        base = {**self._port(), **self._times(self.whole_time)}
+        base = {**self.port, **self._times(self.whole_time)}
         if service in ("http", "https", "http_proxy"):
             found = self._page(service, options, base)
         elif service in ("smtp", "submission"):
@@ -108,14 +148,20 @@ class Checks:
                 )
             found = {"SMTP_CHECK": base}
         elif service == "dns":
-            self._say(DIFFERENT, "receive", "the address that the answer has is not compared")
-            found = {"DNS_CHECK": {"type": "A", "name": options.get("request", "").strip("/") or ".", **base}}
+            found = self._dns(options, base)
         elif service == "simpletcp" and self.section.protocol == "udp":
-            found = {"UDP_CHECK": {"payload": options.get("request", "").encode().hex(), "require_reply": "", **base}}
+            payload = octets(options.get("request", "").removeprefix("/").replace("\\n", "\n")).hex()
+            if options.get("receive"):
+                self._say(
+                    DIFFERENT, "receive", "any answer counts: it is not compared", "require_reply takes its first bytes"
+                )
+            found = {"UDP_CHECK": {**({"payload": payload} if payload else {}), "require_reply": "", **base}}
         elif service == "oracle" or (self.keepalived and service in OWN):
             mend = "a script in a MISC_CHECK can ask more"
             self._say(LOST, "service", f"only a connection is tried, where ldirectord asked by {service}", mend)
-            found = {"TCP_CHECK": base}
+            found = (
+                {"PING_CHECK": self._times(self.check_time)} if self.section.protocol == "udp" else {"TCP_CHECK": base}
+            )
         else:
             return [self._own(service, options, base, connects)]
         if not connects:
@@ -124,10 +170,10 @@ class Checks:
 
     def _in_turn(self, whole: Check, connects: int) -> List[Check]:
         """For N connects followed by one full check: two checks, the full one at every N+1st interval."""
-        interval = int(self.configuration.option(self.section, "checkinterval", "10"))
+        interval = self.configuration.interval(self.section)
         for words in whole.values():
             words["delay_loop"] = interval * (connects + 1)
-        return [{"TCP_CHECK": {**self._port(), **self._times(self.check_time)}}, whole]
+        return [{"TCP_CHECK": {**self.port, **self._times(self.check_time)}}, whole]
 
     def _page(self, service: str, options: Dict[str, str], base: Dict[str, Any]) -> Check:
         request = options.get("request", "")
@@ -152,6 +198,10 @@ class Checks:
     def _own(self, service: str, options: Dict[str, str], base: Dict[str, Any], connects: int) -> Check:
         name = OWN[service]
         words = {word: options[word] for word in TAKES[name] if options.get(word)}
+        if "request" in words and name != "FTP_CHECK":
+            words["request"] = words["request"].removeprefix("/")
+        if options.get("receive") and name == "FTP_CHECK":
+            self._say(DIFFERENT, "receive", "the file must exist, but its content is not compared")
         if service in ("pops", "imaps", "ldaps"):
             words["tls"] = "true"
         if name == "SIMPLETCP_CHECK":

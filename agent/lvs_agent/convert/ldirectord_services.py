@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional
 
 from .ldirectord_checks import Checks
-from .source import DIFFERENT, LOST, UNUSED, Source
+from .source import DIFFERENT, LOST, MEANING, UNUSED, Source
 
 if TYPE_CHECKING:
     from .ldirectord import Configuration, Section, Server
@@ -34,10 +34,16 @@ def description(source: Source, configuration: Configuration, *, keepalived: boo
     for word, at in configuration.lines.items():
         if word in WITHOUT_LOSS:
             source.note(UNUSED, at, f"{word} is the service manager's matter")
-        elif word in NOTHING_DOES_IT and configuration.options.get(word, "") not in ("", "no"):
+        elif word in NOTHING_DOES_IT and configuration.options.get(word, "") not in ("", "no", "0"):
             source.warn(LOST, at, f"nothing here does what {word} does", NOTHING_DOES_IT[word])
+        elif word == "cleanstop" and configuration.options[word] == "no":
+            source.warn(DIFFERENT, at, "a stop removes the services here", "a reload or restart keeps them")
     found: Dict[str, Any] = _mails(source, configuration)
-    found["virtual_servers"] = [_service(source, configuration, each, keepalived) for each in configuration.sections]
+    for section in (each for each in configuration.sections if not each.servers):
+        source.warn(LOST, section.line, "this service has no real servers, so it is left out", "add its servers")
+    found["virtual_servers"] = [
+        _service(source, configuration, each, keepalived) for each in configuration.sections if each.servers
+    ]
     return found
 
 
@@ -77,12 +83,16 @@ def _service(source: Source, configuration: Configuration, section: Section, kee
         found["protocol"] = "UDP" if section.protocol == "udp" else "TCP"
     found["lvs_sched"] = options.get("scheduler") or "wrr"
     found["lvs_method"] = METHODS[usual]
-    found["delay_loop"] = int(configuration.option(section, "checkinterval", "10"))
-    if options.get("persistent"):
+    found["delay_loop"] = configuration.interval(section)
+    if int(options.get("checkinterval", found["delay_loop"])) != found["delay_loop"]:
+        source.warn(MEANING, section.lines["checkinterval"], "without fork=yes ldirectord ignores this interval")
+    if options.get("persistent") == "0":
+        source.warn(MEANING, section.lines["persistent"], "ipvsadm takes no persistence of 0 s: it is left out")
+    elif options.get("persistent"):
         found["persistence_timeout"] = int(options["persistent"])
         if options.get("netmask") and options["netmask"] != "255.255.255.255":
             found["persistence_granularity"] = options["netmask"]
-    if options.get("ops") == "yes":
+    if options.get("ops") == "yes" and section.protocol == "udp":
         found["ops"] = True
     for flag in options.get("schedflags", "").replace(",", " ").split():
         if flag in FLAGS:
@@ -94,7 +104,7 @@ def _service(source: Source, configuration: Configuration, section: Section, kee
     if options.get("servicename"):
         found["snmp_name"] = options["servicename"].replace(" ", "_")
     for word, mend in NOTHING_DOES_IT.items():
-        if word in section.lines:
+        if word in section.lines and options[word] != "0":
             source.warn(LOST, section.lines[word], f"nothing here does what {word} does", mend)
     _fallback(source, configuration, section, found, usual)
     checks = Checks(source, configuration, section, keepalived=keepalived)

@@ -10,11 +10,12 @@ from typing import Callable, NamedTuple, Optional
 
 class Names(NamedTuple):
     """host: the address of a name in a family (4 or 6); port: the number of a service's name for "tcp" or "udp". None
-    where there is none.
+    where there is none. link: the interface and prefix length of the director's network that contains an address.
     """
 
     host: Callable[[str, int], Optional[str]]
     port: Callable[[str, str], Optional[int]]
+    link: Optional[Callable[[str], Optional[tuple[str, int]]]] = None
 
 
 NOWHERE = Names(lambda _name, _family: None, lambda _name, _protocol: None)

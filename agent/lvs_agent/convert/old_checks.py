@@ -38,7 +38,7 @@ def questions(configuration: Configuration) -> List[List[Question]]:
 def _question(configuration: Configuration, section: Section, server: Server) -> Question:
     options, kind = section.options, section.checktype
     check_time, whole_time = configuration.timeouts(section)
-    port = int(options.get("checkport") or server.port or section.port)
+    port = section.check_port(server) or server.port or section.port
     if kind in ("external", "external-perl"):
         return Question("command", server.address, port, check_time, command=tuple(command_of(section, server)))
     if kind in ("on", "off"):

@@ -12,10 +12,22 @@ import shlex
 from dataclasses import dataclass, field
 from typing import Any, Dict, List, Optional, Tuple
 
+from .names import Names, is_address
 from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 
 METHODS = {"nat": "NAT", "direct": "DR", "tunnel": "TUN"}
 ROUTER_ID = 51
+NUMBERS = {
+    "port", "fwmark", "timeout", "reentry", "weight", "persistent", "active", "use_regex", "quiesce_server", "deadtime",
+    "backup_active", "syncdaemon", "tcp_timeout", "tcpfin_timeout", "udp_timeout",
+}  # fmt: skip
+KNOWN = NUMBERS | {
+    "serial_no", "primary", "backup", "primary_private", "backup_private", "primary_shared", "backup_shared", "service",
+    "heartbeat", "heartbeat_port", "keepalive", "network", "nat_router", "nat_nmask", "syncd_iface", "syncd_id", "sync",
+    "monitor_links", "active_cmd", "inactive_cmd", "rsh_command", "reservation_conflict_action", "hard_shutdown",
+    "debug_level", "ipvsadm", "address", "vip_nmask", "protocol", "scheduler", "pmask", "send", "expect",
+    "send_program", "load_monitor", "sorry_server", "start_cmd", "stop_cmd", "master",
+}  # fmt: skip
 
 
 @dataclass
@@ -83,8 +95,9 @@ def _take(source: Source, at: int, text: str, block: Block) -> None:
     block.words[word], block.lines[word] = value, at
 
 
-def description(source: Source, whole: Block) -> Dict[str, Any]:
-    """The document as a mapping, with `directors` if there are two."""
+def description(source: Source, whole: Block, names: Names, *, keepalived: bool) -> Dict[str, Any]:
+    """The document as a mapping, with `directors` if there are two. keepalived: use only keywords that it knows."""
+    _resolve(source, whole, names)
     words = whole.words
     method = METHODS.get(words.get("network", "nat"), "NAT")
     for block in (*whole.blocks, *(server for service in whole.blocks for server in service.blocks)):
@@ -93,7 +106,12 @@ def description(source: Source, whole: Block) -> Dict[str, Any]:
         if block.kind == "failover":
             source.warn(LOST, block.line, "a failover service is no matter of LVS", "notify_master can start it")
     services = whole.of("virtual")
-    found: Dict[str, Any] = {"virtual_servers": [_service(source, each, method) for each in services]}
+    for service in (each for each in services if not each.of("server")):
+        source.warn(LOST, service.line, f"virtual {service.name} has no active server, so it is left out")
+    if words.get("service", "lvs") != "lvs":
+        source.warn(MEANING, whole.lines["service"], "piranha ran the virtual services only with service = lvs")
+    served = [_service(source, each, method, keepalived=keepalived) for each in services if each.of("server")]
+    found: Dict[str, Any] = {"virtual_servers": served}
     timeouts = [
         f"{name} {words[word]}"
         for name, word in (("tcp", "tcp_timeout"), ("tcpfin", "tcpfin_timeout"), ("udp", "udp_timeout"))
@@ -123,7 +141,7 @@ def _addresses(whole: Block, services: List[Block]) -> List[str]:
         line = address + (f"/{_length(mask)}" if mask else "")
         if label:
             line += f" dev {label.strip().partition(':')[0]} label {label.strip()}"
-        if line not in found:
+        if address not in (re.split("[/ ]", other)[0] for other in found):
             found.append(line)
     return found
 
@@ -139,6 +157,10 @@ def _router(source: Source, whole: Block, addresses: List[str]) -> Dict[str, Any
         OPEN, 1, f"virtual_router_id {ROUTER_ID} is taken, as piranha has none",
         "no other virtual router of the segment may have it: lvs-agent segment shows them",
     )  # fmt: skip
+    if not devices:
+        source.warn(OPEN, 1, "no address names its interface: eth0 is taken", "set interface")
+    if words.get("primary_private"):
+        source.warn(DIFFERENT, whole.lines["primary_private"], "the adverts use one network, that of the first address")
     found: Dict[str, Any] = {"name": "VI_1", "interface": (devices or ["eth0"])[0], "virtual_router_id": ROUTER_ID}
     found["advert_int"] = max(1, int(whole.number("deadtime", 5) / 3.5))
     directors = [words[word] for word in ("primary", "backup") if words.get(word) not in (None, "", "0.0.0.0")]
@@ -151,7 +173,7 @@ def _router(source: Source, whole: Block, addresses: List[str]) -> Dict[str, Any
     return found
 
 
-def _service(source: Source, block: Block, method: str) -> Dict[str, Any]:
+def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> Dict[str, Any]:
     words = block.words
     found: Dict[str, Any] = {}
     if block.has("fwmark"):
@@ -171,7 +193,7 @@ def _service(source: Source, block: Block, method: str) -> Dict[str, Any]:
     if block.has("quiesce_server"):
         found["inhibit_on_failure"] = True
     if words.get("sorry_server"):
-        found["sorry_server"] = f"{words['sorry_server'].split()[0]} {found.get('port', 80)}"
+        found["sorry_server"] = f"{words['sorry_server'].split()[0]} {found.get('port', 0)}"
     for word in ("load_monitor", "reentry"):
         if words.get(word) not in (None, "none"):
             source.warn(LOST, block.lines[word], f"nothing here does what {word} does")
@@ -186,7 +208,7 @@ def _service(source: Source, block: Block, method: str) -> Dict[str, Any]:
         made: Dict[str, Any] = {"address": server.words.get("address", ""), "weight": server.number("weight", 1)}
         if port:
             made["port"] = port
-        check = _check(block, timeout, made["address"], port)
+        check = _check(source, block, (made["address"], port or block.number("port", 80)), keepalived=keepalived)
         if check is not None:
             made["checks"] = [check]
         servers.append(made)
@@ -194,19 +216,70 @@ def _service(source: Source, block: Block, method: str) -> Dict[str, Any]:
     return found
 
 
-def _check(block: Block, timeout: int, address: str, port: int) -> Optional[Dict[str, Any]]:
-    words, times = block.words, {"connect_timeout": timeout, "retry": 0}
+def _check(source: Source, block: Block, server: Tuple[str, int], *, keepalived: bool) -> Optional[Dict[str, Any]]:
+    """The check of the server at this address and port."""
+    words, (address, port), timeout = block.words, server, block.number("timeout", 10)
+    times = {"connect_timeout": timeout, "retry": 0, **({"connect_port": port} if block.has("fwmark") else {})}
     program, send, expect = words.get("send_program", ""), words.get("send", ""), words.get("expect", "")
     if program:
-        script = [word.replace("%h", address).replace("%p", str(port)) for word in shlex.split(program)]
+        script = [{"%h": address, "%p": str(port)}.get(word, word) for word in program.split()]
         return {"MISC_CHECK": {"misc_path": script, "misc_timeout": timeout}}
-    if send.startswith(("GET", "HEAD")) and expect.startswith("HTTP"):
-        path = (send.replace("\\r", " ").replace("\\n", " ").split() + ["/"])[1]
-        return {"HTTP_GET": {**times, "urls": [{"path": path, "status_code": "100-599"}]}}
-    if send or (expect and expect != "*"):
-        asked = {"request": send} if send else {}
-        return {"SIMPLETCP_CHECK": {**asked, "receive": "^" + re.escape(expect) if expect != "*" else ".", **times}}
-    return {"TCP_CHECK": times} if words.get("protocol", "tcp") == "tcp" and not block.has("fwmark") else None
+    at = block.lines.get("expect") or block.lines.get("send") or block.line
+    if words.get("protocol", "tcp") != "tcp":
+        source.warn(
+            OPEN, at, "a UDP service gets no check: its servers always count as up", "UDP_CHECK can send a request"
+        )
+        return None
+    if not send and not expect and port == 80:  # nanny's default
+        send, expect = "GET / HTTP/1.0", "HTTP"
+    url = _url(send, expect) if not block.has("use_regex") else None
+    if url:
+        if not send.startswith("GET") or expect.count(" ") > 1:
+            source.warn(DIFFERENT, at, "the page is asked for by GET, and only the status code is compared")
+        return {"HTTP_GET": {**times, "urls": [url]}}
+    if not send and not expect:
+        return {"TCP_CHECK": times}
+    if keepalived:
+        source.warn(
+            LOST, at, "only a connection is tried, where piranha compared the answer", "a MISC_CHECK can do more"
+        )
+        return {"TCP_CHECK": times}
+    receive = "." if expect in ("", "*") else expect if block.has("use_regex") else "^" + re.escape(expect)
+    return {"SIMPLETCP_CHECK": {**({"request": send} if send else {}), "receive": receive, **times}}
 
 
-__all__: Tuple[str, ...] = ("Block", "description", "read")
+def _url(send: str, expect: str) -> Optional[Dict[str, str]]:
+    """The url of an HTTP_GET, if `send` asks for a page and `expect` is the beginning of a status line."""
+    request = re.match(r"(?:GET|HEAD) +([^\s\\]+)", send)
+    status = re.fullmatch(r"HTTP(?:/(?:1(?:\.[01]?)?)?)?(?: (?:([1-5]\d{0,2})(?: .*)?)?)?", expect)
+    if not request or not status:
+        return None
+    low, high = (status[1] or "1").ljust(3, "0"), (status[1] or "5").ljust(3, "9")
+    host = re.search(r"\\nHost: *([^\s\\]+)", send, re.IGNORECASE)
+    codes = low if low == high else f"{low}-{high}"
+    return {"path": request[1], "status_code": codes, **({"virtualhost": host[1]} if host else {})}
+
+
+def _resolve(source: Source, block: Block, names: Names) -> None:
+    """Replace the names of ports and hosts by numbers, and report values and words that have no meaning."""
+    for word, value in block.words.items():
+        at = block.lines[word]
+        host, _blank, rest = value.partition(" ")
+        if word not in KNOWN:
+            source.warn(LOST, at, f"'{word}' is not known, and is left out")
+        elif word in NUMBERS and block.number(word, -1) < 0:
+            port = names.port(value, block.words.get("protocol", "tcp")) if word == "port" else None
+            if port is None:
+                raise source.refuse(at, f"{word}: '{value}' is no {'port' if word == 'port' else 'number'}")
+            block.words[word] = str(port)
+        elif word == "network" and value not in METHODS:
+            raise source.refuse(at, f"network must be one of {', '.join(METHODS)}")
+        elif word == "address" and not is_address(host):
+            address = names.host(host, 4)
+            if address is None:
+                raise source.refuse(at, f"the name '{host}' has no address here", "write the address")
+            source.note(MEANING, at, f"'{host}' is {address} here and now, and stays that")
+            block.words[word] = f"{address} {rest}".strip()
+    for inner in block.blocks:
+        if inner.has("active"):
+            _resolve(source, inner, names)

@@ -1,53 +1,93 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts one director's keepalived.conf, as rendered by a role, to the description of the whole cluster. Pure.
+"""Converts the keepalived.conf of one director, or those of all, to the description of the cluster. Pure.
 
-Roles have different variables, but render the same file format. Settings that differ between directors (state,
-priority, own address, peers' addresses) are left out, because the collection's roles derive them from the inventory.
+The result proves itself: it is written again as the file of each director, and compared with what that director had.
 """
 
 from __future__ import annotations
 
-from typing import Any, Dict
+from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, read, strictly
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster.positions import locate
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import compare, directors
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import without_secrets
 
+from . import one_director
+from .director_files import read_directors
+from .merge import merge
+from .peers import PEERS
 from .source import DIFFERENT, OPEN, Source
 
-OWN = ("state", "priority", "unicast_src_ip", "mcast_src_ip")
-"""Keywords of a virtual router whose values differ between directors."""
-PEERS = "directors"
-"""The value of `unicast_peer` for which the roles insert the other directors."""
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster import Director
+
+    from .director_files import OpenerOf
 
 
-def description(source: Source) -> Dict[str, Any]:
-    """The file as a mapping. Raises RefusedError at a mistake that cannot be ignored."""
-    reading = read("\n".join(source.lines), source.file)
-    for finding in reading.findings:
-        if finding.level == ERROR:
-            raise source.refuse(finding.line, finding.message, finding.help)
-        if finding.tolerated:
-            source.warn(DIFFERENT, finding.line, f"keepalived passes over this: {finding.message}", finding.help)
-    found = mapping.to_mapping(reading.served)
-    found.get("global_defs", {}).pop("router_id", None)
-    if not found.get("global_defs"):
-        found.pop("global_defs", None)
-    for number, router in enumerate(found.get("vrrp_instances", ())):
-        found["vrrp_instances"][number] = _router(source, router)
-    return found
+def description(sources: list[Source], opener_of: OpenerOf | None, node: str) -> tuple[dict[str, Any], list[str]]:
+    """(the description, the names of its directors). Raises RefusedError at a mistake that a start refuses."""
+    findings = sources[0].findings
+    cluster = read_directors(sources, opener_of, node)
+    meanings = {one.name: compare.meaning(one.document) for one in cluster}
+    first = cluster[0]
+    if len(cluster) > 1:
+        if all(one["global_defs"].get("router_id", name) == name for name, one in meanings.items()):
+            for one in meanings.values():
+                one["global_defs"].pop("router_id", None)
+        found = merge(meanings)
+        if len({one.file for one in cluster}) > 1:
+            message = f"the directors are named after their files: {', '.join(meanings)}"
+            help_text = "if the inventory has other names, change them under by_director"
+            sources[0].note(OPEN, 1, message, help_text)
+    else:
+        router_id = meanings[first.name]["global_defs"].pop("router_id", None)
+        if router_id:
+            message = f"router_id {router_id} is left out: each director gets its name in the inventory"
+            _report(findings, first, ("global_defs", "router_id"), (NOTE, DIFFERENT, message, ""))
+        found = one_director.describe(
+            first.document,
+            meanings[first.name],
+            first.name,
+            lambda steps, message, help_text: _report(findings, first, steps, (WARNING, OPEN, message, help_text)),
+        )
+    if not found["global_defs"]:
+        del found["global_defs"]
+    for position, one in enumerate(cluster):
+        _prove(found, one, position, findings)
+    return found, list(meanings)
 
 
-def _router(source: Source, router: Dict[str, Any]) -> Dict[str, Any]:
-    at = next(
-        (at for at, line in enumerate(source.lines, 1) if line.split()[:2] == ["vrrp_instance", router["name"]]), 1
-    )
-    if "priority" in router:
-        source.warn(
-            OPEN, at, f"priority {router['priority']} is left out: it follows from the order of the group directors",
-            "put the director with the highest one first",
-        )  # fmt: skip
-    made = {word: value for word, value in router.items() if word not in OWN}
-    if "unicast_peer" in made:
-        made["unicast_peer"] = PEERS
-    return made
+def _prove(found: dict[str, Any], director: Director, position: int, findings: list[Finding]) -> None:
+    """Write the director's file from the description, and report what differs or what the roles would refuse."""
+    own, errors, _places = directors.select(found, director.name)
+    had = compare.meaning(director.document)
+    for number, router in enumerate(own.get("vrrp_instances", ())):
+        before = had["vrrp_instances"][number]
+        for word in directors.router_defaults(router, position):  # one_director has reported these
+            router.setdefault(word, before[word])
+        if router.get("unicast_peer") == PEERS:
+            router.update({word: before[word] for word in ("unicast_peer", "unicast_src_ip") if word in before})
+    if "peer_key" in own.get("global_defs", ()) and "peers" not in own["global_defs"]:
+        message = "with a peer_key, the roles add the other directors as peers"
+        _report(findings, director, ("global_defs", "peer_key"), (WARNING, DIFFERENT, message, ""))
+    written = mapping.described(own)
+    errors += [one for one in written.findings if one.level == ERROR]
+    if written.text is not None:
+        reading = read(written.text, director.file)
+        errors += [written.origins.moved(one) for one in strictly(reading.findings) if one.level == ERROR]
+        for difference in compare.differences(director.document, reading.document, ignore=("router_id",)):
+            _report(findings, director, difference.steps, (WARNING, DIFFERENT, difference.render(), ""))
+    for error in errors:
+        message = f"the roles will refuse {error.path}: {error.message}"
+        _report(findings, director, (), (WARNING, OPEN, message, error.help))
+
+
+def _report(
+    findings: list[Finding], director: Director, steps: tuple[str | int, ...], content: tuple[str, str, str, str]
+) -> None:
+    """Add a finding at the line of a value. content: level, code, message and help."""
+    (position,) = locate(director, [steps], served=True) if steps else [(director.file, 1, 1, "")]
+    findings.extend(without_secrets([Finding(*content, *position)]))

@@ -33,6 +33,7 @@ class Source:
     def __init__(self, file: str, text: str, findings: List[Finding]) -> None:
         """findings: the list to which findings about this file are added."""
         self.file = file
+        self.text = text
         self.lines = text.split("\n")
         self.findings = findings
 
@@ -42,9 +43,9 @@ class Source:
         column = len(shown) - len(shown.lstrip()) + 1
         self.findings.append(Finding(level, code, message, mend, self.file, line, column, shown))
 
-    def refuse(self, line: int, message: str, mend: str = "") -> RefusedError:
+    def refuse(self, line: int, message: str, mend: str = "", *, code: str = REFUSED) -> RefusedError:
         """Add an error: the old tool would refuse the file at this line. Returns the exception to raise."""
-        self._tell(ERROR, REFUSED, line, message, mend)
+        self._tell(ERROR, code, line, message, mend)
         return RefusedError(message)
 
     def warn(self, code: str, line: int, message: str, mend: str = "") -> None:

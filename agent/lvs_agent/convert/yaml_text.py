@@ -20,18 +20,29 @@ def write(value: Any) -> str:
 
 def _scalar(value: Any) -> str:
     if isinstance(value, str):
-        return value if _PLAIN.fullmatch(value) and value.lower() not in _WORDS else json.dumps(value)
-    return json.dumps(value)
+        return value if _PLAIN.fullmatch(value) and value.lower() not in _WORDS else _quoted(value)
+    text = json.dumps(value)
+    return f"{value:.6f}" if isinstance(value, float) and "e" in text else text
+
+
+def _quoted(text: str) -> str:
+    """The text in quotes. YAML does not join JSON's pairs of surrogates, so it gets its own escape for them."""
+    return '"' + "".join(f"\\U{ord(char):08x}" if ord(char) > 0xFFFF else json.dumps(char)[1:-1] for char in text) + '"'
 
 
 def _flow(value: Any) -> str:
     """The value in flow style on one line, or '' if that would be hard to read."""
     if isinstance(value, list) and all(not isinstance(item, (dict, list)) for item in value):
-        text = f"[{', '.join(json.dumps(item) if ',' in str(item) else _scalar(item) for item in value)}]"
+        text = f"[{', '.join(map(_scalar, value))}]"
     elif isinstance(value, dict) and value and all(not isinstance(item, (dict, list)) for item in value.values()):
-        text = "{" + ", ".join(f"{key}: {_scalar(item)}" for key, item in value.items()) + "}"
+        text = "{" + ", ".join(f"{_scalar(key)}: {_scalar(item)}" for key, item in value.items()) + "}"
+    elif isinstance(value, dict) and list(value) == ["by_director"]:
+        inner = _flow(value["by_director"])
+        text = f"{{by_director: {inner}}}" if inner else ""
+    elif not isinstance(value, (dict, list)):
+        return _scalar(value)
     else:
-        text = "{}" if value == {} else "" if isinstance(value, (dict, list)) else _scalar(value)
+        text = "{}" if value == {} else ""
     return text if len(text) <= LONGEST else ""
 
 
@@ -40,9 +51,9 @@ def _lines(value: Any, indent: str) -> Iterator[str]:
         for key, item in value.items():
             flow = _flow(item) if not isinstance(item, dict) or not item or indent else ""
             if flow:
-                yield f"{indent}{key}: {flow}"
+                yield f"{indent}{_scalar(key)}: {flow}"
             else:
-                yield f"{indent}{key}:"
+                yield f"{indent}{_scalar(key)}:"
                 yield from _lines(item, indent + "  ")
     elif isinstance(value, list):
         for item in value:

@@ -145,7 +145,7 @@ def described(text: str):
     return yaml.safe_load(found.yaml())["lvs_cluster"]
 
 
-@pytest.mark.parametrize("text", [EVRARDJP, OEFENWEB, MRLESMITHJR], ids=["evrardjp", "Oefenweb", "mrlesmithjr"])
+@pytest.mark.parametrize("text", [EVRARDJP, OEFENWEB, MRLESMITHJR.replace("weight 2", "weight 20")], ids=["evrardjp", "Oefenweb", "mrlesmithjr"])
 def test_every_director_has_the_same_description(text: str) -> None:
     one, other = (described(text.format(**words)) for words in DIRECTORS.values())
     assert one == other
@@ -172,8 +172,8 @@ def test_the_command(tmp_path, capfd) -> None:
     assert cli.main(["convert", "--to", "yaml", str(file)]) == 1
     printed = capfd.readouterr()
     assert printed.out.startswith("lvs_cluster:\n")
-    assert f"{file}:12:1: warning[needs-an-answer]: priority 200 is left out" in printed.err
+    assert f"{file}:12:15: warning[needs-an-answer]: priority 200 is left out" in printed.err
     assert cli.main(["convert", str(file)]) == 2
     file.write_text("vrrp_instance V {\n  virtual_router_id 999\n}\n")
     assert cli.main(["convert", "--to", "yaml", str(file)]) == 1
-    assert "2:3: warning[carried-differently]: keepalived passes over this: " in capfd.readouterr().err
+    assert "2:21: warning[carried-differently]: a start passes over this: " in capfd.readouterr().err

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Tuple, Union
 
+from ..kinds.fields import Declared, head_names
 from ..model.spec import LISTED, NAMES
 from ..reader.blocks import Reader
 from ..syntax.expand import Expander
@@ -23,8 +24,11 @@ if TYPE_CHECKING:
 Position = Tuple[str, int, int, str]
 
 
-def locate(director: Director, paths: Sequence[Path]) -> list[Position]:
-    """(file, line, column, text of the line) for each path."""
+def locate(director: Director, paths: Sequence[Path], *, served: bool = False) -> list[Position]:
+    """(file, line, column, text of the line) for each path.
+
+    served: the director's document lacks the blocks that a start skips, so its blocks are found by their first line.
+    """
     if not paths:
         return []
     if director.text is None:
@@ -35,7 +39,25 @@ def locate(director: Director, paths: Sequence[Path]) -> list[Position]:
     expander.file(director.file or director.name, director.text)
     reader = Reader(positions)
     document = reader.document(builder.top)
+    if served:
+        paths = [_written_path(director.document, document, path) for path in paths]
     return [_position(positions, reader, document, path) for path in paths]
+
+
+def _written_path(served: Any, written: Any, path: Path) -> Path:
+    """The path in the document as it is written, as far as it leads through blocks, and the keyword after them."""
+    if len(path) < 2:
+        return path
+    part, whole = getattr(served, str(path[0]), None), getattr(written, str(path[0]), None)
+    if isinstance(path[1], str):
+        return (path[0], *_written_path(part, whole, path[1:])) if isinstance(whole, Declared) else path[:1]
+    if not isinstance(part, tuple) or not isinstance(whole, tuple) or not isinstance(part[path[1]], Declared):
+        return path[:1]
+    block = part[path[1]]
+    heads = head_names(type(block))
+    alike = [at for at, one in enumerate(whole) if all(getattr(one, key, None) == getattr(block, key) for key in heads)]
+    at = path[1] if path[1] in alike else next(iter(alike), None)
+    return path[:1] if at is None else (path[0], at, *_written_path(block, whole[at], path[2:]))
 
 
 def shown(path: Path) -> str:

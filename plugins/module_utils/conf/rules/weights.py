@@ -32,15 +32,10 @@ _TRACKED = (
 def weights_count(context: RuleContext) -> None:
     """Report weights that have no effect, or are too small for a takeover by a backup with the default priority."""
     document = context.document
-    declared = {
-        blocks: {one.name: one.weight for one in getattr(document, blocks)}
-        for _word, blocks, _weight in _TRACKED
-        if blocks
-    }
     grouped = {name: group for group in document.vrrp_sync_groups for name in group.group or () if not _weighted(group)}
     for instance in document.vrrp_instances:
         priority = effective.priority(instance)
-        for attribute, position, weight in _weights(instance, declared):
+        for attribute, position, weight in tracked_weights(document, instance):
             at: dict[str, Any] = {"item": position, "word": 0}
             if instance.name in grouped:
                 message = f"the weight is ignored: {instance.name} is in sync group {grouped[instance.name].name}"
@@ -59,11 +54,15 @@ def weights_count(context: RuleContext) -> None:
                 context.warning("weight-too-small", message, instance, attribute, help_text=help_text, **at)
 
 
-def _weights(instance: model.VrrpInstance, declared: dict[str, dict[str, Any]]) -> Iterator[tuple[str, int, int]]:
-    """(keyword, position, weight) of what an instance tracks with a weight."""
+def tracked_weights(
+    document: model.Document, holder: model.VrrpInstance | model.VrrpSyncGroup
+) -> Iterator[tuple[str, int, int]]:
+    """(keyword, position, weight) of what an instance or a sync group tracks with a weight."""
     for attribute, blocks, otherwise in _TRACKED:
-        for position, track in enumerate(getattr(instance, attribute)):
-            own = declared[blocks].get(track.name) if blocks else None
+        tracks = getattr(holder, attribute)
+        declared = {one.name: one.weight for one in getattr(document, blocks)} if blocks and tracks else {}
+        for position, track in enumerate(tracks):
+            own = declared.get(track.name)
             weight = track.weight if track.weight is not None else own.weight if own is not None else otherwise
             if weight:
                 yield attribute, position, weight

@@ -1,0 +1,155 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the keepalived.conf files of a conversion, and finds out which director each belongs to. Pure.
+
+A file with @ID lines stands for each director that it names. Files that have a virtual router or a service in common
+belong to different directors; others are parts of one configuration.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Callable, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import OTHERS
+
+from . import id_lines
+from .source import DIFFERENT, LOST, OPEN, REFUSED, RefusedError, Source
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import Reading, model
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.expand import Opener
+
+    OpenerOf = Callable[[str], Opener]
+    """Gives the opener for the includes of a file."""
+
+UNNAMED = "THIS_DIRECTOR"
+_HOST_VARIABLE = re.compile(r"^[^#!\n]*?(\$\{?_(?:ENV|PWD|INSTANCE|RANDOM)\b)", re.MULTILINE)
+
+
+class _File(NamedTuple):
+    """A file, and the texts of the files that it includes, by their names."""
+
+    source: Source
+    opener: Opener | None
+    included: dict[str, str]
+
+    def read(self, config_id: str) -> Reading:
+        """Parse the file for the director with this name."""
+        opener = self.open if self.opener else None
+        return read(self.source.text, self.source.file, opener=opener, config_id=config_id)
+
+    def open(self, pattern: str, including: str, variant: str) -> list[tuple[str, str | None]]:
+        """Like the opener, but it records the texts."""
+        found = list(self.opener(pattern, including, variant)) if self.opener else []
+        self.included.update({name: text for name, text in found if text is not None})
+        return found
+
+    @property
+    def whole_text(self) -> str:
+        """The text with those of the included files."""
+        return "\n".join([self.source.text, *self.included.values()])
+
+
+def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str) -> list[cluster.Director]:
+    """The directors, each with the document that it serves. node: the name of a single director, if known.
+
+    Raises RefusedError at a mistake that a start refuses.
+    """
+    files = [_File(source, opener_of(source.file) if opener_of else None, {}) for source in sources]
+    documents = [file.read("").document for file in files]
+    included = {text for file in files for text in file.included.values()}
+    kept = [(file, one) for file, one in zip(files, documents) if file.source.text not in included]
+    files, documents = ([file for file, _one in kept], [one for _file, one in kept]) if kept else (files, documents)
+    for file in files:
+        _report_host_variables(file)
+    if len({file.source.text for file in files}) == 1 and id_lines.ids(files[0].whole_text):
+        return _of_id_lines(files[0])
+    if len(files) == 1:
+        return [_director(files[0], node or UNNAMED)]
+    if _overlap(documents):
+        return [
+            _director(file, name) for file, name in zip(files, director_names([file.source.file for file in files]))
+        ]
+    first = files[0]
+    names = [file.source.file for file in files]
+    message = "the files have no virtual router or service in common, so they are read as parts of one configuration"
+    first.source.note(DIFFERENT, 1, message)
+    parts = dict(zip(names, files))
+
+    def open_part(pattern: str, including: str, variant: str) -> list[tuple[str, str | None]]:
+        if including == "the files":
+            return [(name, parts[name].source.text) for name in names]
+        return parts.get(including, first).open(pattern, including, variant)
+
+    whole = _File(Source("the files", "include all", first.source.findings), open_part, {})
+    whole.read("")
+    return _of_id_lines(whole) if id_lines.ids(whole.whole_text) else [_director(whole, node or UNNAMED)]
+
+
+def director_names(paths: list[str]) -> list[str]:
+    """The names of the directors: what tells their paths apart, such as d1 in d1.conf or in d1/keepalived.conf."""
+    parts = [re.split(r"([/:.])", path) for path in paths]
+    for end in (0, -1):
+        while all(len(one) > 1 for one in parts) and len({one[end] for one in parts}) == 1:
+            for one in parts:
+                one.pop(end)
+    names = ["".join(one) for one in parts]
+    hosts = [path.partition(":")[0] for path in paths if ":" in path]
+    distinct = (one for one in (hosts, names) if len(set(one)) == len(paths) and all(one))
+    return next(distinct, [f"d{number}" for number in range(1, len(paths) + 1)])
+
+
+def _overlap(documents: list[model.Document]) -> bool:
+    """Whether two documents have a virtual router or a service in common."""
+    keys = [
+        {
+            *(one.virtual_router_id for one in document.vrrp_instances),
+            *(one.name for one in document.vrrp_instances),
+            *((one.address, one.port, one.fwmark, one.group, one.protocol) for one in document.virtual_servers),
+        }
+        for document in documents
+    ]
+    return len(set().union(*keys)) < sum(map(len, keys))
+
+
+def _of_id_lines(file: _File) -> list[cluster.Director]:
+    ids = id_lines.ids(file.whole_text)
+    for name in ids:  # a condition can stand before an include
+        file.read(name)
+    ids = id_lines.ids(file.whole_text)
+    line = next((at for at, text in enumerate(file.source.lines, 1) if id_lines.ids(text)), 1)
+    message = f"the names in the lines with {', '.join(f'@{name}' for name in ids)} are taken as the directors' names"
+    file.source.warn(OPEN, line, message, "if the inventory has other names, change them under by_director")
+    others = [OTHERS] if len(ids) == 1 or id_lines.has_negation(file.whole_text) else []
+    return [_director(file, name) for name in (*ids, *others)]
+
+
+def _report_host_variables(file: _File) -> None:
+    for name, text in {file.source.file: file.source.text, **file.included}.items():
+        for found in _HOST_VARIABLE.finditer(text):
+            message = f"{found[1].lstrip('${')} gets its value on the director; the description has a fixed one"
+            line = text.count("\n", 0, found.start(1)) + 1
+            Source(name, text, file.source.findings).warn(OPEN, line, message, "check the value")
+
+
+def _director(file: _File, name: str) -> cluster.Director:
+    config_id = name.partition(".")[0] if name not in id_lines.ids(file.whole_text) else name
+    reading = file.read(config_id)
+    findings = file.source.findings
+    for finding in reading.findings:
+        if finding.level == ERROR:
+            findings.append(_as(finding, ERROR, REFUSED, finding.message))
+            raise RefusedError(finding.message)
+        if finding.code == "include-not-read":
+            findings.append(_as(finding, WARNING, LOST, f"{finding.message}, so the description lacks its content"))
+        elif finding.tolerated:
+            findings.append(_as(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
+    opener = file.open if file.opener else None
+    return cluster.Director(name, reading.served, file.source.file, file.source.text, opener, config_id)
+
+
+def _as(found: Finding, level: str, code: str, message: str) -> Finding:
+    return Finding(level, code, message, found.help, found.file, found.line, found.column, found.source_line)

@@ -1,0 +1,223 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the rules that the ipvsadm commands of a script or of a saved table leave in the kernel. Pure."""
+
+from __future__ import annotations
+
+import getopt
+import re
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..ipvs.restore import LONG, WITH_VALUE
+from ..ipvs.save import TUNNEL_FLAGS
+from . import shell_run
+from .names import Names, is_address, number
+from .shell_words import UNKNOWN, ShellError
+from .source import LOST, MEANING, OPEN, RefusedError, Source
+
+if TYPE_CHECKING:
+    from .shell_run import Command
+
+ADDS = r"(?:\bipvsadm|\$\{?\w+\}?\"?)[ \t]+(?:-[Aa](?:[ \t]*-?[tuf]|[ \t]+--)|--add-se)"
+"""A regular expression for a command that adds a service or a server."""
+_LONG = {
+    **LONG, "--edit-service": "-E", "--delete-service": "-D", "--edit-server": "-e", "--delete-server": "-d",
+    "--clear": "-C", "--restore": "-R", "--numeric": "-n",
+    **{name: name for name in ("--sctp-service", "--pe", "--tun-type", "--tun-port", *TUNNEL_FLAGS.values())},
+}  # fmt: skip
+_SHORT_OPTIONS = "AaEeDdCRn6ogmit:u:f:s:p:M:b:r:w:x:y:"
+_LONG_OPTIONS = [name[2:] + "=" * (short in WITH_VALUE or short == "-p") for name, short in _LONG.items()]
+_WITHOUT_EFFECT = re.compile(r"-[nc]*[LlSZhv]\w*|--(?:list|save|zero|help|version|stop-daemon|stats|rate)")
+_SERVICE = ("-t", "-u", "--sctp-service", "-f", "-6")
+_BEFORE_COMMAND = re.compile(r"sudo|-[EnH]|command|exec|time|nohup|eval|\w+=.*")
+_HOST_COMMANDS = ("ifconfig", "ip", "route", "iptables", "ip6tables", "nft", "sysctl", "arping")
+Options = dict[str, str]
+
+
+class Rule(NamedTuple):
+    """One service or server: the line that made it, and its options in their short form."""
+
+    line: int
+    options: Options
+
+
+def rules(source: Source, names: Names) -> tuple[list[Rule], dict[str, Any]]:
+    """(each service followed by its servers, global_defs). Raises RefusedError if the table cannot be known."""
+    table = _Table(source, names)
+    try:
+        commands = shell_run.commands(source.text)
+        if not any(map(_arguments, commands)):  # a copied session in which root's prompt is a bare #
+            commands = shell_run.commands(re.sub(r"(?m)^# ?(?=(?:\S*/)?ipvsadm )", "", source.text))
+            if any(map(_arguments, commands)):
+                source.warn(OPEN, 1, "all ipvsadm commands begin with #, which is taken for a prompt")
+    except ShellError as error:
+        raise source.refuse(error.line, error.message, "save the running table instead: ipvsadm -S -n") from None
+    for command in commands:
+        table.run(command)
+    _report_the_rest(source, commands, table.lines)
+    if table.incomplete:
+        raise RefusedError("only a run can tell the table")
+    found = [rule for service, servers in table.services.values() for rule in (service, *servers.values())]
+    if not found:
+        raise source.refuse(
+            1, "called with start, this leaves no service in the table", "ipvsadm -S -n saves the table"
+        )
+    return found, table.global_defs
+
+
+def _arguments(command: Command) -> list[str] | None:
+    """The arguments of an ipvsadm command, or of a line of a saved table. None for another command."""
+    words = list(command.words)
+    while words and _BEFORE_COMMAND.fullmatch(words[0]) and not (words[0][0] == "-" and words == command.words):
+        words.pop(0)
+    program = words[0].rpartition("/")[2] if words else ""
+    if program in ("ipvsadm", "ipvsadm-restore"):
+        return words[1:] if program == "ipvsadm" else ["-C", "-R"]
+    if UNKNOWN in program and ("ipvs" in program.lower() or re.match(ADDS, " ".join(["ipvsadm", *words[1:]]))):
+        return words[1:]  # such as $(which ipvsadm)
+    return words if words and re.fullmatch(r"-[AaEeDdC][tuf]?|--(?:add|edit|delete|clear|set)\S*", words[0]) else None
+
+
+def _report_the_rest(source: Source, commands: list[Command], followed: set[int]) -> None:
+    for at, line in enumerate(source.lines, 1):
+        if at not in followed and re.search(ADDS, line.partition(" #")[0]) and not line.lstrip().startswith("#"):
+            source.warn(LOST, at, "a call with start does not run this command, so it is not converted")
+    for command in commands:
+        if any(word.rpartition("/")[2] in _HOST_COMMANDS for word in command.words[:2]):
+            help_text = "a virtual address belongs into vrrp_instances or the host's network settings"
+            source.warn(LOST, command.line, "addresses, routes, filter rules and sysctls are not converted", help_text)
+
+
+class _Table:
+    """The table while the commands change it. incomplete: a command has a value that only a run can tell."""
+
+    def __init__(self, source: Source, names: Names) -> None:
+        self.source, self.names = source, names
+        self.services: dict[tuple[str | None, ...], tuple[Rule, dict[str, Rule]]] = {}
+        self.global_defs: dict[str, Any] = {}
+        self.lines: set[int] = set()
+        self.incomplete = False
+
+    def run(self, command: Command) -> None:
+        words, at = _arguments(command), command.line
+        if not words or any(map(_WITHOUT_EFFECT.fullmatch, words[:2])):
+            return
+        self.lines.add(at)
+        if {"-R", "--restore"} & set(words):
+            self._restore(command, clear="-C" in words)
+        elif UNKNOWN in "".join(words):
+            if self.services or words[0][:2] not in ("-D", "-d"):
+                self._unknown(at, " ".join(words))
+        elif words[0] == "--set":
+            timeouts = [f"{name} {value}" for name, value in zip(("tcp", "tcpfin", "udp"), words[1:]) if value != "0"]
+            self.global_defs.update({"lvs_timeouts": " ".join(timeouts)} if timeouts else {})
+        elif any(word.startswith("--start-daemon") for word in words):
+            self.source.warn(LOST, at, "the sync daemon is not converted", "global_defs has lvs_sync_daemon for it")
+        else:
+            self._change(command, self._options(at, words))
+
+    def _unknown(self, at: int, text: str) -> None:
+        self.incomplete = True
+        message = f"only a run of the script can tell the value of {text.split(UNKNOWN)[1]}"
+        self.source.refuse(at, message, "write the value here, or save the running table: ipvsadm -S -n", code=OPEN)
+
+    def _restore(self, command: Command, *, clear: bool) -> None:
+        first, text = command.stdin or (command.line, f"{UNKNOWN}its input{UNKNOWN}")
+        if clear:
+            self.services.clear()
+        for at, line in enumerate(text.split("\n"), first):
+            if UNKNOWN in line:
+                self._unknown(at, line)
+            elif not line.lstrip().startswith("#"):
+                self.run(command._replace(line=at, words=line.split(), stdin=None))
+
+    def _options(self, at: int, words: list[str]) -> Options:
+        """The options of a command, with numbers for names."""
+        plain = []
+        for before, word, following in zip(["", *words], words, [*words[1:], ""]):
+            if word in ("pe", "ops") and before not in ("-s", "--scheduler", "--pe"):  # as 1.26 and 1.27 wrote them
+                plain.append({"pe": "--pe", "ops": "-o"}[word])
+            else:  # the value of -p is optional
+                plain += [word, ""] if word in ("-p", "--persistent") and not following.isdigit() else [word]
+        try:
+            pairs, rest = getopt.gnu_getopt(plain, _SHORT_OPTIONS, _LONG_OPTIONS)
+        except getopt.GetoptError as error:
+            raise self.source.refuse(at, f"ipvsadm refuses this command: {error.msg}") from None
+        options = {_LONG.get(name, name): value for name, value in pairs if _LONG.get(name, name) != "-n"}
+        if rest or len({"-g", "-m", "-i"} & set(options)) > 1:
+            reason = f"'{rest[0][:40]}' belongs to no option" if rest else "it has several forwarding methods"
+            raise self.source.refuse(at, f"ipvsadm refuses this command: {reason}")
+        for name in {"-t", "-u", "--sctp-service", "-r"} & set(options):
+            options[name] = self._endpoint(at, options[name], "udp" if "-u" in options else "tcp")
+        return options
+
+    def _endpoint(self, at: int, word: str, protocol: str) -> str:
+        found = re.fullmatch(r"\[?([^\]]*?)\]?(?::([^:\]]+))?", word) if not is_address(word) else None
+        if found is None:
+            return f"[{word}]" if is_address(word) and ":" in word else word
+        host, port = found[1], found[2]
+        remedy = "write the address, or save the table with numbers: ipvsadm -S -n"
+        if not is_address(host):
+            address = self.names.host(host, 4) or self.names.host(host, 6)
+            if address is None:
+                raise self.source.refuse(at, f"the name '{host}' has no address here", remedy)
+            self.source.warn(MEANING, at, f"'{host}' is {address} here and now", remedy)
+            host = address
+        if port is not None and number(port) is None:
+            known = self.names.port(port, protocol)
+            if known is None:
+                raise self.source.refuse(at, f"'{port}' is no port")
+            port = str(known)
+        shown = f"[{host}]" if ":" in host else host
+        return f"{shown}:{port}" if port is not None else shown
+
+    def _change(self, command: Command, options: Options) -> None:
+        at = command.line
+        action = next((name for name in ("-C", "-A", "-E", "-D", "-a", "-e", "-d") if name in options), "")
+        removes = action in ("-C", "-D", "-d")
+        if not action:
+            raise self.source.refuse(at, "ipvsadm refuses this command: it has none of -A, -E, -D, -a, -e, -d and -C")
+        if command.condition and (self.services or not removes):
+            message = f"only a run can tell whether line {command.condition} lets this command run"
+            self.source.warn(OPEN, at, f"{message}: it is taken as {'not ' * removes}run", "compare: convert --prove")
+            if removes:
+                return
+        key = tuple(options.get(name) for name in _SERVICE)
+        rest = {name: value for name, value in options.items() if name != action}
+        if action == "-C":
+            self.services.clear()
+        elif action == "-D":
+            self.services.pop(key, None)
+        elif (key in self.services) == (action == "-A"):
+            if not removes:
+                self._fails(at, "the service is there already" if action == "-A" else "the service is not there")
+        elif action in ("-A", "-E"):
+            servers = self.services[key][1] if action == "-E" else {}
+            self.services[key] = (Rule(at, {"-A": "", **rest}), servers)
+        else:
+            self._change_server(at, action, rest, self.services[key][1])
+
+    def _change_server(self, at: int, action: str, options: Options, servers: dict[str, Rule]) -> None:
+        service = options.get("-t") or options.get("-u") or options.get("--sctp-service") or ""
+        port, written = _port(service), options.get("-r", "")
+        own = _port(written)
+        address = written[: -len(own) - 1] if own else written
+        if own and port and own != port and "-m" not in options and action != "-d":
+            message = f"without -m the port cannot change: ipvsadm takes {port} for {own}"
+            self.source.warn(MEANING, at, message, "-m (NAT) forwards to another port")
+            own = port
+        name = f"{address}:{own or port}" if own or port else address
+        if action == "-d":
+            servers.pop(name, None)
+        elif (name in servers) == (action == "-a"):
+            self._fails(at, "the server is there already" if action == "-a" else "the server is not there")
+        else:
+            servers[name] = Rule(at, {"-a": "", **options, **({"-r": name} if written else {})})
+
+    def _fails(self, at: int, reason: str) -> None:
+        self.source.warn(MEANING, at, f"this command fails, as {reason}: it is left out")
+
+
+def _port(endpoint: str) -> str:
+    found = re.search(r":(\d+)$", endpoint)
+    return found[1] if found else ""

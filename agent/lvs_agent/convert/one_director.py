@@ -1,0 +1,117 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes a cluster's description from the file of one director, which does not tell the values of the others. Pure.
+
+Priority, state and unicast addresses are left to the roles where their derived values keep the behaviour. Every other
+value that belongs to one director is kept under by_director, so that the roles ask for those of the other directors.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Callable
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import (
+    BY_DIRECTOR,
+    HIGHEST_PRIORITY,
+    PRIORITY_STEP,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.weights import tracked_weights
+
+from .peers import PEERS
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    Ask = Callable[[tuple[str | int, ...], str, str], None]
+    """Reports an open question: the path in the document, the message, the help."""
+
+OWNER = 255
+_OWN_KEYS = (
+    "static_ipaddress", "unicast_src_ip", "unicast_peer", "mcast_src_ip", "use_ipvlan", "bindto", "source_ip",
+    "neighbor_ip", "peers", "src",
+)  # fmt: skip
+"""The keywords and parts whose value is an address of this director or of its peers."""
+_ADD = "add the values of the other directors, or convert the files of all directors together"
+
+
+def describe(document: model.Document, found: dict[str, Any], name: str, ask: Ask) -> dict[str, Any]:
+    """The description. found: the meaning of the document, which is changed. name: the name of this director."""
+    routers = found.get("vrrp_instances", [])
+    if any(one.priority is not None or one.state == "MASTER" for one in document.vrrp_instances):
+        _priorities(document, routers, name, ask)
+    _unicast(routers, ask)
+    described: dict[str, Any] = _keep_own(found, (), name, ask)
+    return described
+
+
+def _priorities(document: model.Document, routers: list[dict[str, Any]], name: str, ask: Ask) -> None:
+    reason, remedy = _why_priorities_matter(document)
+    for number, router in enumerate(routers):
+        steps, state, priority = ("vrrp_instances", number), router["state"], router["priority"]
+        if reason:
+            router.update(state={BY_DIRECTOR: {name: state}}, priority={BY_DIRECTOR: {name: priority}})
+            ask(steps, f"priority {priority} and state {state} are kept for {name} only: {reason}", _ADD + remedy)
+            continue
+        del router["priority"], router["state"]
+        message = (
+            f"priority {priority} is left out, and so is state {state}: they follow from the order of the group"
+            f" directors ({HIGHEST_PRIORITY}, {HIGHEST_PRIORITY - PRIORITY_STEP}, ...)"
+        )
+        ask(
+            steps,
+            message,
+            "put the director with the highest one first, or convert the files of all directors together",
+        )
+
+
+def _why_priorities_matter(document: model.Document) -> tuple[str, str]:
+    """(why derived priorities would change the behaviour, another remedy). Empty if they would not."""
+    instances = document.vrrp_instances
+    if len({(effective.state(one), effective.priority(one)) for one in instances}) > 1:
+        remedy = "; or replace both by each instance's order, as in directors: [d2, d1]"
+        return "the instances differ in them, so each may have another master", remedy
+    if effective.priority(instances[0]) == OWNER:
+        return "this director owns the addresses", ""
+    for holder in (*instances, *document.vrrp_sync_groups):
+        weights = [weight for _word, _position, weight in tracked_weights(document, holder)]
+        small = [weight for weight in weights if abs(weight) <= PRIORITY_STEP]
+        if small:
+            return (
+                f"weight {small[0]} would move nothing between derived priorities, which are {PRIORITY_STEP} apart",
+                "",
+            )
+        if HIGHEST_PRIORITY + sum(weight for weight in weights if weight > 0) >= OWNER:
+            return f"weight {max(weights)} would raise a derived priority beyond {OWNER - 1}", ""
+    return "", ""
+
+
+def _unicast(routers: list[dict[str, Any]], ask: Ask) -> None:
+    """Leave the peers to the roles if they are plain addresses, and the same for all virtual routers."""
+    unicast = {number: router for number, router in enumerate(routers) if router.get("unicast_peer")}
+    if len({repr((one.get("unicast_src_ip"), one["unicast_peer"])) for one in unicast.values()}) != 1:
+        return
+    for number, router in unicast.items():
+        if any(len(peer) > 1 for peer in router["unicast_peer"]):
+            return
+        peers = ", ".join(peer["address"] for peer in router["unicast_peer"])
+        source = router.pop("unicast_src_ip", None)
+        router["unicast_peer"] = PEERS
+        own = f"unicast_src_ip {source} and " if source else ""
+        message = f"{own}unicast_peer {peers} are left out: the roles take the directors' addresses from the inventory"
+        ask(("vrrp_instances", number, "unicast_peer"), message, "set lvs_address of each director to its address here")
+
+
+def _keep_own(value: Any, steps: tuple[str | int, ...], name: str, ask: Ask) -> Any:
+    if isinstance(value, list):
+        return [_keep_own(item, (*steps, number), name, ask) for number, item in enumerate(value)]
+    if not isinstance(value, dict) or BY_DIRECTOR in value:
+        return value
+    kept = {}
+    for key, item in value.items():
+        if key in _OWN_KEYS and item != PEERS:
+            kept[key] = {BY_DIRECTOR: {name: item}}
+            ask((*steps, key), f"{key} is kept for {name} only: another director has another value", _ADD)
+        else:
+            kept[key] = _keep_own(item, (*steps, key), name, ask)
+    return kept

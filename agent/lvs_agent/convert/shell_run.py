@@ -1,0 +1,236 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows a shell script as if it was called with `start`, and lists its commands. Pure: nothing is executed.
+
+A condition that only a run can decide is followed both ways. The commands inside are marked as conditional, and a
+variable that the ways set differently is unknown afterwards.
+"""
+
+from __future__ import annotations
+
+import re
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from .shell_tree import MAX_DEPTH, Node, parse
+from .shell_words import UNKNOWN, ShellError, expand, tokens, unknown
+
+MAX_STEPS = 200_000
+_ARGUMENT = unknown("$1")
+_ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(?:\[(\d{1,3})\])?(\+?)=(.*)", re.DOTALL)
+_DECLARATIONS = ("export", "local", "readonly", "declare", "typeset")
+_PROMPT = re.compile(
+    r"[ \t]*(?:\[[^\]\n]*\][ \t]*[#$]|[\w.-]+@[\w.-]+[^#$\n]*[#$]|[\w.-]+:[~/]\S* ?[#$]|[$%>](?= ))[ \t]*"
+)
+
+
+class Command(NamedTuple):
+    """One command with its variables replaced. condition: the line of what decides whether it runs, or 0.
+
+    stdin: (first line, text) of what it reads, if anything.
+    """
+
+    line: int
+    words: list[str]
+    condition: int
+    stdin: tuple[int, str] | None
+
+
+def commands(text: str) -> list[Command]:
+    """The commands of a script, or of the lines with a prompt in a copied terminal session. Raises ShellError."""
+    lines = text.replace("\r\n", "\n").replace(UNKNOWN, "").lstrip("\ufeff").split("\n")
+    prompts = [_PROMPT.match(line) for line in lines]
+    if any(prompt and "ipvsadm" in line for prompt, line in zip(prompts, lines)):
+        continued = [False, *(line.endswith("\\") for line in lines)]
+        lines = [
+            line[prompt.end() :] if prompt else line if goes_on else ""
+            for prompt, line, goes_on in zip(prompts, lines, continued)
+        ]
+    run = _Run()
+    try:
+        run.follow(parse(tokens("\n".join(lines))), 0)
+    except RecursionError:
+        raise ShellError(1, "too many commands are inside one another") from None
+    return run.commands
+
+
+class _Run:
+    def __init__(self) -> None:
+        self.variables: dict[str, list[str]] = {"1": [_ARGUMENT], "@": [_ARGUMENT]}
+        self.functions: dict[str, Node] = {}
+        self.commands: list[Command] = []
+        self.leaving = ""
+        """exit, return, break or continue, while the commands that it skips are passed."""
+        self.steps = self.calls = 0
+
+    def words(self, words: tuple[str, ...]) -> list[str]:
+        return [made for word in words for made in expand(word, self.variables)]
+
+    def follow(self, node: Node, condition: int) -> bool | None:
+        """Follow one command. Returns whether it succeeds, None if only a run can tell."""
+        self.steps += 1
+        if self.steps > MAX_STEPS or self.calls > MAX_DEPTH:
+            raise ShellError(node.line, "the script is too long to be followed")
+        if self.leaving:
+            return None
+        if node.kind == "command":
+            return self.command(node, condition, None)
+        if node.kind == "list":
+            return [None, *(self.follow(part, condition) for part in node.parts)][-1]
+        if node.kind in ("&&", "||"):
+            return self.chain(node, condition)
+        steps = {"if": self.branch, "while": self.repeat, "for": self.loop, "case": self.case, "pipe": self.pipe}
+        if node.kind in steps:
+            steps[node.kind](node, condition)
+        elif node.kind == "array":
+            name = node.words[0]
+            before = self.variables.get(name[:-1], []) if name.endswith("+") else []
+            self.variables[name.rstrip("+")] = [*before, *self.words(node.words[1:])]
+        else:
+            self.functions[node.words[0]] = node.parts[0]
+        return None
+
+    def either(self, ways: list[Node | None], line: int) -> None:
+        """Follow each way, as only a run can tell which one is taken."""
+        before, results, left = self.variables, [], []
+        for way in ways:
+            self.variables = dict(before)
+            if way is not None:
+                self.follow(way, line)
+            if self.leaving != "exit":
+                results.append(self.variables)
+            left.append(self.leaving)
+            self.leaving = ""
+        if {"break", "continue"} & set(left):
+            raise ShellError(line, "only a run can tell how far this loop goes")
+        self.leaving = left[0] if len(set(left)) == 1 else ""
+        self.variables = {
+            name: values if all(other.get(name) == values for other in results) else [unknown(f"${name}")]
+            for result in results
+            for name, values in result.items()
+        }
+
+    def chain(self, node: Node, condition: int) -> bool | None:
+        first, second = node.parts
+        result = self.follow(first, condition)
+        if result is None:
+            self.either([second, None], node.line)
+            return None
+        return self.follow(second, condition) if result == (node.kind == "&&") else result
+
+    def branch(self, node: Node, condition: int) -> None:
+        test, then, otherwise = node.parts
+        result = self.follow(test, condition)
+        if result is None:
+            self.either([then, otherwise], node.line)
+        else:
+            self.follow(then if result else otherwise, condition)
+
+    def repeat(self, node: Node, condition: int) -> None:
+        """A loop with an unknown number of turns. The first pass finds the variables that change in it."""
+        self.follow(node.parts[0], condition)
+        count = len(self.commands)
+        body = Node("for", node.line, ("_", "_"), node.parts[1:])
+        for _turn in range(2):
+            del self.commands[count:]
+            try:
+                self.either([body, None], node.line)
+            except ShellError:
+                if any("ipvsadm" in " ".join(one.words) for one in self.commands[count:]) or self.steps > MAX_STEPS:
+                    raise
+
+    def loop(self, node: Node, condition: int) -> None:
+        items = self.words(node.words[1:])
+        if any(UNKNOWN in item for item in items):
+            self.variables[node.words[0]] = [unknown(f"${node.words[0]}")]
+            self.repeat(Node("while", node.line, parts=(Node("list", node.line), *node.parts)), condition)
+            return
+        for item in items:
+            self.variables[node.words[0]] = [item]
+            self.follow(node.parts[0], condition)
+            leaving, self.leaving = self.leaving, "" if self.leaving in ("break", "continue") else self.leaving
+            if leaving not in ("", "continue"):
+                break
+
+    def case(self, node: Node, condition: int) -> None:
+        subject = " ".join(self.words(node.words)).replace(_ARGUMENT, "start")
+        if UNKNOWN in subject:
+            self.either([*(arm.parts[0] for arm in node.parts), None], node.line)
+            return
+        for arm in node.parts:
+            if any(fnmatchcase(subject, pattern) for pattern in self.words(arm.words)):
+                self.follow(arm.parts[0], condition)
+                return
+
+    def pipe(self, node: Node, condition: int) -> None:
+        text = None
+        for part in node.parts:
+            if part.kind != "command":
+                self.follow(part, condition)
+                text = (part.line, unknown("the output of a command"))
+                continue
+            self.command(part, condition, text)
+            words = self.words(part.words)
+            if words[:1] == ["echo"]:
+                text = (part.line, " ".join(word for word in words[1:] if word != "-e").replace("\\n", "\n"))
+            elif words == ["cat"] and part.stdin:
+                text = self.stdin(part)
+            else:
+                text = (part.line, unknown("the output of a command"))
+
+    def stdin(self, node: Node) -> tuple[int, str] | None:
+        if node.stdin is None:
+            return None
+        if node.stdin.kind != "here":
+            return node.line, unknown("the content of a file")
+        return node.stdin.line, expand(node.stdin.text, self.variables, split=False)[0]
+
+    def command(self, node: Node, condition: int, piped: tuple[int, str] | None) -> bool | None:
+        raw = node.words[1:] if node.words[:1] and node.words[0] in _DECLARATIONS else node.words
+        assignments = [found for found in map(_ASSIGNMENT.fullmatch, raw) if found]
+        if assignments and (len(assignments) == len(raw) or raw != node.words):
+            for found in assignments:
+                self.assign(found[1], found[2], found[3], found[4])
+            return None
+        words = self.words(node.words)
+        name = words[0] if words else ""
+        if name in ("exit", "return", "break", "continue"):
+            self.leaving = name
+        elif name in ("read", "unset", "let", "shift"):
+            changed = (
+                ["1", "2", "3", "@"] if name == "shift" else re.findall(r"(?<![\w$])[A-Za-z_]\w*", " ".join(words))
+            )
+            self.variables.update({word: [unknown(f"${word} after {name}")] for word in changed})
+        elif name in self.functions:
+            self.call(self.functions[name], words[1:], condition)
+        elif words:
+            self.commands.append(Command(node.line, words, condition, self.stdin(node) or piped))
+            return _result([word.replace(_ARGUMENT, "start") for word in words])
+        return None
+
+    def assign(self, name: str, index: str | None, plus: str, word: str) -> None:
+        items, at = list(self.variables.get(name, ())), int(index or 0)
+        items += [""] * (at + 1 - len(items))
+        items[at] = (items[at] if plus else "") + expand(word, self.variables, split=False)[0]
+        self.variables[name] = items
+
+    def call(self, body: Node, arguments: list[str], condition: int) -> None:
+        outer = {name: items for name, items in self.variables.items() if name.isdigit() or name == "@"}
+        given = {str(number): arguments[number - 1 : number] for number in range(1, 10)}
+        self.variables.update({**given, "@": arguments})
+        self.calls += 1
+        self.follow(body, condition)
+        self.calls -= 1
+        self.variables = {**{name: items for name, items in self.variables.items() if name not in given}, **outer}
+        self.leaving = "" if self.leaving == "return" else self.leaving
+
+
+def _result(words: list[str]) -> bool | None:
+    """The result of a comparison of known texts. ipvsadm is taken to succeed."""
+    if any(word.rpartition("/")[2] == "ipvsadm" for word in words[:2]) and not re.search(r" -[Ll]", " ".join(words)):
+        return True
+    if words[0] in ("[", "[[", "test") and len(words) == (4 if words[0] == "test" else 5):
+        left, operator, right = words[1:4]
+        if operator in ("=", "==", "!=") and UNKNOWN not in left + right:
+            return (left == right) != (operator == "!=")
+    return None
