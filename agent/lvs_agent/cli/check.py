@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import os
 import sys
+from dataclasses import replace
 from typing import Any, List, Optional, Sequence
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import fold
 
 from ..config.load import Config, Unreadable, cluster, load
 from .parser import parser
@@ -20,7 +23,7 @@ def print_findings(config: Config, form: str) -> None:
     if form == "json":
         return
     colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
-    for finding in config.findings:
+    for finding in fold(config.findings):
         print(finding.render(colour), file=sys.stderr)
 
 
@@ -62,10 +65,12 @@ def check(arguments: List[str], complaint: int = OK) -> int:
             continue
         if not options.as_start:
             config = config.strictly()
+        if options.cluster:  # the cluster's rules judge this by the real priorities
+            config = replace(config, findings=tuple(one for one in config.findings if one.code != "weight-too-small"))
         configs.append(config)
         print_findings(config, options.format)
         found += [(path, finding) for finding in config.findings]
-        levels = [finding.level for finding in config.findings]
+        levels = [finding.level for finding in fold(config.findings)]
         if config.errors:
             worst = max(worst, ERRORS)
         elif complaint and any(finding.tolerated for finding in config.findings):
@@ -91,6 +96,7 @@ def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Any]:
     """Print and return the findings about contradictions between the files of one cluster."""
     found = cluster(configs)
     if form == "text":
+        found = tuple(fold(found))
         colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
         for finding in found:
             print(finding.render(colour), file=sys.stderr)

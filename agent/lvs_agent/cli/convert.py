@@ -9,7 +9,7 @@ import os
 import sys
 from typing import List, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, fold
 
 from ..convert.conversion import REFUSED, WHOLE, Conversion, convert
 from ..convert.names_io import HERE
@@ -51,7 +51,7 @@ def main(arguments: List[str]) -> int:
         files, HERE, keepalived=options.engine == "keepalived", describe=describe, opener=_opener, node=options.node
     )
     colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
-    for finding in found.findings:
+    for finding in fold(found.findings):
         print(finding.render(colour), file=sys.stderr)
     if found.status == REFUSED:
         return REFUSED

@@ -88,7 +88,7 @@ class Config:
         if self.refusal:
             return [self.refusal]
         level = "error" if self.errors else "warning"
-        return [finding.render(colour=False) for finding in self.findings if finding.level == level]
+        return [finding.render(colour=False) for finding in conf.fold(self.findings) if finding.level == level]
 
 
 def load(
@@ -112,7 +112,7 @@ def _load(path: str, config_id: Optional[str], cache: Optional[Cache], planner: 
         raise Unreadable(f"{path}: {error.strerror}") from error
     findings, document = list(reading.findings), reading.served
     if not _wrong(findings):
-        findings += unsupported(document, path) + check_key_file(document, path, text)
+        findings += _placed(unsupported(document, path), text, path, config_id) + check_key_file(document, path, text)
         findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
     if not _wrong(findings):
         try:
@@ -151,6 +151,14 @@ def unsupported(document: model.Document, path: str) -> List[conf.Finding]:
     help_text = "mend it or leave it out"
     neglected = planning.ignored(document)
     return found + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
+
+
+def _placed(findings: List[conf.Finding], text: str, path: str, config_id: Optional[str]) -> List[conf.Finding]:
+    if not findings:
+        return findings
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place  # noqa: PLC0415 - rarely needed
+
+    return place(findings, text, path, files_io.Opener(os.path.abspath(path)), files_io.host_id(config_id))
 
 
 def _wrong(findings: Sequence[conf.Finding]) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, write
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, strictly, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors
 
@@ -110,6 +110,10 @@ def convert(
     """
     findings: List[Finding] = []
     sources = [(format_of(text), Source(file, text, findings)) for file, text in files]
+    for _name, source in sources:
+        if "\r" in source.text.strip() and "\n" not in source.text.strip():
+            source.refuse(1, "the lines end with CR only", "convert the file: tr '\\r' '\\n'")
+            return Conversion(None, tuple(findings))
     found: Dict[str, Any] = {}
     named: List[str] = []
     current = [source for name, source in sources if name == "keepalived" and describe]
@@ -150,7 +154,7 @@ def _first_file(description: Mapping[str, Any], sources: List[Source], node: str
     """The first director's file. Raises RefusedError, with a finding, for what keepalived.conf cannot express."""
     text, said = _write_conf(_of_node(description, node))
     reading = None if text is None else read(text, "converted")
-    for finding in said if reading is None else reading.findings:
+    for finding in said if reading is None else strictly(reading.findings):
         if finding.level != ERROR:
             continue
         quoted = re.search(r"'([^']+)'|(\S+) is no", finding.message)

@@ -157,4 +157,9 @@ def _resource(word: str) -> Resource:
     name = name.rpartition("/")[2] if name.rpartition("/")[2] in ADDRESSES else name
     if is_address(name.partition("/")[0]):
         return Resource("IPaddr", (name,))
-    return Resource(name, tuple(arguments))
+    return Resource(
+        name,
+        ("::".join(arguments),)
+        if name in ADDRESSES and ":" in "".join(arguments[:1]).partition("/")[0]
+        else tuple(arguments),
+    )

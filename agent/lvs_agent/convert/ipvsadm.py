@@ -38,7 +38,9 @@ def description(source: Source, names: Names) -> Dict[str, Any]:
         table = read_table("\n".join(lines))
     except SaveError as error:
         raise source.refuse(places[error.line - 1], error.message, "save the table anew: ipvsadm -S -n") from None
-    if any(entry.destinations for entry in table.values()):
+    if not any(entry.destinations for entry in table.values()):
+        raise source.refuse(1, "no service has a real server, so there is nothing to convert", "add them", code=OPEN)
+    if any(entry.destinations and _is_checked(entry) for entry in table.values()):
         source.warn(
             OPEN, 1, "a table of ipvsadm has no checks: TCP_CHECK is added where a connection can be taken",
             "servers that were out when it was saved are missing, and so are thresholds and timeouts",

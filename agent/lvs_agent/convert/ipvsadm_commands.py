@@ -118,7 +118,7 @@ class _Table:
 
     def _unknown(self, at: int, text: str) -> None:
         self.incomplete = True
-        message = f"only a run of the script can tell the value of {text.split(UNKNOWN)[1]}"
+        message = f"only a run of the script can tell {text.split(UNKNOWN)[1]}"
         self.source.refuse(at, message, "write the value here, or save the running table: ipvsadm -S -n", code=OPEN)
 
     def _restore(self, command: Command, *, clear: bool) -> None:

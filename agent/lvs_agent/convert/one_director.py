@@ -73,7 +73,8 @@ def _why_priorities_matter(document: model.Document) -> tuple[str, str]:
         return "the instances differ in them, so each may have another master", remedy
     if effective.priority(instances[0]) == OWNER:
         return "this director owns the addresses", ""
-    for holder in (*instances, *document.vrrp_sync_groups):
+    holders: list[model.VrrpInstance | model.VrrpSyncGroup] = [*instances, *document.vrrp_sync_groups]
+    for holder in holders:
         weights = [weight for _word, _position, weight in tracked_weights(document, holder)]
         small = [weight for weight in weights if abs(weight) <= PRIORITY_STEP]
         if small:

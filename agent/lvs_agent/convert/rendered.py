@@ -55,8 +55,8 @@ def description(sources: list[Source], opener_of: OpenerOf | None, node: str) ->
         )
     if not found["global_defs"]:
         del found["global_defs"]
-    for position, one in enumerate(cluster):
-        _prove(found, one, position, findings)
+    for position, director in enumerate(cluster):
+        _prove(found, director, position, findings)
     return found, list(meanings)
 
 

@@ -16,9 +16,9 @@ Opener as `opener`.
 
 from __future__ import annotations
 
-from .findings import ERROR, NOTE, WARNING, Finding, strictly
+from .findings import ERROR, NOTE, WARNING, Finding, fold, strictly
 from .parse import read
 from .result import Reading
 from .writer import write
 
-__all__ = ["ERROR", "NOTE", "WARNING", "Finding", "Reading", "read", "strictly", "write"]
+__all__ = ["ERROR", "NOTE", "WARNING", "Finding", "Reading", "fold", "read", "strictly", "write"]

@@ -52,17 +52,21 @@ def read_file(
     (cache.Cache), so that a reload parses only what has changed. text: the file's content, if it was read already.
     """
     name = os.path.abspath(path)
-    identity = socket.gethostname().partition(".")[0] if config_id is None else config_id
     machine = OwnHost() if name.startswith("/etc/") else Machine()
     return read(
         read_text(name) if text is None else text,
         path,
         opener=Opener(name, noted),
-        config_id=identity,
+        config_id=host_id(config_id),
         environ=dict(os.environ),
         exists=machine if ask_machine else None,
         cache=cache,
     )
+
+
+def host_id(config_id: Optional[str]) -> str:
+    """The name for @ID lines: the given one, or else the short host name."""
+    return socket.gethostname().partition(".")[0] if config_id is None else config_id
 
 
 def read_text(path: str) -> str:

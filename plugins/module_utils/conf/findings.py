@@ -22,6 +22,7 @@ TOLERATED = "tolerated"
 becomes a warning."""
 _COLOURS = {ERROR: "31", WARNING: "33", NOTE: "36"}
 _TAB = 8
+_MAX_LINES_SHOWN = 8
 Help = Union[str, Callable[[], str]]
 
 
@@ -59,7 +60,7 @@ class SuspectValue(InvalidValue):
 
 @dataclass(frozen=True)
 class Finding:
-    """One mistake. level: error (the file is refused), warning (the file is used) or note (an old spelling).
+    """One mistake. level: error (the file is refused), warning (the file is used, but somebody should act) or note.
 
     line and column count from 1; column 0 means the whole line. source_line is the original line. tolerated: keepalived
     reports the mistake and continues with the rest of the file, and so does the agent.
@@ -74,6 +75,8 @@ class Finding:
     column: int
     source_line: str
     tolerated: bool = False
+    also: tuple[int, ...] = ()
+    """The lines of equal findings that `fold` has left out."""
 
     def render(self, colour: bool = False) -> str:
         """`file:line:col: level[code]: message`, the line with a caret, and a line with help. No newline at the end."""
@@ -84,7 +87,12 @@ class Finding:
             shown = _shown(self.source_line, self.column)
             text.append(f"    {shown[0]}")
             text.append(f"    {' ' * shown[1]}{start}^{end}")
-        if self.tolerated:
+        if self.also:
+            more = ", ..." if len(self.also) > _MAX_LINES_SHOWN else ""
+            text.append(f"  also in line {', '.join(map(str, self.also[:_MAX_LINES_SHOWN]))}{more}")
+        if self.tolerated and self.code == "missing-value":
+            text.append("  served all the same, without it; keepalived exits at most keywords without their value")
+        elif self.tolerated:
             text.append("  served all the same, without it, as keepalived does")
         if self.help:
             text.append(f"  help: {printable_lines(self.help)}")
@@ -97,6 +105,23 @@ def _shown(line: str, column: int) -> tuple[str, int]:
     whole = "".join(char if char.isprintable() else " " for char in line.expandtabs(_TAB).rstrip())
     first = max(0, len(before) - 90)
     return whole[first : first + 110], len(before) - first
+
+
+def fold(findings: Iterable[Finding]) -> list[Finding]:
+    """The findings for display: equal warnings and notes of a file become one with their count.
+
+    Errors stay single, because each has to be fixed at its own place.
+    """
+    groups: dict[object, list[Finding]] = {}
+    for number, one in enumerate(findings):
+        key = number if one.level == ERROR else (one.level, one.code, one.message, one.help, one.file)
+        groups.setdefault(key, []).append(one)
+    folded = []
+    for first, *others in groups.values():
+        also = tuple(dict.fromkeys(one.line for one in others if one.line != first.line))
+        counted = f"{first.message} ({len(others) + 1} times)"
+        folded.append(replace(first, message=counted, also=also) if others else first)
+    return folded
 
 
 def strictly(findings: Iterable[Finding]) -> tuple[Finding, ...]:

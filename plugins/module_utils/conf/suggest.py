@@ -106,14 +106,14 @@ def instead_of_keyword(word: str) -> str:
     return ""
 
 
-def instead_of_address(word: str) -> str:
-    """A help text for a word that looks like an address but is not valid."""
+def instead_of_address(word: str, *, with_port: bool = False) -> str:
+    """A help text for a word that looks like an address but is not valid. with_port: a port can follow it."""
     if word.startswith("$"):
         return "no such variable is defined; beside other characters its name needs braces: ${NAME}"
     bracketed = _BRACKETS.match(word)
     if bracketed:
         where, port = bracketed.groups()
-        return f"write {where} {port}, without brackets" if port else f"write {where}, without brackets"
+        return f"write {where} {port}, without brackets" if port and with_port else f"write {where}, without brackets"
     parts = word.split(".")
     if len(parts) == 4 and all(part.isdigit() and len(part) <= 3 for part in parts):
         plain = ".".join(str(int(part)) for part in parts)
@@ -122,7 +122,7 @@ def instead_of_address(word: str) -> str:
         return "no names are looked up: write the address"
     where, colon, port = word.partition(":")
     if colon and _IPV4.match(where):
-        return f"write {where} {port}, the port is a word of its own"
+        return f"write {where} {port}, the port is a word of its own" if with_port else f"write {where}, without a port"
     where = word.partition("/")[0]
     if where != word and (_IPV4.match(where) or ":" in where):
         return f"write {where}, no prefix length belongs here"

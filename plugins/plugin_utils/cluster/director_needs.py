@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
@@ -74,9 +75,9 @@ def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[F
     reading = conf.read(text, file, config_id=config_id)
     found = list(conf.strictly(reading.findings))
     if engine == "agent" and not any(finding.level == conf.ERROR for finding in found):
-        found += bridge.unsupported(reading.served, file)
+        found += place(bridge.unsupported(reading.served, file), text, file, config_id=config_id)
     shown: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
-    for finding in found:
+    for finding in conf.fold(found):
         told = show(finding) if show else finding.render()
         shown[finding.level].append(output.masked_as_in(told, text))
     if engine == "keepalived" and not shown["error"]:

@@ -145,7 +145,11 @@ def described(text: str):
     return yaml.safe_load(found.yaml())["lvs_cluster"]
 
 
-@pytest.mark.parametrize("text", [EVRARDJP, OEFENWEB, MRLESMITHJR.replace("weight 2", "weight 20")], ids=["evrardjp", "Oefenweb", "mrlesmithjr"])
+@pytest.mark.parametrize(
+    "text",
+    [EVRARDJP, OEFENWEB, MRLESMITHJR.replace("weight 2", "weight 20")],
+    ids=["evrardjp", "Oefenweb", "mrlesmithjr"],
+)
 def test_every_director_has_the_same_description(text: str) -> None:
     one, other = (described(text.format(**words)) for words in DIRECTORS.values())
     assert one == other

@@ -54,7 +54,8 @@ def _written_path(served: Any, written: Any, path: Path) -> Path:
     if not isinstance(part, tuple) or not isinstance(whole, tuple) or not isinstance(part[path[1]], Declared):
         return path[:1]
     block = part[path[1]]
-    heads = head_names(type(block))
+    made: type = type(block)
+    heads = head_names(made)
     alike = [at for at, one in enumerate(whole) if all(getattr(one, key, None) == getattr(block, key) for key in heads)]
     at = path[1] if path[1] in alike else next(iter(alike), None)
     return path[:1] if at is None else (path[0], at, *_written_path(block, whole[at], path[2:]))

@@ -119,9 +119,8 @@ class HostPortLine(Kind):
                 f"'{where}' is no host", f"write {host} {port}, the port is a word of its own", code="bad-address"
             )
         if where.startswith("["):
-            raise InvalidValue(
-                f"'{where}' is no host", f"write {where.strip('[]')}, without brackets", code="bad-address"
-            )
+            plain = where.replace("]:", " ").strip("[]")
+            raise InvalidValue(f"'{where}' is no host", f"write {plain}, without brackets", code="bad-address")
         for port in words[1:2]:
             _port(port)
         return check_extra(words, 2, HostPort(where, *words[1:2]))
@@ -176,7 +175,7 @@ class AddressesLine(Kind):
 
 def read_address_port(words: Sequence[str]) -> tuple[str, Optional[int]]:
     """(address, port) from one or two words. The port is None if it is missing or 0. Raises InvalidValue."""
-    where = address(one(words, "an address"))
+    where = address(one(words, "an address"), with_port=True)
     if len(words) < 2:
         return where, None
     return where, _port(words[1], 0) or None

@@ -98,14 +98,14 @@ def _number_instead(word: str, wanted: str, scale: float = 0) -> str:
     return instead_of_number(word, wanted, scale)
 
 
-def _address_instead(word: str) -> str:
+def _address_instead(word: str, with_port: bool) -> str:
     from ..suggest import instead_of_address  # noqa: PLC0415 - only a mistake needs it
 
-    return instead_of_address(word)
+    return instead_of_address(word, with_port=with_port)
 
 
-def address(word: str, family: int = 0) -> str:
-    """The word, if it is a valid IPv4 or IPv6 address. Raises InvalidValue."""
+def address(word: str, family: int = 0, *, with_port: bool = False) -> str:
+    """The word, if it is a valid IPv4 or IPv6 address. Raises InvalidValue. with_port: a port can follow it."""
     if _IPV4.match(word):
         if family == 6:
             raise InvalidValue(f"'{word}' is not an IPv6 address", code="bad-address")
@@ -118,7 +118,7 @@ def address(word: str, family: int = 0) -> str:
         else:
             return word
     kind = {4: "an IPv4", 6: "an IPv6"}.get(family, "an IP")
-    raise InvalidValue(f"'{word}' is not {kind} address", lambda: _address_instead(word), code="bad-address")
+    raise InvalidValue(f"'{word}' is not {kind} address", lambda: _address_instead(word, with_port), code="bad-address")
 
 
 def is_ipv6(word: str) -> bool:

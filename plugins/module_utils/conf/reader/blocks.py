@@ -324,7 +324,8 @@ class Reader:
             self.broken = True
             return
         if word in GONE:
-            self._find(WARNING, "gone-keyword", f"keepalived ignores '{word}'", node, 0, GONE[word])
+            level = NOTE if word == "nat_mask" else WARNING  # the others have a replacement to write
+            self._find(level, "gone-keyword", f"keepalived ignores '{word}'", node, 0, GONE[word])
             return
         if self.broken or self.places.silent(node[1]):
             return

@@ -73,7 +73,7 @@ def _last_open(builder: Builder, places: Positions) -> tuple[int, str]:
     """The place and text of the block without a closing brace."""
     level, place = builder.open[-1]
     text = next((node[0] for node in level if node[1] == place), "")
-    return _by_indentation(places) or (place, text)
+    return _by_indentation(places, places.order(builder.open[0][1])) or (place, text)
 
 
 def unclosed(builder: Builder, places: Positions) -> None:
@@ -112,11 +112,16 @@ def _too_far_right(places: Positions) -> Optional[int]:
     return None
 
 
-def _by_indentation(places: Positions) -> Optional[tuple[int, str]]:
-    """(place, text) of the first block whose closing brace is indented less than the block itself."""
+def _by_indentation(places: Positions, start: int) -> Optional[tuple[int, str]]:
+    """(place, text) of the first block whose closing brace is indented less than the block itself.
+
+    start: the place of the outermost open block. All blocks before it are closed, however they are indented.
+    """
     open_blocks: list[tuple[int, int, str]] = []
     for file, (_name, lines) in enumerate(places.files):
         for number, line in enumerate(lines, 1):
+            if places.first(file) + number < start:
+                continue
             bare = _NOT_BRACES.sub("", line.expandtabs(8)).rstrip()
             text = bare.strip()
             indent = len(bare) - len(bare.lstrip())

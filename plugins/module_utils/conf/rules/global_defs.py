@@ -108,7 +108,7 @@ def scripts_are_guarded(context: RuleContext) -> None:
         if script is not None and script.argv:
             message = "scripts run without enable_script_security"
             help_text = "write enable_script_security and script_user in global_defs"
-            context.warning("no-script-security", message, block, word, help_text=help_text, word=0)
+            context.note("no-script-security", message, block, word, help_text=help_text, word=0)
             return
 
 

@@ -51,7 +51,7 @@ def weights_count(context: RuleContext) -> None:
             ):
                 message = f"a weight of {weight} leaves a backup of priority {_DEFAULT_PRIORITY} below this one"
                 help_text = f"a weight above {priority - _DEFAULT_PRIORITY} in amount would let it take over"
-                context.warning("weight-too-small", message, instance, attribute, help_text=help_text, **at)
+                context.note("weight-too-small", message, instance, attribute, help_text=help_text, **at)
 
 
 def tracked_weights(

@@ -98,6 +98,14 @@ class Expander:
             help_text = f"save it as UTF-8: iconv -f UTF-16 -t UTF-8 {name}"
             self.places.error(start + 1, "wrong-encoding", "the file is in UTF-16", help_text, column=0)
             return
+        if "\r" in text.strip() and "\n" not in text.strip():
+            start = self.places.add_file(name, [""])
+            message, help_text = (
+                "the lines end with CR only: keepalived reads them as one",
+                "convert it: tr '\\r' '\\n'",
+            )
+            self.places.error(start + 1, "wrong-encoding", message, help_text, column=0)
+            return
         lines = text.split("\n")
         long_lines: list[tuple[int, str]] = []
         if max(map(len, lines)) > LONGEST_LINE:

@@ -1,0 +1,130 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Files of the old tools and scripts as people write them: each means what it meant to its tool, or is reported."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import read, strictly
+
+from lvs_agent.convert import conversion
+from lvs_agent.convert.names import Names
+
+NAMES = Names(lambda *_name: None, lambda name, _protocol: {"ftp": 21, "http": 80}.get(name))
+WEB = "virtual=192.0.2.80:80\n\treal=192.0.2.11:80 gate\n\tchecktype=connect\n"
+MARK = "virtual=1\n\treal=192.0.2.11 gate\n\tprotocol=fwm\n\tchecktype=connect\n"
+PAGE = 'send = "GET /ok HTTP/1.0\\r\\n\\r\\n"\n'
+ADD = "ipvsadm -A -t 192.0.2.80:80 -s rr\nipvsadm -a -t 192.0.2.80:80 -r 192.0.2.11 -g\n"
+
+
+def piranha(lines: str) -> str:
+    server = "server a {\naddress = 192.0.2.11\nactive = 1\n}"
+    return f"network = direct\nvirtual one {{\nactive = 1\naddress = 192.0.2.80 eth0:1\n{lines}\n{server}\n}}\n"
+
+
+def convert(*texts: str, names: Names = NAMES) -> conversion.Conversion:
+    return conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], names)
+
+
+@pytest.mark.parametrize(
+    ("texts", "status", "result", "finding"),
+    [
+        (["bcast eth1\nnode a b\n", "a 192.0.2.80\n"], 1, "interface eth0", "set interface"),
+        (["ucast eth0 192.0.2.2\nnode a b\n", "a 192.0.2.80/24/eth0\n"], 1, "unicast_peer { 192.0.2.2 }", "unicast"),
+        (["ucast eth1 10.0.0.2\nnode a b\n", "a 192.0.2.80/24/eth0\n"], 1, "interface eth0", "eth1 by unicast"),
+        (["a 192.0.2.80/24/eth0 IPsrcaddr::192.0.2.80\n"], 1, "/etc/ha.d/resource.d/IPsrcaddr", "resource.d"),
+        (["a \\\n\tIPaddr2::192.0.2.80/24/eth0\n"], 1, "192.0.2.80/24 dev eth0", ""),
+        (["a nginx 192.0.2.80/24/eth0 IPv6addr::2001:db8::80/64/eth0\n"], 1, "_excluded { 2001:db8::80/64", ""),
+        (
+            [" deadtime 4\n bcast eth0\n node a b\n stonith x y\n", "a 192.0.2.80/24/eth0\n"],
+            1,
+            "vrrp_instance",
+            "fencing",
+        ),
+        ([WEB.replace(":80\n", ":80 # the shop\n", 1)], 0, "virtual_server 192.0.2.80 80", ""),
+        ([MARK + "\tservice=http\n"], 0, "connect_port 80", ""),
+        ([MARK], 1, "weight 1 } }", "no port to check"),
+        (["virtual=192.0.2.80:8080\n\treal=192.0.2.11 gate\n\tservice=http\n"], 1, "connect_port 80 ", "usual one"),
+        ([WEB.replace("11:80", "11:8080")], 0, "real_server 192.0.2.11 8080", ""),
+        (
+            ['virtual=192.0.2.53:53\n\treal=192.0.2.11:53 gate\n\trequest="192.0.2.9"\n'],
+            1,
+            "046172706100000c0001",
+            "PTR",
+        ),
+        ([WEB + "\n#virtual=192.0.2.81:80\n\t#real=192.0.2.13:80 gate\n"], 0, "virtual_server 192.0.2.80 80", ""),
+        (["emailalertfreq=0\nsupervised\n" + WEB], 0, "virtual_server 192.0.2.80 80", ""),
+        ([WEB + "\tcheckinterval=2\n"], 1, "delay_loop 10", "without fork=yes"),
+        (["fork=yes\n" + WEB + "\tcheckinterval=2\n"], 0, "delay_loop 2", ""),
+        ([piranha("port = ftp")], 1, "virtual_server 192.0.2.80 21", ""),
+        ([piranha(PAGE + 'expect = "HTTP/1.1 200"')], 1, "status_code 200 }", ""),
+        ([piranha(PAGE + 'expect = "HTTP/1.1 2"')], 1, "status_code 200-299", ""),
+        ([piranha('port = 25\nexpect = "220 .*ESMTP"\nuse_regex = 1')], 1, '"220 .*ESMTP"', ""),
+        ([piranha(PAGE + 'expect = "HTTP"\nport = 81\nfwmark = 5')], 1, "connect_port 81", ""),
+        ([piranha("protocol = udp\nsend = x\nsheduler = rr")], 1, "weight 1 } }", "'sheduler' is not known"),
+        ([ADD + "ipvsadm --set 900 0 60\n"], 1, "lvs_timeouts tcp 900 udp 60", ""),
+        ([ADD.replace("11 -g", "11:8080 -g")], 1, "real_server 192.0.2.11 80 ", "takes 80 for 8080"),
+        ([f"if [ -e /run/x ]; then\n{ADD}fi\n"], 1, "real_server 192.0.2.11 80", "whether line 1 lets"),
+        ([f"{ADD}other() {{\nipvsadm -A -t 192.0.2.81:80\n}}\n"], 1, "192.0.2.80", "does not run this command"),
+    ],
+)
+def test_a_file_keeps_its_meaning_and_passes_check(texts: list, status: int, result: str, finding: str) -> None:
+    found = convert(*texts)
+    reported = "\n".join(one.render() for one in found.findings)
+    assert found.status == status, reported
+    assert result in " ".join(found.conf().split())
+    assert finding in reported
+    remaining = [one for one in strictly(read(found.conf(), "made.conf").findings) if one.level != "note"]
+    assert [one.render() for one in remaining if one.level == "error" or "check" in one.code] == []
+
+
+def test_the_interface_comes_from_the_route_where_it_is_known() -> None:
+    found = convert(
+        "bcast eth1\nnode a b\n", "a 192.0.2.80\n", names=NAMES._replace(link=lambda _address: ("ens3", 26))
+    )
+    assert "192.0.2.80/26 dev ens3" in found.conf()
+    assert "interface ens3" in found.conf()
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "#!/bin/sh\necho 1 > /proc/sys/net/ipv4/ip_forward # it's needed\nipvsadm -C\n" + ADD + "ipvsadm -Ln\n",
+        ADD.replace("ipvsadm", "sudo /sbin/ipvsadm").replace("\n", "\r\n"),
+        "ipvsadm -At 192.0.2.80:http -srr && ipvsadm --add-server -t192.0.2.80:80 \\\n --real-server=192.0.2.11 -gw1",
+        'I=/sbin/ipvsadm; export V=\'192.0.2.80\'\nS="${V}:${PORT:-80}"\n$I -A -t $S -s rr\n$I -a -t "$S" -r 192.0.2.11',
+        "".join(f"[root@lb ~]# {line}\nit's done\n" for line in ADD.splitlines()),
+        "".join(f"# {line}\n" for line in ADD.splitlines()),
+        f'case "$1" in\nstop) ipvsadm -C;;\nstart|restart)\n{ADD};;\n*) exit 1\nesac\n',
+        f'start() {{\n{ADD}}}\nfunction stop {{ ipvsadm -C; }}\nif [ "$1" = start ]; then start; else stop; fi\n',
+        (
+            "R=(192.0.2.{11,12})\nipvsadm -A -t 192.0.2.80:80 -s rr\nfor r in ${R[@]}; do\n"
+            "ipvsadm -a -t 192.0.2.80:80 -r $r:80 -g\ndone\nipvsadm -d -t 192.0.2.80:80 -r 192.0.2.12\n"
+        ),
+        "ipvsadm -A -t 192.0.2.81:80\nipvsadm -C\n" + ADD.replace("rr", "lc") + "ipvsadm -E -t 192.0.2.80:80 -s rr\n",
+        f"ipvsadm -R <<EOF\n{ADD.replace('ipvsadm ', '')}EOF\n",
+        f"{ADD}cat > /tmp/stop <<'EOF'\nipvsadm -C\nEOF\nexit 0\nipvsadm -C\n",
+    ],
+)
+def test_a_script_gives_the_table_that_its_start_leaves(script: str) -> None:
+    found = convert(script)
+    assert found.description == convert(ADD).description, [one.render() for one in found.findings]
+
+
+@pytest.mark.parametrize(
+    ("before", "unknown"),
+    [
+        ("V=$(touch {mark})", "$(touch"),
+        ("V=`touch {mark}`", "`touch"),
+        (". /etc/lvs.conf", "$V"),
+        ("V=$1", "$1"),
+        ("V=192.0.2.80; read V", "$V"),
+        ("V=192.0.2.80; [ -e /x ] && V=192.0.2.81", "$V"),
+    ],
+)
+def test_what_only_a_run_can_tell_is_named_and_nothing_is_run(tmp_path, before: str, unknown: str) -> None:
+    found = convert(before.format(mark=tmp_path / "mark") + "\nipvsadm -A -t $V:80 -s rr\n")
+    (error,) = found.findings
+    assert (found.status, error.line, error.code) == (2, 2, "needs-an-answer")
+    assert unknown in error.message
+    assert not list(tmp_path.iterdir())
