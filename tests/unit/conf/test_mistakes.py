@@ -114,7 +114,7 @@ MISTAKES = [
     ("misplaced-keyword", E, server("  ¶TCP_CHECK {\n  }")),
     ("misplaced-keyword", T, "global_defs {\n  ¶interface eth0\n}\n"),
     ("misplaced-keyword", T, real("    ¶connect_port 80")),
-    ("gone-keyword", W, server("  ¶nat_mask 255.255.255.0")),
+    ("gone-keyword", "note", server("  ¶nat_mask 255.255.255.0")),
     ("gone-keyword", W, "global_defs {\n  ¶lvs_id MAIN\n}\n"),
     ("gone-keyword", W, check("TCP_CHECK", "      ¶nb_get_retry 3")),
     ("legacy-keyword", N, server("  delay_loop 6").replace("lvs_sched", "¶lb_algo")),
@@ -294,7 +294,7 @@ MISTAKES = [
     ("ping-node-alone", W, "global_defs {\n  @lvs_agent ping_node ¶10.0.0.2\n}\n"),
     ("key-length", E, "global_defs {\n  @lvs_agent peer_key ¶tooshort\n}\n"),
     ("mail-to-nobody", W, instance("  ¶smtp_alert")),
-    ("no-script-security", W, instance("  ¶notify /bin/notify")),
+    ("no-script-security", "note", instance("  ¶notify /bin/notify")),
     ("timeout-above-interval", W, script("  interval 2\n  timeout ¶5")),
     (
         "quorum-range",
@@ -380,7 +380,7 @@ MISTAKES = [
     ("no-peers", W, instance("  ¶check_unicast_src")),
     (
         "weight-too-small",
-        W,
+        "note",
         script("  weight 2").replace("priority 99", "priority 150\n  state MASTER").replace("    s\n", "    ¶s\n"),
     ),
     ("strict-unicast", W, "global_defs {\n  vrrp_strict\n}\n" + instance("  ¶unicast_peer {\n    10.9.0.1\n  }")),

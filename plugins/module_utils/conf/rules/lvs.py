@@ -93,10 +93,11 @@ def _weighed(context: RuleContext, server: model.VirtualServer) -> None:
     if server.real_servers and all(effective.weight(server, real) == 0 for real in server.real_servers):
         context.warning("all-weights-zero", f"no real server of {name(server)} has a weight", server)
     weights = {effective.weight(server, real) for real in server.real_servers} - {0}
-    if server.lvs_sched in _UNWEIGHTED and weights - {1} and server.quorum is None:
+    if server.lvs_sched in _UNWEIGHTED and len(weights) > 1 and server.quorum is None:
         message = f"{server.lvs_sched} ignores weights: every server with a weight above 0 gets the same share"
-        report = context.warning if len(weights) > 1 else context.note
-        report("useless-option", message, server, "lvs_sched", help_text=f"write lvs_sched w{server.lvs_sched}")
+        context.warning(
+            "useless-option", message, server, "lvs_sched", help_text=f"write lvs_sched w{server.lvs_sched}"
+        )
 
 
 def _tried_servers(context: RuleContext, server: model.VirtualServer) -> bool:
