@@ -98,6 +98,13 @@ def test_the_clients_of_the_others_notice_nothing(world, fault, name):
         assert before <= world.machines["d3"].kernel.accepted
 
 
+def test_a_director_that_cannot_forward_gets_clients_only_as_the_last_one(world):
+    for name, serving in (("d2", {"d1", "d3"}), ("d1", {"d3"}), ("d3", {"d1"})):
+        world.machines[name].peers.sharing.on_impaired("no ip_vs")
+        world.run(world.now + 1)
+        assert find_serving(world) == serving
+
+
 def test_a_stop_leaves_nothing(world):
     for one in world.machines.values():
         one.stop()

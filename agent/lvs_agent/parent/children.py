@@ -62,7 +62,7 @@ def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKin
         _import_vrrp()
 
     to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums)
-    to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver, m.LoadedFile)
+    to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver, m.LoadedFile, m.Impaired)
     to_vrrp = (
         m.Impaired,
         m.MastershipRequests,

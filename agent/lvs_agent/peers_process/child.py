@@ -56,6 +56,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         lambda document: configure(document, plan_peers.plan(document)),
         lambda: status.report(directors),
         handlers={
+            messages.Impaired: lambda message: directors.sharing.on_impaired(message.reason),
             messages.LoadedFile: lambda message: follow_revision(message.sha256),
             messages.VrrpStates: lambda message: directors.on_states(message.states),
             messages.Settled: lambda message: directors.on_settled(settled=message.settled),

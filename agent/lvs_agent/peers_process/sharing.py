@@ -44,6 +44,7 @@ class Sharing:
         self.context = Context("", os.urandom(4).hex(), has_key=False, complete=False)
         self.ready = True
         """Whether this director wants clients; not while it waits for the connections of the others."""
+        self._impaired = False
         self.requests: Mapping[str, tuple[str, float]] = {}
         self.addresses: dict[str, SharedAddress] = {}
         self.reports: dict[str, ShareState] = {}
@@ -104,6 +105,11 @@ class Sharing:
             self._others[peer] = (name, reports)
             self.request_update()
 
+    def on_impaired(self, reason: str) -> None:
+        """Take why this director cannot forward, or ''. It then accepts clients only if no other director does."""
+        self._impaired = bool(reason)
+        self.request_update()
+
     def forget_others(self) -> None:
         """The link is closed."""
         self._others = {}
@@ -137,7 +143,10 @@ class Sharing:
             others = {name: reports[key] for name, reports in heard if key in reports}
             context = replace(self.context, complete=len(others) == len(self._peers))
             one.update(
-                context, elections.get(key, Election()), others, willing=self.ready and not self._is_drained(one)
+                context,
+                elections.get(key, Election()),
+                others,
+                willing=self.ready and not (self._impaired or self._is_drained(one)),
             )
         served = frozenset(key for key, one in self.addresses.items() if one.share.is_served(now))
         self._line.send(SharesReport(self._loop.now(), served))
