@@ -29,10 +29,12 @@ them on to the children that declare to hear them:
     parent -> any child    Reload, AskStatusPart, Request, Ping, Stop
     any child -> parent    Ready, States, Reloaded, StatusPart, Answer, Pong
     vrrp <-> parent        Prepared, Released; Begin
+    parent -> peers        LoadedFile, a fact
     facts                  Journal, VrrpStates, BfdStates, MastershipRequests: kept, and given to a child at its start
-    checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp
+    checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp and peers
     vrrp -> peers          Returning, TakingOver
-    peers -> vrrp          Returned, GiveWay, Advertise, Announce
+    peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce
+    vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
     peers <-> checker      AskSettled; Settled
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """

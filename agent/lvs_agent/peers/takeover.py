@@ -14,6 +14,10 @@ from typing import Mapping
 REFETCH_DELAYS = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after a switch at which to request connections that began on the other director in the meantime."""
 SWITCH_DURATION = REFETCH_DELAYS[-1] + 1.0
+STOP_TIMEOUT = 2.0
+"""The most seconds that a stopping master waits for another one to take over."""
+STOP_LINGER = 0.4
+"""Seconds after that in which the new master can still fetch the newest connections."""
 
 
 class State(enum.Enum):

@@ -11,6 +11,7 @@ from ..config.revision_io import read_revision
 from ..ipc import messages
 from ..ipc.child_loop import follow_parent
 from ..loop import Loop
+from ..peers import takeover
 from ..plan import peers as plan_peers
 from . import status
 from .directors import Directors, Host
@@ -34,6 +35,8 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
     first = plan_peers.plan(document)
     directors = Directors(loop, channel.send, line, Host.open(loop), first)
 
+    stops: list[messages.Stop] = []
+
     def configure(document: model.Document, plan: plan_peers.Plan) -> None:
         if plan.key_error:
             log.error("no link to other directors: %s", plan.key_error)
@@ -56,6 +59,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         lambda document: configure(document, plan_peers.plan(document)),
         lambda: status.report(directors),
         handlers={
+            messages.Stop: stops.append,
             messages.Impaired: lambda message: directors.sharing.on_impaired(message.reason),
             messages.LoadedFile: lambda message: follow_revision(message.sha256),
             messages.VrrpStates: lambda message: directors.on_states(message.states),
@@ -68,5 +72,19 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
     configure(document, first)
     channel.send(messages.Ready())
     loop.run()
+    if stops and not stops[-1].keep:
+        _serve_handover(loop, directors)
     directors.close()
     return 0
+
+
+def _serve_handover(loop: Loop, directors: Directors) -> None:
+    """Keep the link while the VRRP process hands over, so that the next master can fetch the newest connections."""
+    if not directors.can_hand_over():
+        return
+    deadline = loop.now() + takeover.STOP_TIMEOUT
+    while directors.can_hand_over() and loop.now() < deadline:
+        loop.turn(0.01)
+    deadline = loop.now() + takeover.STOP_LINGER
+    while loop.now() < deadline:
+        loop.turn(0.01)

@@ -101,6 +101,10 @@ class Directors:
         self.sharing.configure(plan.shared, tuple(cluster.peers), plan.quiet.addresses, has_key=bool(plan.key))
         self._turn(self.loop.now())
 
+    def can_hand_over(self) -> bool:
+        """Whether this director is master of a virtual router whose connections another one could fetch."""
+        return self.cluster.plan.syncs and bool(self._find_masters() and self._find_answering())
+
     def close(self) -> None:
         """Close all connections, and remove all that was set."""
         self.sharing.close()

@@ -32,6 +32,7 @@ from ..realtime import real_time
 from ..system import open_files_io
 from ..system.title_io import rename
 from . import problems, status
+from .planned_stop import hand_over
 from .routers import Routers
 from .shared_addresses import PlainService, SharedAddresses
 
@@ -113,6 +114,8 @@ def run(
     scheduling = real_time(plan.process)
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
+    if not stays[-1]:
+        hand_over(routers)
     routers.stop(keep=stays[-1])
     if not stays[-1]:
         shared.close()

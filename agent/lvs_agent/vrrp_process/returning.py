@@ -46,7 +46,7 @@ class Returning:
         self.wait = 0.0
         """The longest delay in seconds; 0: the file names no other director."""
         self._holds: dict[str, Hold] = {}
-        self._gives_way = False
+        self._gives_way = self._stopping = False
 
     def hold(self, name: str) -> None:
         """Delay a router that starts or has left FAULT."""
@@ -111,6 +111,12 @@ class Returning:
         for name in list(self._routers):
             self._step(name, machine.Event.GIVE_WAY if gives else machine.Event.STOP_GIVING_WAY)
 
+    def yield_for_stop(self, names: Iterable[str]) -> None:
+        """Let these masters yield. No router gets its own priority back by a message of the peers process."""
+        self._stopping = True
+        for name in names:
+            self._give(name, PlannedStandBy())
+
     def rename(self, names: Mapping[str, str]) -> None:
         """After a reload, forget removed routers and rename the others. names: new name by old name."""
         before = dict(self._holds)
@@ -132,7 +138,7 @@ class Returning:
         }
 
     def _step(self, name: str, event: machine.Event) -> None:
-        if name not in self._routers:
+        if name not in self._routers or self._stopping:
             return
         router = self._routers[name].router
         view = machine.View(

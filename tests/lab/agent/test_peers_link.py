@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -186,3 +187,16 @@ def test_clients_return_to_a_master_that_never_heard_the_second_one(pair, gatewa
     assert wait(lambda: told in " ".join(status_text.troubles(d1.status())), 20, 0.2) is not None
     drop(d2, "")
     assert wait(lambda: reaches(d1) and not d2.has(VIP), 20, 0.2) is not None
+
+
+def test_a_master_that_stops_serves_until_the_other_has_taken_over(pair):
+    d1, d2 = pair
+    d1.up(peer="10.0.0.2", priority=150)
+    assert wait(lambda: d1.has(VIP), 30) is not None
+    d2.up(peer="10.0.0.1", priority=100)
+    assert wait(lambda: d2.vrrp() == "BACKUP" and d1.other().get("answers"), 30, 0.2) is not None
+    d1.stop(d1.program, signal.SIGTERM)
+    assert "MASTER -> BACKUP" in d1.log()
+    assert (d1.has(VIP), d2.has(VIP)) == (False, True)
+    d2.stop(d2.program, signal.SIGTERM)  # with nobody to take over
+    assert not d2.has(VIP)
