@@ -14,11 +14,16 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from ipaddress import ip_address, ip_network
 
 import yaml
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import compare
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
 from ansible_collections.lvs.cluster.plugins.plugin_utils.adopt_keepalived import adopt_director
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
@@ -221,7 +226,7 @@ def _from_other_tools(views: t.Mapping[str, View], directors: list[str], finding
             if sources[host] and sources[host].get(path) != sources[first].get(path)
         ]
     files = list(sources[first].items()) or [("ipvsadm -S -n", views[first]["table"])]
-    found = conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]["names"]))
+    found = conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]))
     if found.description is None:
         raise ValueError("\n".join(finding.render() for finding in found.findings if finding.level == "error"))
     findings += [
@@ -244,6 +249,7 @@ def _from_other_tools(views: t.Mapping[str, View], directors: list[str], finding
     services = {one["address"] for one in servers if "address" in one}
     if services and not found.description.get("vrrp_instances"):
         findings.append(f"nothing moves {', '.join(sorted(services))} to another director: vrrp_instances would")
+    findings += _proof(found.description, found.first.document, directors)
     text = found.yaml()
     findings += [f"{name} has to be set, in a vault" for name in re.findall(r"\{\{ (lvs_check_secret_\d+) \}\}", text)]
     documents = dict.fromkeys(directors, found.first.document)
@@ -253,14 +259,36 @@ def _from_other_tools(views: t.Mapping[str, View], directors: list[str], finding
     return _Cluster(documents, text, {}, addresses, services, peers=peers)
 
 
-def _names(known: View) -> t.Any:
-    """The host and port names of the files, resolved as on the director."""
+def _proof(description: dict[str, t.Any], converted: t.Any, directors: list[str]) -> list[str]:
+    """What differs between the converted files and the file that the roles write from the description."""
+    inventory = Inventory({"all": directors, "directors": directors}, lambda _host: {"lvs_address": "192.0.2.1"})
+    owners = (name for router in description.get("vrrp_instances", ()) for name in router.get("directors", ()))
+    host = next(owners, directors[0])
+    written = render.of_host(description, host, inventory, "lvs_cluster")
+    if written.text is None:
+        return written.errors
+    differences = compare.differences(converted, read(written.text, host).document, ignore=compare.DERIVED)
+    return [f"{host}: {difference.render()}" for difference in differences]
+
+
+def _names(view: View) -> t.Any:
+    """The host and port names of the files, and the interfaces of their addresses, as on the director."""
     names = bridge.agent("convert.names")
+    known = view["names"]
+
+    def link(address: str) -> tuple[str, int] | None:
+        networks = [(name, ip_network(f"{own}/{length}", strict=False)) for name, own, length in _host_addresses(view)]
+        found = [
+            (name, network.prefixlen)
+            for name, network in networks
+            if names.is_address(address) and network.num_addresses > 1 and ip_address(address) in network
+        ]
+        return max(found, key=lambda one: one[1], default=None)
 
     def host(name: str, family: int) -> str | None:
         return next((one for one in known["hosts"].get(name, ()) if (":" in one) is (family == 6)), None)
 
-    return names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol))
+    return names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol), link)
 
 
 def _real_server_findings(host: str, view: View, services: set[str]) -> t.Iterator[str]:

@@ -107,6 +107,16 @@ def test_files_are_read_with_the_names_of_the_director_and_stay_text() -> None:
     assert jinja2.Template(text).render() == "{{ up }}"
 
 
+def test_heartbeats_address_gets_the_interface_of_its_network() -> None:
+    cluster = {"/etc/ha.d/ha.cf": "keepalive 1\nbcast eth1\nnode n1\n", "/etc/ha.d/haresources": "n1 10.9.0.80\n"}
+    found, files = made(
+        d1=view("10.9.0.1", files=cluster, addresses=[["eth1", "10.0.0.1", 30], ["ens3", "10.9.0.1", 25]])
+    )
+    (router,) = files["group_vars/all.yml"]["lvs_cluster"]["vrrp_instances"]
+    assert (router["interface"], router["virtual_ipaddress"]) == ("ens3", ["10.9.0.80/25 dev ens3"])
+    assert not [one for one in found.findings if "becomes" in one or "set interface" in one]
+
+
 def test_heartbeats_nodes_are_hosts_of_the_inventory() -> None:
     cluster = {"/etc/ha.d/ha.cf": "keepalive 1\nbcast eth0\nnode n1 n2\n", "/etc/ha.d/haresources": "n2 10.9.0.80/24\n"}
     found, files = made(
