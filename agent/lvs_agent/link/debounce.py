@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Dict, Mapping, Optional
 
-from .state import IFF_RUNNING, IFF_UP, Links, named
+from .state import IFF_RUNNING, IFF_UP, Links, Snapshot, named
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,7 @@ def view(links: Links, steadies: Steadies) -> Links:
     """The interfaces with their debounced states."""
     if all(steady.since is None for steady in steadies.values()):
         return links
-    seen = dict(links)
+    seen = Snapshot(links)
     for index, interface in links.items():
         steady = steadies.get(interface.name)
         if steady is not None and steady.up is not interface.up:

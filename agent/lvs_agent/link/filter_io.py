@@ -1,27 +1,44 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs nft and waits for it. Only for use at the end of a process, when nothing else is delayed."""
+"""Asks the kernel for a table of nftables; runs nft and waits for it."""
 
 from __future__ import annotations
 
+import errno
 import logging
+import socket
 import subprocess
+
+from ..system import netlink
+from ..text import octets
 
 log = logging.getLogger("lvs-agent")
 
 PROGRAM = "nft"
-_PATIENCE = 5.0
+_TIMEOUT = 5.0
+_NETLINK_NETFILTER, _GET_TABLE, _INET, _TABLE_NAME = 12, 10 << 8 | 1, 1, 1  # linux/netfilter/nf_tables.h
+
+
+def is_table_gone(name: str) -> bool:
+    """Whether the kernel says that it has no table `inet NAME`. It does not block."""
+    body = bytes((_INET, 0, 0, 0)) + netlink.attribute(_TABLE_NAME, octets(name) + b"\0")
+    try:
+        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, _NETLINK_NETFILTER) as asking:
+            asking.send(netlink.frame(_GET_TABLE, netlink.REQUEST, 1, body))
+            return netlink.answers(asking.recv(8192), 1)[1] == errno.ENOENT
+    except OSError:
+        return False
 
 
 def run(commands: str) -> None:
-    """Run nft with these commands; errors are only logged."""
+    """Run nft with these commands; errors are only logged. Only for the end of a process: it blocks."""
     try:
         done = subprocess.run(
             [PROGRAM, commands],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
-            timeout=_PATIENCE,
+            timeout=_TIMEOUT,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:

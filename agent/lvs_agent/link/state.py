@@ -8,6 +8,7 @@ Addresses are packed. netlink_io.py receives the messages.
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import AbstractSet, Dict, Iterable, Mapping, Optional, Tuple, Union
 
 IFF_UP, IFF_LOOPBACK, IFF_RUNNING, IFF_NOARP = 0x1, 0x8, 0x40, 0x80
@@ -167,6 +168,11 @@ class Interface:
         """Whether it is set up and has a carrier."""
         return self.flags & (IFF_UP | IFF_RUNNING) == IFF_UP | IFF_RUNNING
 
+    @cached_property
+    def packed(self) -> frozenset[bytes]:
+        """Its addresses, for searching."""
+        return frozenset(held.address for held in self.addresses)
+
 
 @dataclass(frozen=True)
 class LinkSeen:
@@ -227,6 +233,25 @@ Links = Mapping[int, Interface]
 """Interfaces by index."""
 
 
+class Snapshot(Dict[int, Interface]):
+    """Links that no longer change, so that `named` need not search them."""
+
+    @cached_property
+    def by_name(self) -> dict[str, Interface]:
+        """The same interfaces by name."""
+        return {each.name: each for each in self.values()}
+
+
+def changed_names(before: Links, after: Links) -> set[str]:
+    """The old and new names of the interfaces that were added, removed or changed."""
+    return {
+        each.name
+        for one, other in ((before, after), (after, before))
+        for index, each in one.items()
+        if other.get(index) is not each
+    }
+
+
 def lacks_routes(links: Links, message: LinkEvent) -> bool:
     """Whether routes or rules may be lost after a message that is not applied to `links` yet.
 
@@ -242,7 +267,7 @@ def lacks_routes(links: Links, message: LinkEvent) -> bool:
 
 def apply(links: Links, message: LinkEvent) -> Dict[int, Interface]:
     """`links` after one message. Messages about addresses of an unknown interface are ignored."""
-    changed = dict(links)
+    changed = Snapshot(links)
     old = changed.get(message.index)
     if isinstance(message, LinkSeen):
         addresses = old.addresses if old else ()
@@ -279,6 +304,8 @@ def _key(held: KernelAddress) -> Tuple[bytes, int]:
 
 def named(links: Links, name: str) -> Optional[Interface]:
     """The interface of that name, if there is one now."""
+    if isinstance(links, Snapshot):
+        return links.by_name.get(name)
     return next((interface for interface in links.values() if interface.name == name), None)
 
 
@@ -313,6 +340,7 @@ def has_address(links: Links, address: bytes) -> bool:
     return any(
         held.address == address and not held.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
         for interface in links.values()
+        if address in interface.packed
         for held in interface.addresses
     )
 

@@ -8,6 +8,7 @@ vrrp_limits.unsupported reports settings that are not supported.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from functools import cached_property
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Dict, FrozenSet, Mapping, Optional, Tuple
 
@@ -104,18 +105,18 @@ class Instance:
         """The addresses, routes and rules that are set while it is MASTER, and its own interfaces that are up then."""
         return tuple(each for each in self.settings.addresses if isinstance(each, (Address, Route, Rule, Raised)))
 
-    @property
+    @cached_property
     def addresses(self) -> Tuple[Address, ...]:
         """All virtual addresses, excluded ones too."""
         return tuple(each for each in self.settings.addresses if isinstance(each, Address))
 
-    @property
+    @cached_property
     def routes(self) -> Tuple[Thing, ...]:
         """The routes and rules that are restored when another program removes them."""
         found = (each for each in self.settings.addresses if isinstance(each, (Route, Rule)))
         return tuple(each for each in found if each not in self.untracked)
 
-    @property
+    @cached_property
     def devices(self) -> Tuple[Device, ...]:
         """Its own macvlans or ipvlan."""
         return tuple(each for each in self.own.holds if isinstance(each, Device))

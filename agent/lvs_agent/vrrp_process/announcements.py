@@ -34,16 +34,15 @@ class Announcements:
     def prepare(self, plan: Instance, links: link.Links, source: bytes, is_router: Callable[[str], bool]) -> None:
         """Encode the frames of the virtual addresses and of `source`. is_router: whether an interface forwards IPv6."""
         self._owner, self._everything, self._frames = plan.name, plan.settings.addresses, {}
-        by_name = {each.name: each for each in links.values()}
         places: list[tuple[Hashable, str, bytes]] = [(each, each.interface, each.address) for each in plan.addresses]
-        sender = by_name.get(plan.own.hears[0])
-        if plan.peers and sender is not None and any(held.address == source for held in sender.addresses):
+        sender = link.named(links, plan.own.hears[0])
+        if plan.peers and sender is not None and source in sender.packed:
             places.append((source, sender.name, source))
         self._router_flags = {name: is_router(name) for name in {name for _, name, packed in places if len(packed) > 4}}
         bases = {device.name: device.base for device in plan.devices if device.mac}
         for key, name, packed in places:
             # what a macvlan sends leaves by the interface below, which is up already
-            interface, below = by_name.get(name), by_name.get(bases.get(name, name))
+            interface, below = link.named(links, name), link.named(links, bases.get(name, name))
             if interface is None or below is None or len(interface.mac) != 6 or interface.flags & link.IFF_NOARP:
                 continue
             frame = announce.frame(interface.mac, packed, router=self._router_flags.get(name, False))

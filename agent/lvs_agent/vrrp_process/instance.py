@@ -12,7 +12,7 @@ import errno
 import logging
 from collections import Counter
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Dict, Hashable, Optional, Tuple, Union
+from typing import TYPE_CHECKING, AbstractSet, Callable, Dict, Hashable, Optional, Tuple, Union
 
 from ..control import events
 from ..link import state as link
@@ -21,7 +21,7 @@ from ..vrrp import ah, packet, trailer
 from ..vrrp.events import Announce, Effect, Notify, RemoveAddresses, SendAdvert, SetAddresses
 from ..vrrp.router import OWNER, Settings, State, create, wake_at
 from .announcements import Announcements
-from .interface import Place, read_place, text
+from .interface import Place, interfaces_of, read_place, text
 from .kernel_writer import KernelWriter
 from .reasons import Reasons
 from .sending import Sending
@@ -50,7 +50,7 @@ class VirtualRouter:
         tell: messages.Send = lambda _message: None,
     ) -> None:
         self.plan, self.clock = plan, clock
-        self.place = Place()
+        self.place, self.interfaces = Place(), interfaces_of(plan)
         self.router = create(plan.settings)
         self.causes: Tuple[str, ...] = ()  # of FAULT, as reported to the state machine
         self.socket: Optional[AdvertSocket] = None
@@ -86,6 +86,10 @@ class VirtualRouter:
     def _addresses(self) -> Tuple[link.Address, ...]:
         return self.plan.addresses
 
+    def depends_on(self, names: AbstractSet[str]) -> bool:
+        """Whether a change of these interfaces may concern it."""
+        return bool(names) and (self.plan.source is not None or not self.interfaces.isdisjoint(names))
+
     def look(self, links: link.Links) -> Place:
         """The interface's present index, MAC, source address and faults."""
         return read_place(self.plan, links)
@@ -108,12 +112,14 @@ class VirtualRouter:
     def missing(self, links: link.Links) -> Tuple[link.Address, ...]:
         """Virtual addresses that the kernel lacks, on existing interfaces and on those of our macvlans that are up."""
         own = {device.name for device in self.plan.devices}
-        wanted = {address.interface for address in self._addresses}
-        there = {each.name: each for each in links.values() if each.name in wanted}
-        serving = (each for each in there.values() if each.name not in own or each.flags & link.IFF_UP)
-        held = {(each.name, held.address) for each in serving for held in each.addresses}
-        tracked = (address for address in self._addresses if address not in self.plan.untracked)
-        return tuple(a for a in tracked if a.interface in there and (a.interface, a.address) not in held)
+        places = ((each, link.named(links, each.interface)) for each in self._addresses)
+        return tuple(
+            each
+            for each, interface in places
+            if interface is not None
+            and (each.address not in interface.packed or (interface.name in own and not interface.flags & link.IFF_UP))
+            and each not in self.plan.untracked
+        )
 
     def restore_routes(self) -> None:
         """Set the routes and rules that are missing."""
@@ -154,7 +160,7 @@ class VirtualRouter:
         is_router: whether an interface forwards IPv6.
         """
         self.kernel.prefix = f"({self.plan.name}) "
-        self._links = links
+        self._links, self.interfaces = links, interfaces_of(self.plan)
         self._adverts.clear()
         self._batches.clear()
         self._all = {}

@@ -40,9 +40,8 @@ def read_place(plan: Instance, links: link.Links) -> Place:
     """Evaluate the plan's interface in its present state."""
     name = plan.interface
     interface = link.named(links, name)
-    routes = (each for each in plan.settings.addresses if isinstance(each, link.Route))
-    wanted = {address.interface for address in plan.addresses} | {h.interface for r in routes for h in r.hops}
-    others = tuple(sorted((each.name, each.index, each.mac) for each in links.values() if each.name in wanted))
+    carriers = (link.named(links, each) for each in sorted(_carriers(plan)))
+    others = tuple((each.name, each.index, each.mac) for each in carriers if each is not None)
     if not name:
         return Place(0, b"", plan.source or b"", tuple(_own_faults(plan, links)), others, there=True)
     if interface is None:
@@ -60,6 +59,18 @@ def read_place(plan: Instance, links: link.Links) -> Place:
         faults.append(f"interface {name} has no address to send from")
     faults += _own_faults(plan, links)
     return Place(interface.index, interface.mac, source, tuple(faults), others, there=True, up=interface.up)
+
+
+def interfaces_of(plan: Instance) -> frozenset[str]:
+    """The names of the interfaces on which a router depends; its configured source address may be on any."""
+    devices = (name for each in plan.devices for name in (each.name, each.base))
+    return frozenset((plan.interface, *plan.own.hears, *devices, *_carriers(plan)))
+
+
+def _carriers(plan: Instance) -> set[str]:
+    """The interfaces of its addresses and routes."""
+    routes = (each for each in plan.settings.addresses if isinstance(each, link.Route))
+    return {address.interface for address in plan.addresses} | {hop.interface for each in routes for hop in each.hops}
 
 
 def _own_faults(plan: Instance, links: link.Links) -> Iterator[str]:

@@ -24,12 +24,14 @@ _READ = 0x001  # EPOLLIN
 
 @dataclass
 class Changes:
-    """What happened that the present state of the interfaces does not show.
+    """What happened to the interfaces.
 
+    names: those whose debounced state or addresses are new, also under their old names.
     routes: routes or rules may be lost. raised: an interface was set up, perhaps after a moment of being down.
     settings: the indexes of interfaces whose sysctls changed. overflow: messages were lost, so anything may have.
     """
 
+    names: set[str] = field(default_factory=set)
     routes: bool = False
     raised: bool = False
     settings: set[int] = field(default_factory=set)
@@ -47,6 +49,7 @@ class KernelView:
         self._steadies: debounce.Steadies = {}
         self._delays: debounce.Delays = {}
         self._changes = Changes()
+        self._last_read: link.Links = {}
 
     def start(self) -> None:
         """Read the present state and follow it from now on."""
@@ -64,6 +67,7 @@ class KernelView:
         self._read_some()
         self._debounce()
         changes, self._changes = self._changes, Changes()
+        changes.names, self._last_read = link.changed_names(self._last_read, self.debounced), self.debounced
         return changes
 
     def read_all(self) -> link.Links:

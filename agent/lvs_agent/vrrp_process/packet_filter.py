@@ -23,7 +23,7 @@ log = logging.getLogger("lvs-agent")
 
 _KIND, _NAME = "packet filter", "no_accept"
 _MARK = "\0filter\0"
-_PATIENCE = 10.0
+_TIMEOUT = 10.0
 _SBIN = "/usr/sbin:/sbin"
 _FIRST, _LONGEST = 1.0, 60.0
 """Seconds until a failed nft is tried again: the first value, doubled each time up to the second."""
@@ -62,6 +62,12 @@ class Filter:
         if self._guard.addresses:
             self._run(self._guard.commands())
 
+    def audit(self) -> None:
+        """Set the rules again if their table is gone, as after `nft flush ruleset` of a firewall's reload."""
+        if self._guard.addresses and self._up and filter_io.is_table_gone(self._guard.table):
+            log.warning("no_accept: the table inet %s is missing; it is set again", self._guard.table)
+            self.revived()
+
     def ended(self, results: List[Tuple[str, int]]) -> List[Tuple[str, int]]:
         """Handle the results of our own jobs and return the others."""
         for ident, status in results:
@@ -91,7 +97,7 @@ class Filter:
     def _run(self, commands: str) -> None:
         self._number += 1
         program = shutil.which(filter_io.PROGRAM) or shutil.which(filter_io.PROGRAM, path=_SBIN) or filter_io.PROGRAM
-        self._start(Job((program, commands), "root", None, _PATIENCE, ident=f"{_MARK}{self._number}"))
+        self._start(Job((program, commands), "root", None, _TIMEOUT, ident=f"{_MARK}{self._number}"))
 
     def _publish(self, up: Optional[int]) -> None:
         self._up = up

@@ -11,7 +11,7 @@ from __future__ import annotations
 import functools
 import logging
 import math
-from typing import TYPE_CHECKING, Callable, Dict, Iterator, Mapping, Set
+from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, Mapping, Set
 
 from ..control import events
 from ..vrrp.router import State
@@ -36,10 +36,11 @@ class Repairs:
         self._waits: Dict[str, float] = {}  # by instance: seconds until its next repair
         self._routes_in_doubt: Set[str] = set()  # instances that may lack routes or rules
 
-    def schedule(self) -> None:
-        """Schedule repairs after a change of interfaces or addresses."""
-        for name, router in self._masters():
-            missing = router.missing(self._links())
+    def schedule(self, routers: Iterable[VirtualRouter]) -> None:
+        """Schedule repairs after a change of these routers' interfaces or addresses."""
+        for router in routers:
+            name = router.plan.name
+            missing = router.missing(self._links()) if router.router.state is State.MASTER else ()
             if any(each not in router.kernel.refused for each in missing):
                 self._later(name, FIRST_DELAY)
             elif missing and name not in self._waits:

@@ -19,7 +19,7 @@ from ..link.netlink_io import Netlink
 from ..link.settings_io import is_ipv6_router
 from ..plan import vrrp as plan_vrrp
 from ..vrrp import group, track
-from ..vrrp.batching import next_wake
+from ..vrrp.batching import MANY, next_wake
 from ..vrrp.events import (
     AdvertReceived,
     Announce,
@@ -63,7 +63,7 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 AUDIT_INTERVAL, ROUTES_AUDIT_INTERVAL = 1.0, 5.0
-"""Seconds between two attempts at what has failed, and between two checks of all routes and rules."""
+"""Seconds between two attempts at what has failed, and between two checks of routes, rules and the packet filter."""
 _EXPIRED = TimerExpired()
 _advert_received = functools.lru_cache(maxsize=256)(AdvertReceived)  # a master repeats the same values
 _FREQUENT = (TimerExpired, AdvertReceived)
@@ -114,6 +114,7 @@ class Routers:
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
         self._routes_audit_at = 0.0
+        self._is_report_due = False
 
     @property
     def links(self) -> link.Links:
@@ -158,6 +159,8 @@ class Routers:
             self.static_objects.release(self.view.read_all())
             self.sysctls.release()
             self.filter.close()
+        if self._is_report_due:
+            self._report()
         self.tracking.close()
         for each in self.plan.groups:
             self.notices.group(each, Notice.STOP)
@@ -290,18 +293,21 @@ class Routers:
         if changes.routes:
             self.static_objects.restore_routes(self.view.reported)
             self.repairs.routes_gone()
+        if changes.settings or changes.overflow:
+            for router in self.routers.values():
+                if router.announcements.has_old_flags(is_ipv6_router):
+                    router.prepare(self.links, is_ipv6_router)
         self._track_interfaces()
-        for router in self.routers.values():
+        affected = [each for each in self.routers.values() if each.depends_on(changes.names)]
+        for router in affected:
             router.listen(self.links)
-            if (changes.settings or changes.overflow) and router.announcements.has_old_flags(is_ipv6_router):
-                router.prepare(self.links, is_ipv6_router)
-        changed = [router for router in self.routers.values() if router.look(self.links) != router.place]
+        changed = [router for router in affected if router.look(self.links) != router.place]
         for router in changed:
             self._settle(router)
         if changed:
             self._arrange_sockets()
         self._tracked()
-        self.repairs.schedule()
+        self.repairs.schedule(affected)
 
     def _arrange_sockets(self) -> None:
         before = {name: router.socket_faults for name, router in self.routers.items()}
@@ -329,6 +335,7 @@ class Routers:
             self._routes_audit_at = now + ROUTES_AUDIT_INTERVAL
             self.static_objects.restore_routes(self.view.reported)
             self.repairs.routes_gone()
+            self.filter.audit()
 
     def _settle(self, router: VirtualRouter) -> None:
         """Update a router after a change of its interface. New faults are handled first, with the old messages: the
@@ -488,7 +495,7 @@ class Routers:
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())
         if moved:
-            self._report()
+            self._report_soon()
             self.returning.moved({each: before[each].state for each in moved})
         if (moved and not isinstance(event, group.Regrouped)) or isinstance(event, FaultRaised):
             self._group_moved(name, group.state(before), group.state(after))
@@ -520,7 +527,16 @@ class Routers:
         when, ahead = next_wake(self.routers[name].router, self.loop.now(), len(self.routers))
         self.loop.wake(("vrrp", name), when, functools.partial(self._due, name, ahead))
 
+    def _report_soon(self) -> None:
+        """Report at once or, with many routers, once for all that change their state together."""
+        if len(self.routers) < MANY:
+            self._report()
+        elif not self._is_report_due:
+            self._is_report_due = True
+            self.loop.wake("report", self.loop.now(), lambda _now: self._report())
+
     def _report(self) -> None:
+        self._is_report_due = False
         states = {name: router.router.state.value for name, router in self.routers.items()}
         self.tell(messages.States({**states, **self.sysctls.report}))
 

@@ -201,6 +201,8 @@ def test_one_life_of_a_pair(segment: Segment, ours_is_stronger: bool) -> None:
     strong.up()
     weak.up()
     segment.moved("election", ours_is_stronger, strong, weak, limit=8)
+    assert wait(segment.ours.child, 10, 0.2) is not None, "on a busy machine the agent starts after the election"
+    assert wait(lambda: segment.ours.status()["instances"]["VI_58"]["master"], 10, 0.2) is not None
     strong.down()
     segment.moved("graceful stop", ours_is_stronger, weak, strong, limit=2)  # a skew time, not three intervals
     strong.up()
@@ -244,6 +246,8 @@ def test_after_a_split_the_higher_address_stays(segment: Segment, ours_is_higher
     for director in (ours, theirs):
         director.write(100)
         director.up()
+        # keepalived is silent while it discards AH sequence numbers below its own, so it must have no head start
+        assert wait(ours.child, 10, 0.2) is not None
     for director in (ours, theirs):
         alone = wait(lambda each=director: sorted(each.held()) == sorted(VIPS), 12, 0.05)
         assert alone is not None, f"{director.name} alone has {director.held()}"

@@ -115,6 +115,14 @@ def test_a_macvlan_with_read_only_sysctls_and_others_that_reset_them(lan) -> Non
     assert lan.d1.setting("ipv4/conf/eth0/arp_ignore") == 0
 
 
+def test_the_rules_of_no_accept_return_after_a_flush(lan) -> None:
+    lan.d1.serve(instance(100, "no_accept"))
+    becomes(lan.holders, ["d1"])
+    lan.d1.run("nft", "flush ruleset")
+    assert wait(lambda: f"{VIP} drop" in lan.d1.run("nft", "list ruleset"), 7, 0.3) is not None
+    assert "MASTER ->" not in lan.d1.log()
+
+
 def grouped(names: str) -> str:
     link = "global_defs {\n@lvs_agent peer 10.0.0.2\n@lvs_agent peer_key " + "k" * 40 + "\n}\n"
     group = "vrrp_sync_group G {\ngroup {\n" + "\n".join(names) + "\n}\n}\n"

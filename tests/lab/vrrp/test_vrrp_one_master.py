@@ -13,6 +13,8 @@ from netns import becomes, seen_during, wait
 from vrrp_pair import instance
 from vrrp_segment import VIP, cable, segment
 
+from lvs_agent.vrrp import socket_io
+
 pytestmark = pytest.mark.netns(limit=300)
 
 
@@ -50,6 +52,13 @@ def test_a_refused_membership_is_a_fault_until_it_is_granted(lan) -> None:
     lan.d1.sysctl(**{"net/ipv4/igmp_max_memberships": 20})
     becomes(lan.holders, ["d1"])
     assert not lan.d1.problems()
+
+
+def test_a_kernel_without_ipv6_multicast_all_gives_a_socket(monkeypatch) -> None:
+    monkeypatch.setattr(socket_io, "_IPV6_MULTICAST_ALL", 999)  # refused as an unknown option, as before Linux 4.20
+    opened = socket_io.AdvertSocket("lo", 1, 6)
+    assert opened.receive(1) == []
+    opened.close()
 
 
 def test_it_waits_for_its_unicast_source(lan) -> None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Tuple
 
-from ..row import ROOT, Row, block, script, tracked, vrrp
+from ..row import ROOT, OnPurpose, Row, block, script, tracked, vrrp
 
 
 def router(lines: str = "", **more: object) -> str:
@@ -102,6 +102,21 @@ _ROWS: Tuple[Row, ...] = (
         router(),
         ("start", RIVAL),
         files={"rival.conf": router("priority 200\nmcast_dst_ip 224.0.0.55")},
+    ),
+    Row(
+        "adverts-refused",
+        "A firewall refuses the master's adverts, and a router with a lower priority takes over",
+        router("priority 150"),
+        (
+            "start",
+            "nft 'add table ip t; add chain ip t c { type filter hook output priority 0; }'",
+            "nft add rule ip t c ip protocol 112 drop",
+            THERE,
+        ),
+        files=LOW,
+        differs=OnPurpose(
+            "a master that cannot send leaves the address to the one that it hears", ("states", "addresses", "lost")
+        ),
     ),
     Row(
         "unicast",

@@ -198,6 +198,25 @@ ROWS = (
         differs=OnPurpose("what somebody took away is set again", ("routes",)),
     ),
     Row(
+        "route-beside-own",
+        "A virtual route to a network to which the host has a route of its own",
+        vrrp("virtual_routes {\n10.9.0.0/24 via 10.0.0.9\n}"),
+        ("ip route add 10.9.0.0/24 via 10.0.0.8", "start", "ip route show 10.9.0.0/24 | cut -d' ' -f3", "stop"),
+    ),
+    Row(
+        "primary-address",
+        "The virtual address is the first of its network, the host gets another there, and the engine stops",
+        vrrp(addresses="10.9.0.100/24"),
+        (
+            "for each in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$each/promote_secondaries; done; start",
+            "ip addr add 10.9.0.1/24 dev eth0",
+            "stop",
+        ),
+        differs=OnPurpose(
+            "the kernel must not delete the host's own address with the virtual one", ("addresses", "lost")
+        ),
+    ),
+    Row(
         "route-unreachable",
         "The kernel refuses a virtual route: its gateway is nowhere",
         vrrp("virtual_routes {\n10.9.0.0/24 via 172.31.0.1\n}"),

@@ -115,6 +115,10 @@ ROWS = (
         "unicast-source-missing",
         "unicast_src_ip that the host does not have",
         vrrp("unicast_src_ip 10.0.0.11\nunicast_peer {\n10.0.0.9\n}"),
+        differs=OnPurpose(
+            "FAULT is told once; keepalived 2.3.3 becomes a second master, which its peers' adverts cannot reach",
+            ("states",),
+        ),
     ),
     Row(
         "bfd",

@@ -104,3 +104,12 @@ def test_the_primary_address_is_never_a_virtual_one(
 def test_an_interface_is_found_by_name() -> None:
     assert state.named(LINKS, "eth0") is ETH0
     assert state.named(LINKS, "eth1") is None
+
+
+def test_changed_names_has_both_names_of_a_renamed_interface_and_no_others() -> None:
+    before = state.apply(state.apply({}, LinkSeen(1, "eth0", 0, b"", 0)), LinkSeen(2, "eth1", 0, b"", 0))
+    assert state.named(before, "eth1") is before[2]
+    after = state.apply(before, LinkSeen(2, "lan", 0, b"", 0))
+    assert state.changed_names(before, after) == {"eth1", "lan"}
+    assert (state.named(after, "eth1"), state.named(after, "lan")) == (None, after[2])
+    assert state.changed_names(after, state.apply(after, LinkGone(1))) == {"eth0"}

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import hmac
+
 import pytest
 
 from lvs_agent.vrrp import ah, packet
@@ -79,3 +81,13 @@ def test_the_ttl_is_mutable_for_unicast_only() -> None:
     unsealed = ah.unseal(received(bytes(sealed)), KEY, 4)
     assert not isinstance(unsealed, Discard)
     assert unsealed[1] == 5
+
+
+def test_it_signs_where_fips_mode_refuses_hmac_md5(monkeypatch: pytest.MonkeyPatch) -> None:
+    def seal() -> bytes:
+        return ah.seal(bytes(20), bytes(4), packet.GROUP4, key=b"s3cret", sequence=1, identification=1)
+
+    usual = seal()
+    for name in ("new", "digest", "HMAC"):
+        monkeypatch.delattr(hmac, name)
+    assert seal() == usual
