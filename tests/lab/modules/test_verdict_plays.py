@@ -18,6 +18,7 @@ pytestmark = pytest.mark.netns(limit=400)
 
 PLAYBOOKS = Path(__file__).parents[3] / "playbooks"
 VIP = "10.8.0.80"
+UNREACHABLE = {"ansible_ssh_common_args": "-F none -o ProxyCommand=false", "lvs_address": "10.8.0.3"}
 
 
 @pytest.fixture(scope="module")
@@ -38,14 +39,16 @@ def reach(host, folder, address):
     return {"ansible_connection": "local", "ansible_python_interpreter": str(python), "lvs_address": address}
 
 
-def play(host, folder, playbook, *arguments, interface="eth0", backups=(), servers=(), services=()):
-    """(exit status, output in one line). backups, servers: (host, address) of further hosts."""
+def play(host, folder, playbook, *arguments, interface="eth0", backups=(), servers=(), services=(), more=None):
+    """(exit status, output in one line). backups, servers: (host, address) of further hosts. more: further
+    directors as the inventory has them."""
     instance = {"name": "V", "interface": interface, "virtual_router_id": 51, "virtual_ipaddress": [f"{VIP}/24"]}
     groups = {"directors": [(host, "10.8.0.1"), *backups], "real_servers": servers}
     inventory = {
         name: {"hosts": {one.name: reach(one, folder, address) for one, address in members}}
         for name, members in groups.items()
     }
+    inventory["directors"]["hosts"].update(more or {})
     inventory["directors"]["vars"] = {"lvs_cluster": {"vrrp_instances": [instance], "virtual_servers": list(services)}}
     (folder / "inventory.json").write_text(json.dumps(inventory))
     command = [sys.executable, "-m", "ansible", "playbook", "-i", str(folder / "inventory.json"), str(playbook)]
@@ -74,10 +77,13 @@ def test_an_ordinary_user_is_told_that_root_is_needed(director, tmp_path):
     assert "d1: error[not-root]: root is needed, and the play runs as nobody" in output, output
 
 
-def test_verify_passes_for_an_address_whose_port_is_served(director, tmp_path):
-    status, output = play(director, tmp_path, PLAYBOOKS / "verify.yml", "-e", "lvs_verify_ports=80")
+def test_verify_passes_for_a_served_port_though_a_director_is_unreachable(director, tmp_path):
+    status, output = play(
+        director, tmp_path, PLAYBOOKS / "verify.yml", "-e", "lvs_verify_ports=80", more={"d3": UNREACHABLE}
+    )
     assert status == 0, output
     assert f"{VIP}: held by d1" in output
+    assert "not examined: d3" in output
 
 
 @pytest.mark.parametrize(("is_required", "expected"), [(False, 0), (True, 2)])
@@ -111,12 +117,13 @@ def test_upgrade_stops_at_a_holder_without_a_successor(director, tmp_path, is_fo
     try:
         assert wait(lambda: "Entering MASTER" in (tmp_path / "log").read_text(), 20) is not None
         arguments = ["-e", "lvs_ignore_findings=no-successor"] if is_forced else []
-        status, output = play(director, tmp_path, tmp_path / "play.yml", *arguments, backups=[(backup, "10.8.0.2")])
+        others = {"backups": [(backup, "10.8.0.2")], "more": {"d3": UNREACHABLE} if is_forced else {}}
+        status, output = play(director, tmp_path, tmp_path / "play.yml", *arguments, **others)
     finally:
         director.stop(engine, limit=60)
         director.batch(f"address replace {VIP}/24 dev eth0")
         backup.close()
-    assert status == (0 if is_forced else 2), output
+    assert status == (4 if is_forced else 2), output  # 4: a host was unreachable, and none failed
     assert ("cannot serve it: d2 runs no engine" in output, "the cluster serves" in output) == (
         not is_forced,
         is_forced,

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
+import re
 import xml.etree.ElementTree as ET
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
-from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, compare, junit, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds, compare, junit, page, report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Attempt, gaps, spans, timeline
 
 from .logs import NEW, OLD, VIP, log
@@ -158,3 +159,13 @@ def test_compare():
 def test_different_drills_are_not_comparable():
     other = dict(made(), scenario=dict(vars(report.Scenario("stop", "x", "graceful", "dir1", "agent"))))
     assert "not comparable: scenario name: kill and stop" in compare.text(compare.compare(made(), other))
+
+
+def test_the_page_has_no_empty_tile_and_no_microseconds():
+    found = made()
+    assert page.page(timeline(log()), found, NAMES).count("<dt>") == 4
+    found["measured"].update(detection=None, vip_move=None, held=0, kept=0, broken=0, blackout=1.381341)
+    text = page.page(timeline(log()), found, NAMES).partition("<details>")[0]
+    assert re.findall("<dt>(.*?)</dt>", text) == ["requests lost"]
+    assert "1.381<" in text
+    assert "1.381341" not in text
