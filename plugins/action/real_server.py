@@ -13,6 +13,16 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, inventory
 
 
+def _with_directors(cluster: object, known: inventory.Inventory) -> object:
+    """An entry of `clusters` with the directors' addresses, if its firewall rules need them."""
+    if not isinstance(cluster, dict) or cluster.get("directors") is not None:
+        return cluster
+    services = [one for one in cluster.get("services") or () if isinstance(one, dict)]
+    if not cluster.get("open_ports") and not any(one.get("lvs_method") == "TUN" for one in services):
+        return cluster
+    return {**cluster, "directors": known.addresses_of_directors([str(cluster.get("name", inventory.DEFAULT_NAME))])}
+
+
 class ActionModule(ActionBase):
     """Adds the derived clusters to the module's options, and the directors' addresses for the load agent."""
 
@@ -29,6 +39,8 @@ class ActionModule(ActionBase):
             except ValueError as error:
                 result.update(failed=True, msg=str(error))
                 return result
+        if isinstance(args.get("clusters"), list):
+            args["clusters"] = [_with_directors(one, inventory.of_task(task_vars)) for one in args["clusters"]]
         agent = args.get("load_agent")
         if isinstance(agent, dict) and args.get("state") != "absent":
             named = [str(one.get("name", inventory.DEFAULT_NAME)) for one in args.get("clusters") or ()]

@@ -93,7 +93,7 @@ def main() -> None:
                     " `announce`; or keep it, remove `announce`, and let it announce the routes of the table that"
                     " global_defs.announce_table names"
                 )
-            differs = before != text.encode()
+            differs = before != text.encode() or not bird.is_readable(path)
             changed = differs or (systemd and not bird.runs(run))
             if changed and not module.check_mode:
                 if differs:

@@ -6,18 +6,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_firewall
-short_description: Allow the traffic between LVS directors in the firewall
+short_description: Prepare the firewall of an LVS director
 version_added: 0.1.0
 description:
-  - With firewalld or ufw, allows VRRP (with AH where it is used), the port of C(lvs_sync_daemon) and the link
-    between agents from the other directors of the cluster. With firewalld in the zone of the interface, or in the
-    default zone if it has none.
-  - With nftables, drops them from all other hosts, in a table of its own. It does not allow anything, because an
-    C(accept) in one table does not override a C(drop) in another. A unit sets the table again at boot and whenever
-    C(nftables.service) is started, restarted or reloaded.
-  - Does not open the ports of virtual services for clients.
-  - If no other director has a known address on the network of an interface, nothing is changed there, and the
-    result says so.
+  - Opens firewalld, ufw or an nftables ruleset that drops by default for VRRP (with AH where it is used, also on
+    macvlans), BFD, the port of C(lvs_sync_daemon) and the link between agents.
+  - Lets IPVS forward through that firewall. Under firewalld and ufw, DR and TUN are exempt from connection tracking,
+    and C(net.ipv4.vs.conntrack) is set for NAT. An nftables ruleset gets chains that accept these packets.
+  - Opens the ports of virtual services for clients if the inventory has C(lvs_open_ports=true).
+  - Under SELinux, lets keepalived connect to the ports of its health checks (C(keepalived_connect_any)).
+  - Fails if IPVS of the running kernel cannot send an encapsulation that the configuration names.
+  - A service restores the tables and chains at boot, and whenever the ruleset is flushed.
+  - If no other director has a known address on the network of an interface, VRRP is accepted from that whole network,
+    and the result says so.
   - M(lvs.cluster.keepalived_config) returns the directors and interfaces.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -31,9 +32,9 @@ options:
     default: {}
   backend:
     description:
-      - V(auto) uses firewalld or ufw if one of them runs, and does nothing otherwise.
-      - V(nftables) needs the addresses in the inventory from which the directors send. Packets from other addresses
-        of a director are dropped.
+      - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
+      - V(nftables) also drops the directors' traffic from all other hosts, in a table of its own. It needs the
+        addresses in the inventory from which the directors send.
     type: str
     choices: [auto, nftables, firewalld, ufw, none]
     default: auto
@@ -78,13 +79,16 @@ def main() -> None:
         supports_check_mode=True,
     )
     run = runner(module)
-    backend = module.params["backend"] if module.params["state"] == "present" else "none"
+    is_present = module.params["state"] == "present"
+    needs, backend = (module.params["needs"], module.params["backend"]) if is_present else ({}, "none")
     try:
-        chosen = firewall_choice.choose(run, module.params["needs"], backend)
+        chosen = firewall_choice.choose(run, needs, backend)
     except (linux_io.HostError, ValueError) as error:
         module.fail_json(msg=str(error))
     for interface in chosen.unknown:
         module.warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
+    for warning in chosen.warnings:
+        module.warn(warning)
     settle(module, firewall_choice.OWNER, chosen.want, backend=chosen.backend)
 
 

@@ -12,7 +12,9 @@ description:
   - For DR and TUN, gives the host the virtual addresses of a cluster in such a way that it never answers ARP for
     them. The sysctls are set before the addresses and removed after them.
   - For NAT, routes the answers of a service back through the directors.
-  - Writes units that do the same at boot, the addresses before the network starts.
+  - Writes units that do the same at boot, the addresses before the network starts, and that restore within seconds
+    whatever is removed.
+  - For TUN, limits the size of TCP segments to what fits into the tunnel, and opens the host's firewall for it.
   - Stores the previous settings in C(/var/lib/lvs-cluster/host.json). O(state=absent) restores them.
   - A host can be a real server of several clusters. What two of them need stays until both have left.
 author:
@@ -63,6 +65,38 @@ options:
             them again (C(net.ipv4.vs.backup_only)). This requires C(lvs_sync_daemon).
         type: bool
         default: false
+      directors:
+        description:
+          - The addresses of the directors, from which the firewall accepts tunnels and health checks. The default is
+            the addresses in the inventory.
+        type: list
+        elements: str
+      open_ports:
+        description: The ports to open in the firewall. O(derive) sets them if C(lvs_open_ports) is true.
+        type: list
+        elements: dict
+        suboptions:
+          address:
+            description: The destination address of the packets.
+            type: str
+            required: true
+          arrives_at:
+            description: An address of the host on the interface at which they arrive.
+            type: str
+            required: true
+          protocol:
+            description: The protocol.
+            type: str
+            choices: [tcp, udp, sctp]
+            default: tcp
+          port:
+            description: A port, or a range such as V(10000-20000).
+            type: str
+            required: true
+          clients:
+            description: Whether all hosts may connect, and not only the directors.
+            type: bool
+            default: true
       services:
         description: The services of the cluster that the host provides.
         type: list
@@ -94,6 +128,17 @@ options:
             type: str
             choices: [tcp, udp, sctp]
             default: tcp
+          tunnel_type:
+            description: For V(TUN), the encapsulation, as in C(lvs_method TUN type gue).
+            type: str
+            choices: [ipip, gue, gre]
+          tunnel_port:
+            description: The UDP port of V(gue).
+            type: int
+          tunnel_checksum:
+            description: The checksum of V(gue) or V(gre).
+            type: str
+            choices: [nocsum, csum, remcsum]
           gateway:
             description: For V(NAT), the address that moves with the master director. Without it, no routes are set.
             type: str
@@ -116,6 +161,17 @@ options:
     type: str
     choices: [policy, default, none]
     default: policy
+  firewall:
+    description:
+      - The firewall that is opened for tunnels, the load agent and O(clusters[].open_ports).
+      - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
+    type: str
+    choices: [auto, nftables, firewalld, ufw, none]
+    default: auto
+  tunnel_mtu:
+    description:
+      - The MTU of the path from the directors, for V(TUN). The default is that of the host's interface, at most 1500.
+    type: int
   phase:
     description:
       - Which part of the changes to make. Use it to change the directors in between, because a host needs the virtual
@@ -132,7 +188,7 @@ options:
       - Runs C(lvs-load-agent) on the host, a small service without root privileges that reports to the directors how
         busy the host is. The directors use it if their configuration has C(agent_check). V({}) uses the defaults.
       - Without this option, or if the host is no longer a real server, the service is removed.
-      - Requires systemd. The port is not opened in the host's firewall.
+      - Requires systemd. The port is opened in the host's firewall for those who may connect.
     type: dict
     suboptions:
       port:
@@ -261,20 +317,22 @@ kept:
 """
 
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, Optional
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.host import real_server
-from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import has_systemd
-from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record, settle_all
+from ansible_collections.lvs.cluster.plugins.module_utils.host import real_server, tunnels
+from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError, has_systemd
+from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record, runner, settle_all
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import OWNER
+from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server_firewall import HostRules
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Record, Want, with_owners
 from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, beside
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
 
 
-def wanted_by(module: AnsibleModule, name: str, services: List[Dict[str, Any]], *, director: bool = False) -> Want:
+def wanted_by(module: AnsibleModule, rules: HostRules, cluster: Dict[str, Any]) -> Want:
     """The settings for the services of one cluster."""
+    name, services, director = cluster["name"], cluster["services"], cluster.get("director")
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
         module.fail_json(msg=f"name: {name!r} has other signs than letters, digits, '-' and '_'")
     try:
@@ -283,28 +341,27 @@ def wanted_by(module: AnsibleModule, name: str, services: List[Dict[str, Any]], 
         module.fail_json(msg=f"virtual_ipaddress: {error}")
     if module.params["service_manager"] == "systemd":
         want.update(at_boot(name, want, has_systemd()))
-    return want
+    return {**want, **rules.of_cluster(name, cluster)}
 
 
-def asked(module: AnsibleModule, record: Record) -> Dict[str, Optional[Want]]:
+def asked(module: AnsibleModule, record: Record, rules: HostRules) -> Dict[str, Optional[Want]]:
     """The settings for each cluster. None for a cluster that the host leaves, such as one that is missing in
     `clusters`."""
     options = module.params
     if options["clusters"] is not None:
         wanted: Dict[str, Optional[Want]] = {OWNER + name: None for name in real_server.owners(record)}
-        for one in options["clusters"] if options["state"] == "present" else ():
-            wanted[OWNER + one["name"]] = wanted_by(module, one["name"], one["services"], director=one["director"])
-        try:
-            real_server.one_way((want for want in wanted.values() if want), options["route"])
-        except real_server.AddressError as error:
-            module.fail_json(msg=str(error))
+        clusters = options["clusters"] if options["state"] == "present" else ()
+        wanted.update({OWNER + one["name"]: wanted_by(module, rules, one) for one in clusters})
+        wants = [want for want in wanted.values() if want]
+        real_server.one_way(wants, options["route"])
+        real_server.check_together([service for one in clusters for service in one["services"]], wants)
         return wanted
     if options["state"] == "absent":
         return {OWNER + options["name"]: None}
     if not options["virtual_ipaddress"]:
         module.fail_json(msg="virtual_ipaddress: a real server that is present needs at least one address")
     service = {"lvs_method": options["lvs_method"], "virtual_ipaddress": options["virtual_ipaddress"]}
-    return {OWNER + options["name"]: wanted_by(module, options["name"], [service])}
+    return {OWNER + options["name"]: wanted_by(module, rules, {"name": options["name"], "services": [service]})}
 
 
 def kept(owner: str, old: Optional[Want], want: Optional[Want]) -> Optional[Want]:
@@ -312,7 +369,7 @@ def kept(owner: str, old: Optional[Want], want: Optional[Want]) -> Optional[Want
     return beside(owner[len(OWNER) :], old, want) if old and want else want or old
 
 
-def agent(module: AnsibleModule, record: Record, wanted: Dict[str, Optional[Want]]) -> Optional[Want]:
+def agent(module: AnsibleModule, record: Record, rules: HostRules, wanted: Dict[str, Optional[Want]]) -> Optional[Want]:
     """The settings for the load agent. None without that option, or if the host is no longer a real server."""
     others = {OWNER + name for name in real_server.owners(record)} - set(wanted)
     if module.params["load_agent"] is None or not (others or any(want is not None for want in wanted.values())):
@@ -322,7 +379,8 @@ def agent(module: AnsibleModule, record: Record, wanted: Dict[str, Optional[Want
     from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import deploy_io  # noqa: PLC0415 - seldom used
 
     try:
-        return deploy_io.want(module.params["load_agent"])
+        options = module.params["load_agent"]
+        return {**deploy_io.want(options), **rules.of_load_agent(options["port"], options["allow"])}
     except ValueError as error:
         module.fail_json(msg=f"load_agent: {error}")
         raise
@@ -336,10 +394,22 @@ def main() -> None:
         "port": {"type": "int"},
         "protocol": {"type": "str", "choices": ["tcp", "udp", "sctp"], "default": "tcp"},
         "gateway": {"type": "str"},
+        "tunnel_type": {"type": "str", "choices": list(tunnels.TYPES)},
+        "tunnel_port": {"type": "int"},
+        "tunnel_checksum": {"type": "str", "choices": list(tunnels.CHECKSUMS)},
+    }
+    port = {
+        "address": {"type": "str", "required": True},
+        "arrives_at": {"type": "str", "required": True},
+        "protocol": {"type": "str", "choices": ["tcp", "udp", "sctp"], "default": "tcp"},
+        "port": {"type": "str", "required": True},
+        "clients": {"type": "bool", "default": True},
     }
     cluster = {
         "name": {"type": "str", "default": "default"},
         "director": {"type": "bool", "default": False},
+        "directors": {"type": "list", "elements": "str"},
+        "open_ports": {"type": "list", "elements": "dict", "options": port},
         "services": {"type": "list", "elements": "dict", "required": True, "options": service},
     }
     module = AnsibleModule(  # type: ignore[no-untyped-call]
@@ -351,6 +421,8 @@ def main() -> None:
             # The action plugin converts this to `clusters`. It is only declared here.
             "derive": {"type": "bool", "default": False},
             "route": {"type": "str", "choices": list(real_server.ROUTES), "default": "policy"},
+            "firewall": {"type": "str", "choices": ["auto", "nftables", "firewalld", "ufw", "none"], "default": "auto"},
+            "tunnel_mtu": {"type": "int"},
             "phase": {"type": "str", "choices": ["all", "add", "remove"], "default": "all"},
             "load_agent": {"type": "dict", "options": load_agent.OPTIONS},
             "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
@@ -359,9 +431,19 @@ def main() -> None:
         supports_check_mode=True,
     )
     record = read_record(module)
-    wanted = asked(module, record)
-    both = {owner: kept(owner, record.owners.get(owner), want) for owner, want in wanted.items()}
-    wanted[load_agent.OWNER] = both[load_agent.OWNER] = agent(module, record, wanted)
+    options = module.params
+    if options["tunnel_mtu"] is not None and not 576 <= options["tunnel_mtu"] <= 65535:
+        module.fail_json(msg=f"tunnel_mtu: {options['tunnel_mtu']} is not between 576 and 65535")
+    units = options["service_manager"] == "systemd"
+    rules = HostRules(runner(module), options["firewall"], units=units, mtu=options["tunnel_mtu"])
+    try:
+        wanted = asked(module, record, rules)
+        both = {owner: kept(owner, record.owners.get(owner), want) for owner, want in wanted.items()}
+        wanted[load_agent.OWNER] = both[load_agent.OWNER] = agent(module, record, rules, wanted)
+    except (HostError, ValueError) as error:
+        module.fail_json(msg=str(error))
+    for warning in dict.fromkeys(rules.warnings):
+        module.warn(warning)
     phase = module.params["phase"]
     stages = [both] if phase == "add" else [both, wanted] if phase == "remove" and module.check_mode else [wanted]
     addresses = sorted({s.name for want in stages[-1].values() for s in want or () if s.kind is Kind.ADDRESS})

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import grp
 import os
 import re
 import shutil
@@ -18,8 +19,10 @@ MARK = "# Written by the Ansible collection lvs.cluster; changes here are lost."
 """The first line of the file, by which it is known as ours."""
 PATHS = ("/etc/bird/bird.conf", "/etc/bird.conf")
 """The paths of Debian's and of Fedora's package."""
-PACKAGED = "/usr/share/bird2/bird.conf"
-"""The file from which Debian's package makes its bird.conf."""
+PACKAGED = ("/usr/share/bird2/bird.conf", "/usr/share/bird3/bird.conf")
+"""The files from which Debian's packages make their bird.conf."""
+GROUP = "bird"
+"""The group as which the packages run BIRD. It reads its file again at each reload, without root's rights."""
 SERVICE = "bird.service"
 PROGRAM = "bird"
 
@@ -40,7 +43,7 @@ def is_ours(data: Optional[bytes]) -> bool:
 
 def is_free(run: Run, where: str, data: Optional[bytes]) -> bool:
     """Whether the file may be replaced: there is none, it is ours, or it is as the distribution's package made it."""
-    if data is None or is_ours(data) or data == file_io.content(PACKAGED):
+    if data is None or is_ours(data) or data in map(file_io.content, PACKAGED):
         return True
     if shutil.which("rpm") is None:
         return False
@@ -57,8 +60,7 @@ def write(run: Run, where: str, text: str) -> None:
     """Test the file with BIRD, and replace the present one. Raises BirdError if BIRD refuses it."""
     before = original_state.read_file_state(where)
     staged = file_io.stage(where, text.encode())
-    if before.data is not None:
-        os.chown(staged, before.uid, before.gid)
+    os.chown(staged, -1 if before.data is None else before.uid, _group_id(-1 if before.data is None else before.gid))
     status, out, error = run([PROGRAM, "-p", "-c", staged])
     if status:
         os.unlink(staged)
@@ -66,6 +68,19 @@ def write(run: Run, where: str, text: str) -> None:
     if not is_ours(before.data):
         original_state.remember(where, before)
     os.replace(staged, where)
+
+
+def is_readable(where: str) -> bool:
+    """Whether the file belongs to BIRD's group, if the host has one."""
+    group = os.stat(where).st_gid
+    return group == _group_id(group)
+
+
+def _group_id(otherwise: int) -> int:
+    try:
+        return grp.getgrnam(GROUP).gr_gid
+    except KeyError:
+        return otherwise
 
 
 def runs(run: Run) -> bool:
@@ -81,7 +96,7 @@ def differs(run: Run, wanted: Optional[str], *, systemd: bool) -> bool:
     data = file_io.content(path())
     if wanted is None:
         return is_ours(data)
-    return data is None or file_io.digest(data) != wanted or (systemd and not runs(run))
+    return data is None or file_io.digest(data) != wanted or not is_readable(path()) or (systemd and not runs(run))
 
 
 def apply(run: Run) -> None:

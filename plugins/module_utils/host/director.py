@@ -13,6 +13,19 @@ from .settings import Kind, Setting, Want
 MODULES_FILE = "/etc/modules-load.d/lvs-director.conf"
 SYSCTL_FILE = "/etc/sysctl.d/zz-lvs-director.conf"  # read after the files of hardening guides (60-netipv4_sysctl.conf)
 _HEAD = "# Written by the Ansible collection lvs.cluster; changes here are lost.\n"
+_TUNNEL_SINCE = {"gue": (5, 2), "gre": (5, 3)}
+
+
+def check_tunnel_types(types: Sequence[str], release: str) -> None:
+    """Raises ValueError if IPVS of this kernel lacks one of the encapsulations. It would send IP in IP instead."""
+    version = tuple(int(number) for number in re.findall(r"[0-9]+", release)[:2])
+    for name in types:
+        if version < _TUNNEL_SINCE.get(name, ()):
+            since = ".".join(map(str, _TUNNEL_SINCE[name]))
+            raise ValueError(
+                f"lvs_method TUN type {name}: IPVS has it since Linux {since}, and this director runs {release}:"
+                " use type ipip, or a newer kernel"
+            )
 
 
 def mistake(modules: Sequence[str], sysctls: Mapping[str, str]) -> str:

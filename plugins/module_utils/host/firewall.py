@@ -3,9 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Firewall rules that limit VRRP, connection synchronisation and the link between agents to the other directors; pure.
 
-nftables: a separate table drops these packets if they come from other hosts, before any other rule. It cannot accept
-anything, because an accept in one table does not override a drop in another. firewalld and ufw: rules accept these
-packets from the other directors.
+With `director_firewall: nftables`, a separate table drops these packets if they come from other hosts, before any other
+rule. A firewall that drops by default gets openings for them.
 
 VRRP over IPv6 is sent from link-local addresses, so every neighbour is accepted there. AH is limited only where it
 carries VRRP (RFC 2338 section 5.3.6.3: to 224.0.0.18), because IPsec uses it too.
@@ -15,8 +14,10 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
-from typing import Any, Dict, List, Mapping, NamedTuple, Sequence, Tuple
+from typing import Any, List, Mapping, NamedTuple, Sequence, Tuple
 
+from . import openings as syntax
+from .openings import Opening
 from .settings import UNITS, Kind, Setting, Want
 
 FOLDER = "/etc/lvs-cluster"
@@ -62,11 +63,14 @@ class Passage(NamedTuple):
     port: int = 0
 
 
-def passages(needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]]) -> Tuple[List[Passage], List[str]]:
+def passages(
+    needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]], *, widen: bool = False
+) -> Tuple[List[Passage], List[str]]:
     """The traffic to limit, and the interfaces on which no other director is known.
 
     needs: the option of the module director_firewall. networks: the addresses of each interface, with prefix length.
-    A director counts as a peer on an interface if its address is in a network of that interface.
+    A director counts as a peer on an interface if its address is in a network of that interface. widen: where no
+    other director is known, accept the networks of the interface, because a closed firewall would give two masters.
     """
     found: List[Passage] = []
     unknown: List[str] = []
@@ -76,11 +80,14 @@ def passages(needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]]) ->
         if not peers and family == 6:
             peers = [LINK_LOCAL]
         sources = peers or _in_networks(needs.get("peers") or (), networks.get(interface, ()), family)
+        if not sources and widen:
+            sources = _networks_of(networks.get(interface, ()), family)
         if not sources:
             unknown.append(interface)
             continue
         kinds = ("vrrp", "ah") if router.get("ah") else ("vrrp",)
-        found.extend(Passage(kind, interface, family, tuple(sorted(sources))) for kind in kinds)
+        names = (interface, *router.get("devices", ()))  # a macvlan gets the adverts that have its own MAC address
+        found.extend(Passage(kind, name, family, tuple(sorted(sources))) for kind in kinds for name in names)
     link = needs.get("link") or {}
     for interface, own in networks.items():
         for family in (4, 6):
@@ -90,14 +97,33 @@ def passages(needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]]) ->
     sync = needs.get("sync")
     if sync:
         interface = str(sync["interface"])
-        sources = _in_networks(needs.get("peers") or (), networks.get(interface, ()), 4)
+        family = int(sync.get("family") or 4)
+        sources = _in_networks(needs.get("peers") or (), networks.get(interface, ()), family)
+        if family == 6:
+            sources = [*sources, LINK_LOCAL]
+        elif not sources and widen:
+            sources = _networks_of(networks.get(interface, ()), family)
         if sources:
-            if link:  # the agent passes connections from the link to the kernel's daemon, from this host's own address
+            if link and family == 4:  # the agent passes connections from the link to the kernel, from its own address
                 sources += [str(one.ip) for one in map(ipaddress.ip_interface, networks[interface]) if one.version == 4]
-            found.append(Passage("sync", interface, 4, tuple(sorted(sources)), int(sync.get("port") or 8848)))
+            found.append(Passage("sync", interface, family, tuple(sorted(sources)), int(sync.get("port") or 8848)))
         else:
             unknown.append(interface)
     return sorted(set(found)), sorted(set(unknown))
+
+
+def openings(found: Sequence[Passage]) -> list[Opening]:
+    """What a firewall must accept for this traffic."""
+    return [
+        Opening(one.family, PROTOCOLS.get(one.kind, one.kind), str(one.port or ""), source, "", one.interface, True)
+        for one in found
+        for source in one.sources
+    ]
+
+
+def _networks_of(own: Sequence[str], family: int) -> list[str]:
+    networks = {ipaddress.ip_network(address, strict=False) for address in own}
+    return [str(network) for network in networks if network.version == family and network.num_addresses > 1]
 
 
 def _in_networks(peers: Sequence[str], own: Sequence[str], family: int) -> List[str]:
@@ -146,28 +172,12 @@ def _drop(passage: Passage) -> str:
 def firewalld(found: Sequence[Passage], zones: Mapping[str, str]) -> Want:
     """Rich rules of firewalld, for now and for the next boot. zones: the zone of each interface. The default zone is
     used for the others."""
-    want: Dict[Setting, str] = {}
-    for passage in found:
-        for source in passage.sources:
-            what = f'protocol value="{passage.kind}"'
-            if passage.kind in PROTOCOLS:
-                what = f'port port="{passage.port}" protocol="{PROTOCOLS[passage.kind]}"'
-            rule = f'rule family="ipv{passage.family}" source address="{source}" {what} accept'
-            zone = zones.get(passage.interface)
-            want[Setting(Kind.RICH_RULE, f"zone={zone} {rule}" if zone else rule)] = "present"
-    return want
+    return syntax.firewalld(openings(found), zones)
 
 
 def ufw(found: Sequence[Passage]) -> Want:
     """Rules of ufw, in the format of `ufw show added`. ufw saves them itself. It supports vrrp since 0.36.2."""
-    want: Dict[Setting, str] = {}
-    for passage in found:
-        for source in passage.sources:
-            rule = f"in on {passage.interface} from {source}"
-            protocol = PROTOCOLS.get(passage.kind)
-            rule += f" to any port {passage.port} proto {protocol}" if protocol else f" proto {passage.kind}"
-            want[Setting(Kind.UFW_RULE, rule)] = "present"
-    return want
+    return syntax.ufw(openings(found))
 
 
 BACKENDS = ("nftables", "firewalld", "ufw")

@@ -1,43 +1,99 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the firewall of this host that gets the rules of a director, and makes the rules for it."""
+"""Makes the rules of a director for the firewall and the SELinux policy of this host."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional
+import os
+from typing import TYPE_CHECKING, Any, Mapping, NamedTuple, Sequence
 
-from . import firewall, firewalls, linux_io
+from . import director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux
+from .openings import Opening, family_of
 
 if TYPE_CHECKING:
     from .settings import Want
 
 OWNER = "director firewall"
+_NAME = "director"  # in the names of chains, of the script and of its unit
 
 
 class Choice(NamedTuple):
     """backend: the firewall, or none. unknown: the interfaces on which no other director has a known address."""
 
     backend: str
-    want: Optional[Want]
-    unknown: List[str]
+    want: Want | None
+    unknown: list[str]
+    warnings: Sequence[str] = ()
 
 
 def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
-    """The rules for `needs` (see firewall.passages). `auto` selects firewalld or ufw if one of them runs, otherwise
-    none.
+    """The rules for `needs`, the option of the module director_firewall. For `backend` see firewall_host.detect.
 
     Raises ValueError and linux_io.HostError.
     """
-    if backend == "auto":
-        backend = firewalls.active(run) or "none"
-    if backend == "none":
-        return Choice(backend, None, [])
-    found, unknown = firewall.passages(needs, linux_io.networks(run))
-    if backend == "nftables":
-        want = firewall.nftables(found, systemd=linux_io.has_systemd())
-    elif backend == "firewalld":
-        want = firewall.firewalld(found, firewalls.zones(run, (passage.interface for passage in found)))
-    else:
-        want = firewall.ufw(found)
-    return Choice(backend, want, list(unknown))
+    director.check_tunnel_types(needs.get("tunnel_types") or (), os.uname().release)
+    policy = selinux.settings(run, needs.get("engine") or "agent", needs.get("check_ports") or ())
+    host = firewall_host.detect(run, backend)
+    if host.backend == "none":
+        return Choice("none", policy or None, [])
+    networks, systemd = linux_io.networks(run), linux_io.has_systemd()
+    found, unknown = firewall.passages(needs, networks)
+    limited = firewall.nftables(found, systemd=systemd) if backend == "nftables" else {}
+    needed = [*firewall.openings(firewall.passages(needs, networks, widen=True)[0]), *_other_openings(needs, networks)]
+    devices = {str(one["name"]): str(one["interface"]) for one in needs.get("devices") or ()}
+    parts = [firewall_host.accept(run, host, _NAME, needed, devices)]
+    if any(one.get("family") == 6 for one in needs.get("devices") or ()):
+        parts.append(nft_rules.Rules(firewall_host.without_ipv6_path_filter(host)))
+    forwarding, warnings = _forwarding(run, host, needs)
+    want = nft_rules.persist(_NAME, [*parts, *forwarding], units=True, systemd=systemd)
+    return Choice(
+        host.backend, {**limited, **want, **policy}, unknown, [*warnings, *firewall_host.unsupported(host, needed)]
+    )
+
+
+def _other_openings(needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]]) -> list[Opening]:
+    """BFD, BGP, the link from other networks, and with `open_ports` the services."""
+    interfaces = needs.get("interfaces") or [name for name in networks if name != "lo"]
+    neighbors = forwarded.read_endpoints(needs.get("neighbors"))
+    link = needs.get("link") or {}
+    routed = [peer for peer in link.get("peers") or () if not firewall_host.interface_of(peer, networks)]
+    found = []
+    for address, protocol, port in [*neighbors, *((peer, "tcp", str(link["port"])) for peer in routed)]:
+        near = firewall_host.interface_of(address, networks)
+        links = [near] if near else [name for name in networks if name != "lo"]
+        found += [Opening(family_of(address), protocol, port, address, interface=name) for name in links]
+    for address, protocol, port in forwarded.read_endpoints(needs.get("open_ports")):
+        found += [Opening(family_of(address), protocol, port, "", address, name) for name in interfaces]
+    return found
+
+
+def _forwarding(
+    run: linux_io.Run, host: firewall_host.Firewall, needs: Mapping[str, Any]
+) -> tuple[list[nft_rules.Rules], list[str]]:
+    """The settings of forwarded.py for this firewall, and warnings about services that it still blocks."""
+    direct, nat, servers, checked = (
+        forwarded.read_endpoints(needs.get(key)) for key in ("direct", "nat", "nat_servers", "data_path")
+    )
+    if host.backend == "nftables":
+        first = [*forwarded.nft_invalid([*direct, *nat]), *forwarded.nft_answers(checked)]
+        return [
+            nft_rules.attach(_NAME, host.chains, "input", "first", first),
+            nft_rules.attach(_NAME, host.chains, "forward", "first", forwarded.nft_answers(servers)),
+        ], []
+    parts = [nft_rules.Rules(forwarded.ufw_answers(servers))] if host.backend == "ufw" else []
+    table = forwarded.untracked(direct, nat)
+    if not firewall_host.can_load(run, table):
+        lost = (
+            "ends of connections, and the answers of NAT"
+            if nat and host.backend == "firewalld"
+            else "ends of connections"
+        )
+        return parts, [f"nft is missing or fails, so {host.backend} drops the {lost}: install the package nftables"]
+    parts += [table, nft_rules.Rules(forwarded.keep_tracking_entries() if nat or checked else {})]
+    mixed = [one for one in nat if one in direct and host.backend == "firewalld"]
+    return parts, [
+        f"{one.address} {one.port}: this service has NAT servers beside DR or TUN servers, and firewalld drops the"
+        " answers of the NAT servers: use one kind of method for a service"
+        for one in mixed
+    ]

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import tempfile
 from typing import Any, Callable, Dict, Iterable, List, Optional, Sequence, Set, Tuple
 
@@ -19,7 +20,6 @@ from .settings import Facts, Kind, Plan, Record, Setting, Step, Value, family, f
 RECORD = "/var/lib/lvs-cluster/host.json"
 
 _BY_IP = (Kind.LINK, Kind.ADDRESS, Kind.ROUTE, Kind.RULE)
-_BY_PROGRAM = (Kind.TABLE, Kind.RICH_RULE, Kind.UFW_RULE, Kind.UNIT)
 
 Run = Callable[[Sequence[str], Optional[str]], Tuple[int, str, str]]
 """Runs a program with a text on its standard input. Returns exit status, output and error output."""
@@ -37,10 +37,12 @@ def read_record(path: str = RECORD) -> Record:
 
 def read_facts(run: Run, settings: Sequence[Setting]) -> Facts:
     """The current values of `settings`. Raises HostError."""
-    values: Dict[Setting, Value] = {}
-    links, addresses = _links(run) if any(s.kind in (Kind.LINK, Kind.ADDRESS) for s in settings) else ({}, set())
-    ways = _routes_and_rules(run) if any(s.kind in (Kind.ROUTE, Kind.RULE) for s in settings) else set()
-    for setting in settings:
+    kinds = {setting.kind for setting in settings}
+    values = firewalls.values(run, [setting for setting in settings if setting.kind in firewalls.KINDS])
+    links, addresses = _links(run) if kinds & {Kind.TUNNEL, Kind.LINK, Kind.ADDRESS} else ({}, set())
+    ways = _routes_and_rules(run) if kinds & {Kind.ROUTE, Kind.RULE} else {}
+    ports = _gue_ports(run) if Kind.GUE_PORT in kinds else set()
+    for setting in (one for one in settings if one not in values):
         if setting.kind is Kind.MODULE:
             values[setting] = "loaded" if _has_module(setting.name) else None
         elif setting.kind is Kind.SYSCTL:
@@ -50,9 +52,11 @@ def read_facts(run: Run, settings: Sequence[Setting]) -> Facts:
         elif setting.kind is Kind.ADDRESS:
             values[setting] = "present" if setting.name in addresses else None
         elif setting.kind in (Kind.ROUTE, Kind.RULE):
-            values[setting] = "present" if setting in ways else None
-        elif setting.kind in _BY_PROGRAM:
-            values[setting] = firewalls.value(run, setting)
+            values[setting] = ways.get(setting)
+        elif setting.kind is Kind.TUNNEL:
+            values[setting] = "present" if setting.name.split()[0] in links else None
+        elif setting.kind is Kind.GUE_PORT:
+            values[setting] = "present" if setting.name in ports else None
         elif setting.kind is Kind.DIRECTORY:
             values[setting] = "present" if os.path.isdir(setting.name) else None
         elif setting.kind is Kind.FILE:
@@ -76,10 +80,30 @@ def carry_out(run: Run, plan: Plan, path: str = RECORD) -> None:
             late[setting] = _stripped(_read(_sysctl(setting.name)))
         if setting.kind in _BY_IP:
             _ip(run, family(setting), "".join(_ip_line(step) for step in batch))
+        elif setting.kind in firewalls.KINDS:
+            _apply_by_program(run, batch)
         else:
             _apply(run, batch[0])
+    for setting, _now, value in plan.steps:  # a module stayed if one that was removed later depended on it
+        if setting.kind is Kind.MODULE and value is None and os.path.isdir(f"/sys/module/{setting.name}"):
+            run(["rmmod", setting.name], None)
     found = {setting: value for setting, value in late.items() if setting in plan.after.before}
     _save_record(Record(plan.after.owners, {**plan.after.before, **found}), path)
+
+
+def missing_modules(run: Run, plan: Plan) -> list[str]:
+    """The errors for the modules that `plan` would load and that the kernel does not have. Nothing is loaded."""
+    names = [setting.name for setting, _now, value in plan.steps if setting.kind is Kind.MODULE and value]
+    release = os.uname().release
+    advice = missing_module(release, os.path.isdir(f"/lib/modules/{release}/kernel"))
+    tried = {name: run(["modprobe", "--dry-run", name], None) for name in names}
+    return [f"modprobe {name}: {error.strip()}; {advice}" for name, (status, _out, error) in tried.items() if status]
+
+
+def forget_units(run: Run, units: Sequence[str]) -> None:
+    """Remove units whose files are gone from systemd's list. Without that, one that ran at boot stays active."""
+    for command in ("stop", "reset-failed") if units else ():
+        run(["systemctl", command, *units], None)
 
 
 def reload_units(run: Run) -> None:
@@ -142,11 +166,10 @@ def _save_record(record: Record, path: str) -> None:
 
 
 def _batches(steps: Iterable[Step]) -> Iterable[List[Step]]:
-    """Group consecutive steps that one `ip -batch` can do together. Every other step is alone in its group."""
+    """Group consecutive steps that one program can do together. Every other step is alone in its group."""
     batch: List[Step] = []
     for step in steps:
-        by_ip = step.setting.kind in _BY_IP and bool(batch) and batch[0].setting.kind in _BY_IP
-        if batch and not (by_ip and family(step.setting) == family(batch[0].setting)):
+        if batch and (_batch_key(step) is None or _batch_key(step) != _batch_key(batch[0])):
             yield batch
             batch = []
         batch.append(step)
@@ -154,12 +177,19 @@ def _batches(steps: Iterable[Step]) -> Iterable[List[Step]]:
         yield batch
 
 
+def _batch_key(step: Step) -> tuple[str, str | None] | None:
+    if step.setting.kind in _BY_IP:
+        return "ip", family(step.setting)
+    return (step.setting.kind.name, None) if step.setting.kind in (Kind.RICH_RULE, Kind.ZONE_INTERFACE) else None
+
+
+def _apply_by_program(run: Run, steps: Sequence[Step]) -> None:
+    for words in firewalls.plan_steps(run, steps):
+        _run_checked(run, words)
+
+
 def _apply(run: Run, step: Step) -> None:
     kind, name, value = step.setting.kind, step.setting.name, step.value
-    if kind in _BY_PROGRAM:
-        for words in firewalls.plan_commands(step.setting, value):
-            _run_checked(run, words)
-        return
     try:
         if kind is Kind.MODULE and value is not None:
             _load(run, name)
@@ -170,6 +200,12 @@ def _apply(run: Run, step: Step) -> None:
             # remove the modules that it depends on, for example ip_vs with a scheduler, even if another program had
             # loaded them.
             run(["rmmod", name], None)
+        elif kind is Kind.TUNNEL:
+            _run_checked(run, ["ip", "link", *(["add", *name.split()] if value else ["del", name.split()[0]])])
+            run(["udevadm", "settle", "--timeout=10"], None)
+        elif kind is Kind.GUE_PORT:
+            order = ["add", "port", name[2:], "gue"] if value else ["del", "port", name[2:]]
+            _run_checked(run, ["ip", f"-{name[0]}", "fou", *order])
         elif kind is Kind.SYSCTL and value is not None:
             with open(_sysctl(name), "w", encoding="ascii") as file:
                 file.write(value)
@@ -216,12 +252,13 @@ def _ip_line(step: Step) -> str:
     if step.setting.kind is Kind.LINK:
         return f"link set {name} {value}\n" if value else ""
     if step.setting.kind in (Kind.ROUTE, Kind.RULE):
-        return ip_words(step.setting, "del" if value is None else "add") + "\n"
+        order = "replace" if step.setting.kind is Kind.ROUTE else "add"
+        return ip_words(step.setting, "del" if value is None else order) + "\n"
     address, link = name.split()
     if value is None:
         return f"address del {address} dev {link}\n"
     # nodad: all real servers have this address, so duplicate address detection would reject it.
-    return f"address add {address} dev {link}{' nodad' if ':' in address else ''}\n"
+    return f"address replace {address} dev {link}{' nodad' if ':' in address else ''}\n"
 
 
 def _ip(run: Run, version: Optional[str], batch: str) -> None:
@@ -262,20 +299,34 @@ def networks(run: Run) -> Dict[str, List[str]]:
     return found
 
 
-def _routes_and_rules(run: Run) -> Set[Setting]:
+def link_mtus(run: Run) -> dict[str, int]:
+    """The MTU of each link. Raises HostError."""
+    found = re.findall(r"^\d+: ([^:@]+)\S* \S+ mtu (\d+)", _run_checked(run, ["ip", "-o", "link"]), re.MULTILINE)
+    return {name: int(mtu) for name, mtu in found}
+
+
+def _gue_ports(run: Run) -> set[str]:
+    """The UDP ports that receive GUE, as the names of their settings."""
+    if not _has_module("fou"):  # asking would load it
+        return set()
+    rows = [line.split() for line in run(["ip", "fou", "show"], None)[1].splitlines()]
+    return {f"{6 if '-6' in words else 4} {words[1]}" for words in rows if "gue" in words}
+
+
+def _routes_and_rules(run: Run) -> dict[Setting, str]:
     """The routes and policy routing rules of both address families."""
-    found: Set[Setting] = set()
+    found: dict[Setting, str] = {}
     for version in ("4", "6"):
         for row in _listed(run, version, "route", "show", "table", "all"):
             name = f"{version} table {row.get('table', 'main')} {row['dst']} via {row.get('gateway')}"
-            found.add(Setting(Kind.ROUTE, name))
+            found[Setting(Kind.ROUTE, name)] = "local" if row.get("dev") == "lo" else "present"
         for row in _listed(run, version, "rule", "show"):
             words = [version, str(row["priority"]), "from", row["src"]]
             for word in ("ipproto", "sport"):
                 words += [word, str(row[word])] if word in row else []
             words += ["lookup", str(row.get("table"))]
             words += ["suppress_prefixlength", str(row["suppress_prefixlen"])] if "suppress_prefixlen" in row else []
-            found.add(Setting(Kind.RULE, " ".join(words)))
+            found[Setting(Kind.RULE, " ".join(words))] = "present"
     return found
 
 

@@ -20,7 +20,7 @@ def runner(module: AnsibleModule) -> linux_io.Run:
     shell."""
 
     def run(words: Sequence[str], text: Optional[str]) -> Tuple[int, str, str]:
-        optional = words[0] in ("nft", "firewall-cmd", "ufw", "udevadm")
+        optional = words[0] not in ("ip", "modprobe", "rmmod", "systemctl")
         program = module.get_bin_path(words[0], required=not optional)  # type: ignore[no-untyped-call]
         if program is None:
             return firewalls.NOT_FOUND, "", f"{words[0]} is not installed"
@@ -64,10 +64,14 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], *
         for warning in sysctl_order.warnings(wanted(targets[-1].owners), linux_io.sysctl_files()):
             module.warn(warning)
         differs = bool(planned.steps) or planned.after != record
+        missing = linux_io.missing_modules(run, planned)
+        if missing:
+            raise linux_io.HostError("\n".join([*missing, "nothing was changed"]))
         if differs and not module.check_mode:
             linux_io.carry_out(run, planned)
             if _touches_units(planned.steps) and linux_io.has_systemd():
                 linux_io.reload_units(run)
+                linux_io.forget_units(run, _removed_units(planned.steps))
     except (linux_io.HostError, RecordError, ConflictError) as error:
         module.fail_json(msg=str(error), **results)
     module.exit_json(changed=differs, diff=settings.diffs(planned), **results)
@@ -78,6 +82,11 @@ def differs(run: linux_io.Run, record: Record, wants: Wants) -> bool:
     target = with_owners(record, wants)
     planned = plan(record, target, linux_io.read_facts(run, sorted(concerned(record, target))))
     return bool(planned.steps) or planned.after != record
+
+
+def _removed_units(steps: Sequence[settings.Step]) -> list[str]:
+    files = [setting.name for setting, _now, value in steps if setting.kind is Kind.FILE and value is None]
+    return [name for folder, _slash, name in (one.rpartition("/") for one in files) if folder == settings.UNITS]
 
 
 def _touches_units(steps: Any) -> bool:

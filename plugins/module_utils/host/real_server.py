@@ -8,9 +8,8 @@ have the virtual address, but must never answer ARP for it. The address is on lo
 makes the host answer only for addresses of the interface that received the request, and arp_announce=2 prevents the
 virtual address as ARP sender.
 
-TUN: packets arrive encapsulated in IPIP, so the address is on tunl0, which must be up. rp_filter is off, because the
-route back to the client does not use the tunnel. The kernel uses the larger value of `all` and of the link, so both are
-set.
+TUN: packets arrive encapsulated, on a device that tunnels.py selects. rp_filter is off, because the route back to the
+client does not use the tunnel. The kernel uses the larger value of `all` and of the link, so both are set.
 
 IPv6 needs no sysctl: neighbour discovery answers only for addresses of the link that received the request.
 
@@ -31,9 +30,10 @@ from __future__ import annotations
 
 import ipaddress
 import zlib
-from typing import Any, Dict, Iterable, List, Mapping, Sequence, Set, Tuple
+from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Set, Tuple
 
-from .settings import Kind, Record, Setting, Want
+from . import tunnels
+from .settings import Kind, Record, Setting, Want, gateway
 
 METHODS = ("DR", "TUN", "NAT")
 ROUTES = ("policy", "default", "none")
@@ -45,18 +45,12 @@ _ARP = {
     "net.ipv4.conf.all.arp_announce": "2",
     "net.ipv4.conf.lo.arp_announce": "2",
 }
-_TUNNEL = {
-    "net.ipv4.conf.all.rp_filter": "0",
-    "net.ipv4.conf.tunl0.rp_filter": "0",
-}
 DIRECTOR: Want = {
     Setting(Kind.MODULE, "ip_vs"): "loaded",
     Setting(Kind.SYSCTL, "net.ipv4.vs.backup_only"): "1",
 }
 """The additional settings of a real server that is also a director."""
-# Kernel module and link, by the IP versions of the virtual address and of the real server's address.
-_TUNNELS = {(4, 4): ("ipip", "tunl0"), (6, 6): ("ip6_tunnel", "ip6tnl0"), (6, 4): ("sit", "sit0")}
-LINKS = ("lo", *(link for _module, link in _TUNNELS.values()))
+LINKS = ("lo", *tunnels.DEFAULT_LINKS.values())
 """The links that can have the virtual addresses of a real server."""
 OWNER = "real_server "
 """The prefix of the cluster's name in the record."""
@@ -65,6 +59,14 @@ Service = Mapping[str, Any]
 
 class AddressError(ValueError):
     """An address is missing or not valid. The message says which one and why."""
+
+
+class TunnelEntry(NamedTuple):
+    """A virtual address of a TUN service, the host's own address (empty if it is not stated), and their tunnel."""
+
+    address: str
+    own: str
+    tunnel: tunnels.Tunnel
 
 
 def live(services: Sequence[Service], route: str = "policy") -> Want:
@@ -79,36 +81,67 @@ def live(services: Sequence[Service], route: str = "policy") -> Want:
             want.update(_nat_routes(service, route))
             continue
         for text in service.get("virtual_ipaddress") or ():
-            want.update(_virtual_address(text, method, service.get("address")))
+            want.update(_virtual_address(text, service))
     return want
 
 
-def _virtual_address(text: str, method: str, own: Any) -> Want:
+def tunnel_entries(services: Sequence[Service]) -> Iterator[TunnelEntry]:
+    """The virtual addresses of the TUN services. Raises AddressError."""
+    for service in services:
+        for text in service.get("virtual_ipaddress") or () if service.get("lvs_method") == "TUN" else ():
+            address, version = _address(text)
+            tunnel = _tunnel(service, version)
+            yield TunnelEntry(address.split("/")[0], tunnel.local, tunnel)
+
+
+def _virtual_address(text: str, service: Service) -> Want:
     """The settings for one virtual address of a DR or TUN service."""
     want: Dict[Setting, str] = {}
     address, version = _address(text)
     link = "lo"
     if version == 4:
         want.update({Setting(Kind.SYSCTL, key): value for key, value in _ARP.items()})
-    if method == "TUN":
-        outer = _parsed(own).version if own else version
-        if (version, outer) not in _TUNNELS:
-            raise AddressError(f"{text!r}: an IPv4 address by tunnel to the IPv6 address {own!r} is not supported")
-        module, link = _TUNNELS[version, outer]
-        want[Setting(Kind.MODULE, module)] = "loaded"
-        want[Setting(Kind.LINK, link)] = "up"
-        if version == 4:
-            want.update({Setting(Kind.SYSCTL, key): value for key, value in _TUNNEL.items()})
+    if service.get("lvs_method") == "TUN":
+        tunnel = _tunnel(service, version)
+        want.update(tunnels.settings(tunnel))
+        link = tunnels.address_link(tunnel)
     want[Setting(Kind.ADDRESS, f"{address} {link}")] = "present"
     return want
 
 
+def _tunnel(service: Service, inner: int) -> tunnels.Tunnel:
+    own = _parsed(service["address"]) if service.get("address") else None
+    kind, checksum = service.get("tunnel_type") or "ipip", service.get("tunnel_checksum") or "nocsum"
+    port = service.get("tunnel_port") or 0
+    if kind == "gue" and not 0 < port < 65536:
+        raise AddressError("tunnel_type gue needs tunnel_port, a number from 1 to 65535")
+    if kind == "gre" and checksum == "csum" and own is None:
+        raise AddressError("GRE with a checksum needs the real server's own address")
+    return tunnels.Tunnel(inner, own.version if own else inner, str(own or ""), kind, port, checksum)
+
+
+def check_together(services: Sequence[Service], wants: Sequence[Want]) -> None:
+    """Raises AddressError if the services of a host, with these settings, cannot all work."""
+    addresses = {one.name.split("/")[0] for want in wants for one in want if one.kind is Kind.ADDRESS}
+    for route in (one for want in wants for one in want if one.kind is Kind.ROUTE and gateway(one) in addresses):
+        raise AddressError(
+            f"{gateway(route)} is the gateway of a NAT service and also a virtual address of DR or TUN on this host,"
+            " which cannot route through itself: give the directors another address as the gateway"
+        )
+    checksums: Dict[str, str] = {}
+    for _address_text, own, tunnel in tunnel_entries(services):
+        if tunnel.type == "gre" and checksums.setdefault(own, tunnel.checksum) != tunnel.checksum:
+            raise AddressError(
+                f"{own} gets GRE with and without a checksum, and Linux accepts only one of them at an address:"
+                " use csum in all of its services or in none"
+            )
+
+
 def _nat_routes(service: Service, route: str) -> Want:
     """The routes and rules that send the answers of a NAT service through the director. Empty without a gateway."""
-    gateway = service.get("gateway")
-    if not gateway or route == "none":
+    if not service.get("gateway") or route == "none":
         return {}
-    way = _parsed(gateway)
+    way = _parsed(service["gateway"])
     family = way.version
     table = _TABLES + zlib.crc32(str(way).encode()) % 10000
     chosen = "from all" if route == "default" else _answer_selector(service, family)
@@ -141,7 +174,7 @@ def one_way(wants: Iterable[Want], route: str) -> None:
     """Raises AddressError if the route is `default` and the services have different gateways."""
     ways: Dict[str, Set[str]] = {}
     for setting in (one for want in wants for one in want if one.kind is Kind.ROUTE):
-        ways.setdefault(setting.name[0], set()).add(setting.name.rsplit(" ", 1)[1])
+        ways.setdefault(setting.name[0], set()).add(gateway(setting))
     for family, gateways in ways.items() if route == "default" else ():
         if len(gateways) > 1:
             both = " and by ".join(sorted(gateways))

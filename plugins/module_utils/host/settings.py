@@ -29,23 +29,30 @@ class Kind(enum.IntEnum):
     """The kinds of settings, in the order in which they are set. They are restored in reverse order.
 
     Sysctls come before addresses: the host would answer ARP for an address that exists before arp_ignore is set. In
-    reverse, the address is removed before arp_ignore is restored. Modules come first, because they create links and
-    their sysctls.
+    reverse, the address is removed before arp_ignore is restored. Modules and tunnels come first, because they create
+    links and their sysctls. The record has the names of the kinds, not their numbers.
     """
 
     MODULE = 1
-    SYSCTL = 2
-    LINK = 3
-    ADDRESS = 4
-    ROUTE = 5
-    RULE = 6
-    DIRECTORY = 7
-    FILE = 8
-    SYMLINK = 9
-    TABLE = 10
-    RICH_RULE = 11
-    UFW_RULE = 12
-    UNIT = 13
+    TUNNEL = 2
+    GUE_PORT = 3
+    SYSCTL = 4
+    LINK = 5
+    ADDRESS = 6
+    ROUTE = 7
+    RULE = 8
+    DIRECTORY = 9
+    FILE = 10
+    SYMLINK = 11
+    TABLE = 12
+    CHAIN = 13
+    IPTABLES_RULE = 14
+    FIREWALLD_OPTION = 15
+    ZONE_INTERFACE = 16
+    RICH_RULE = 17
+    UFW_RULE = 18
+    SELINUX_BOOLEAN = 19
+    UNIT = 20
 
 
 class Setting(NamedTuple):
@@ -55,6 +62,11 @@ class Setting(NamedTuple):
     A route: `4 table 20001 default via 192.0.2.1`. A rule: `4 18481 from 192.0.2.9 lookup 20001` (family, priority, and
     the rest as in ip-rule(8)). An nftables table: its family, its name, and the file that creates it. A rich rule of
     firewalld: `zone=` with the zone, if it is known, and the rule. A systemd unit: its name.
+
+    A tunnel: its name and the words of ip-link(8). A GUE port: `4 6080`. A chain in the operator's nftables table:
+    family, table, base chain, its name, and the script that attaches it. A rule of iptables: the program, the chain
+    and the rest. An interface in a zone of firewalld: `zone=internal vrrp.51`. A rule of ufw that forwards starts
+    with `route`.
     """
 
     kind: Kind
@@ -63,7 +75,9 @@ class Setting(NamedTuple):
 
 # The value of a setting. MODULE: "loaded"; SYSCTL: its text; LINK: "up" or "down"; ADDRESS, ROUTE, RULE, DIRECTORY,
 # RICH_RULE and UFW_RULE: "present"; FILE: its content; SYMLINK: its target; TABLE: the digest in the name of its chain
-# `digest_...`; UNIT: "active". None if the setting does not exist.
+# `digest_...`; UNIT: "active". None if the setting does not exist. CHAIN is like TABLE; an option of firewalld has
+# its text, a boolean of SELinux "on" or "off"; the other kinds are "present". A route through lo is "local". What only
+# one of firewalld's configurations has is "running" or "permanent".
 Value = Optional[str]
 Want = Mapping[Setting, str]
 Facts = Mapping[Setting, Value]
@@ -166,7 +180,11 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
     for setting in want:
         before.setdefault(setting, facts.get(setting))
     kept = {setting: value for setting, value in before.items() if setting in want}
-    return Plan(tuple(sets + backs), Record(changed.owners, before), Record(changed.owners, kept))
+    # The kernel cannot route through a gateway as long as the host has that address itself.
+    freed = {step.setting.name.split("/")[0] for step in backs if step.setting.kind is Kind.ADDRESS and not step.value}
+    last = [step for step in sets if step.setting.kind is Kind.ROUTE and gateway(step.setting) in freed]
+    steps = [*(step for step in sets if step not in last), *backs, *last]
+    return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, kept))
 
 
 def settled(planned: Plan, facts: Facts) -> Tuple[Record, Facts]:
@@ -186,8 +204,13 @@ def family(setting: Setting) -> Optional[str]:
     return setting.name[0] if setting.kind in (Kind.ROUTE, Kind.RULE) else None
 
 
+def gateway(route: Setting) -> str:
+    """The address of a route's next hop."""
+    return route.name.rsplit(" ", 1)[1]
+
+
 def ip_words(setting: Setting, order: str) -> str:
-    """The arguments of `ip -4` or `ip -6` that add or delete a route or rule. order: `add` or `del`."""
+    """The arguments of `ip -4` or `ip -6` that add or delete a route or rule. order: `add`, `replace` or `del`."""
     _family, *rest = setting.name.split()
     if setting.kind is Kind.RULE:
         return f"rule {order} pref {' '.join(rest)}"

@@ -5,10 +5,9 @@
 
 - A unit that runs before the network starts, so that the ARP sysctls are set before a link can receive ARP requests.
 - For tunnels, also a file in sysctl.d, because udev sets the sysctls of each new link from there (`*.rp_filter`).
-- A service that keeps the routes and rules in place. Network managers remove them when they restart (systemd-networkd)
-or
-  bring a link up again (NetworkManager, netplan, ifupdown). The service listens to the kernel's notifications and adds
-  the routes and rules again. They are in a file that it reads each time, so a change needs no restart of the service.
+- Two services (watcher.py) that restore what is removed: one for the virtual addresses with their devices and sysctls,
+  one for the routes and rules. Network managers remove these when they restart (systemd-networkd) or bring a link up
+  again (NetworkManager, netplan, ifupdown).
 """
 
 from __future__ import annotations
@@ -16,13 +15,14 @@ from __future__ import annotations
 import shlex
 from typing import Dict, List
 
-from .settings import UNITS, Kind, Setting, Want, family, ip_words
+from . import watcher
+from .settings import Kind, Setting, Want, family, gateway, ip_words
+from .watcher import HEAD
 
 WAYS = "/etc/lvs-cluster/way-back-"
+ADDRESSES = "/etc/lvs-cluster/addresses-"
 SYSCTLS = "/etc/sysctl.d/zz-lvs-real-server-"
 _LATER = (Kind.ROUTE, Kind.RULE)
-_MADE = (Kind.DIRECTORY, Kind.FILE, Kind.SYMLINK, Kind.UNIT)
-_HEAD = "# Written by the Ansible collection lvs.cluster; changes here are lost.\n"
 _FIRST = """\
 DefaultDependencies=no
 After=local-fs.target systemd-modules-load.service systemd-sysctl.service
@@ -32,25 +32,24 @@ Wants=network-pre.target
 Conflicts=shutdown.target
 Before=shutdown.target
 """
-_HOLDER = """\
-[Unit]
-Description=Way back to the directors of LVS cluster {name}
-After=network-pre.target
-
-[Service]
-# Once for what was there before it listened, then for each change, and once more when a second brought no further one.
-ExecStart=/bin/sh -c 'ip monitor link address route rule | {{ sleep 1; while sh {file}; read -r _; do \\
-  sh {file}; timeout 1 cat >/dev/null; done; }}'
-Restart=always
-RestartSec=2
-
-[Install]
-WantedBy=multi-user.target
-"""
-_ADD = """\
-# What is there already the kernel refuses.
+_FUNCTIONS = """\
+# The kernel refuses what exists already, without a notification.
 add() {
-  said=$(ip "$@" 2>&1) || case $said in *"File exists"*) ;; *) echo "ip $*: $said" >&2 ;; esac
+  ! ip "$@" 2>&1 | grep -v -e 'File exists' -e 'already' -e '^Command failed' >&2
+}
+# set_sysctl FILE VALUE
+set_sysctl() {
+  [ -e "$1" ] || return 0
+  read -r now <"$1"
+  [ "$now" = "$2" ] || { echo "$2" >"$1" && echo "restored $1"; }
+}
+# remove_other_route -4|-6 TABLE GATEWAY
+remove_other_route() {
+  case $(ip "$1" route show default table "$2" 2>/dev/null) in
+    *" dev lo "*) ;;
+    "" | *"via $3 "*) return 0 ;;
+  esac
+  ip "$1" route del default table "$2"
 }
 """
 
@@ -60,46 +59,72 @@ def at_boot(name: str, settings: Want, systemd: bool = True) -> Want:
 
     systemd: whether systemd runs on this host.
     """
-    early = {setting: value for setting, value in settings.items() if setting.kind not in _LATER}
-    late = {setting: value for setting, value in settings.items() if setting.kind in _LATER}
+    early = {setting: value for setting, value in settings.items() if setting.kind <= Kind.ADDRESS}
+    late = sorted(setting for setting in settings if setting.kind in _LATER)
     want: Dict[Setting, str] = {}
     if early:
         unit = _unit(f"Virtual addresses of the real servers of LVS cluster {name}", early)
-        want.update(_enabled(f"lvs-real-server@{name}.service", unit))
+        want.update(watcher.enabled(f"lvs-real-server@{name}.service", unit))
+        want.update(_watch_addresses(name, early, systemd))
     filters = {s.name: value for s, value in early.items() if s.kind is Kind.SYSCTL and s.name.endswith(".rp_filter")}
     if filters:
         text = "".join(f"{key} = {value}\n" for key, value in sorted(filters.items()))
-        want[Setting(Kind.FILE, f"{SYSCTLS}{name}.conf")] = _HEAD + text
+        want[Setting(Kind.FILE, f"{SYSCTLS}{name}.conf")] = HEAD + text
     if late:
-        file, unit = f"{WAYS}{name}", f"lvs-way-back@{name}.service"
-        lines = "".join(f"add -{family(one)} {ip_words(one, 'add')}\n" for one in sorted(late))
-        want[Setting(Kind.FILE, file)] = f"{_HEAD}{_ADD}{lines}"
-        want.update(_enabled(unit, _HEAD + _HOLDER.format(name=name, file=file)))
-        if systemd:
-            want[Setting(Kind.UNIT, unit)] = "active"
+        want.update(_watch_routes(name, late, systemd))
     return want
 
 
 def beside(name: str, old: Want, want: Want) -> Want:
-    """The settings of `old` and `want` together. If `want` has units, they apply both at boot."""
-    both = {**old, **want}
-    if not any(setting.kind is Kind.FILE for setting in want):
+    """The settings of `old` and `want` together. If `want` has units, they apply both at boot.
+
+    An old address that is a gateway in `want` is not kept, because the host cannot route through itself.
+    """
+    gateways = {gateway(setting) for setting in want if setting.kind is Kind.ROUTE}
+    kept = {s: value for s, value in old.items() if s.kind is not Kind.ADDRESS or s.name.split("/")[0] not in gateways}
+    both = {**kept, **want}
+    if not any(setting.kind is Kind.SYMLINK for setting in want):
         return both
-    live = {setting: value for setting, value in both.items() if setting.kind not in _MADE}
-    return {**both, **at_boot(name, live, any(setting.kind is Kind.UNIT for setting in want))}
+    stale = set(at_boot(name, old))
+    rest = {setting: value for setting, value in both.items() if setting not in stale}
+    return {**rest, **at_boot(name, both, any(setting.kind is Kind.UNIT for setting in want))}
 
 
-def _enabled(unit: str, text: str) -> Want:
-    return {
-        Setting(Kind.FILE, f"{UNITS}/{unit}"): text,
-        Setting(Kind.SYMLINK, f"{UNITS}/multi-user.target.wants/{unit}"): f"{UNITS}/{unit}",
-    }
+def _watch_addresses(name: str, settings: Want, systemd: bool) -> Want:
+    devices, poll, batch = [], [], []
+    for (kind, words), value in sorted(settings.items()):
+        if kind is Kind.MODULE:
+            devices.append(f"[ -d /sys/module/{words} ] || modprobe {words}")
+        elif kind is Kind.TUNNEL:
+            devices.append(f"add link add {words}")
+        elif kind is Kind.GUE_PORT:
+            poll.append(f"add -{words[0]} fou add port {words[2:]} gue")
+        elif kind is Kind.SYSCTL:
+            poll.append(f"set_sysctl /proc/sys/{words.replace('.', '/')} {value}")
+        elif kind is Kind.LINK:
+            batch.append(f"link set {words} {value}")
+        else:
+            batch.append(f"address add {_address_words(words)}")
+    restore = [*devices, "poll", "add -force -batch - <<END", *batch, "END"]
+    text = watcher.script(_FUNCTIONS, restore, "ip monitor link address", tuple(poll))
+    order = f"After=network-pre.target lvs-real-server@{name}.service"
+    title = f"Restores the virtual addresses of LVS cluster {name}"
+    return watcher.service(f"lvs-addresses@{name}.service", title, ADDRESSES + name, text, order=order, systemd=systemd)
+
+
+def _watch_routes(name: str, settings: List[Setting], systemd: bool) -> Want:
+    routes = (one for one in settings if one.kind is Kind.ROUTE)
+    restore = [f"remove_other_route -{family(one)} {one.name.split()[2]} {gateway(one)}" for one in routes]
+    restore += [f"add -{family(one)} {ip_words(one, 'add')}" for one in settings]
+    text = watcher.script(_FUNCTIONS, restore, "ip monitor link address route rule")
+    order, title = "After=network-pre.target", f"Way back to the directors of LVS cluster {name}"
+    return watcher.service(f"lvs-way-back@{name}.service", title, WAYS + name, text, order=order, systemd=systemd)
 
 
 def _unit(title: str, settings: Want) -> str:
     lines = "\n".join(f"ExecStart=/bin/sh -ec {shlex.quote(line)}" for line in _commands(settings))
     return f"""\
-{_HEAD}[Unit]
+{HEAD}[Unit]
 Description={title}
 {_FIRST}
 [Service]
@@ -124,9 +149,17 @@ def _commands(settings: Want) -> List[str]:
 def _command(setting: Setting, value: str) -> str:
     if setting.kind is Kind.MODULE:
         return f"modprobe {setting.name}"
+    if setting.kind is Kind.TUNNEL:
+        return f"ip link show {setting.name.split()[0]} >/dev/null 2>&1 || ip link add {setting.name}"
+    if setting.kind is Kind.GUE_PORT:  # it fails if the port is open already
+        return f"ip -{setting.name[0]} fou add port {setting.name[2:]} gue || :"
     if setting.kind is Kind.SYSCTL:
         return f"echo {value} >/proc/sys/{setting.name.replace('.', '/')}"
     if setting.kind is Kind.LINK:
         return f"ip link set {setting.name} {value}"
-    address, link = setting.name.split()
-    return f"ip address replace {address} dev {link}{' nodad' if ':' in address else ''}"
+    return f"ip address replace {_address_words(setting.name)}"
+
+
+def _address_words(name: str) -> str:
+    address, link = name.split()
+    return f"{address} dev {link}{' nodad' if ':' in address else ''}"

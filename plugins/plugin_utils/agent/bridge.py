@@ -38,9 +38,9 @@ _register_package()
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
 from lvs_agent.ipvs import restore
-from lvs_agent.plan import checks, table_diff, vrrp
+from lvs_agent.plan import checks, devices, table_diff, vrrp
 
-__all__ = ["checks", "conversion", "names", "restore", "table_diff", "unsupported", "vrrp"]
+__all__ = ["checks", "conversion", "devices", "names", "restore", "table_diff", "unsupported", "vrrp"]
 
 
 def agent(module: str) -> t.Any:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes the bird.conf of a director (BIRD 2); pure.
+"""Writes the bird.conf of a director (BIRD 2 and 3); pure.
 
 BIRD reads the virtual addresses from a routing table, into which the agent writes those that it can serve, and
 announces them to the routers. It learns nothing from the routers and changes no route of the host.

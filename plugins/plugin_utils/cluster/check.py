@@ -12,6 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     director_needs,
     inventory_findings,
+    real_server_findings,
     real_server_plan,
     render,
 )
@@ -102,6 +103,13 @@ def check_all(inventory: Inventory) -> Outcome:
         for served in list(out.documents.values())[:1]:
             whole.errors.extend(inventory_findings.errors(directors, served, inventory))
             whole.odd.extend(inventory_findings.warnings(served, inventory))
+            try:
+                for host in directors:
+                    inventory.marks(host)
+                    inventory.opens_ports(host)
+                whole.odd.extend(real_server_findings.warnings(served, inventory, directors[0]))
+            except ValueError as error:
+                whole.errors.append(str(error))
     if not whole.errors and whole.documents:
         whole.odd.extend(_unused(whole.documents, inventory))
     return whole
@@ -152,12 +160,17 @@ def _memberships(
         raise ValueError(f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory")
     found: list[Membership] = []
     for name, directors, served in clusters:
-        services = real_server_plan.services(served, addresses)
+        marks = inventory.marks(directors[0])
+        for error in real_server_findings.errors(served, addresses, marks):
+            raise ValueError(f"{host}: {error}")
+        services = real_server_plan.services(served, addresses, marks)
         director = host in directors
         if director:  # its answers need no route through a director
             services = [one for one in services if one["lvs_method"] != "NAT"]
         if services:
             found.append({"name": name, "services": services, **({"director": True} if director else {})})
+            if inventory.opens_ports(directors[0]):
+                found[-1]["open_ports"] = real_server_plan.ports(served, addresses, marks)
     return found
 
 

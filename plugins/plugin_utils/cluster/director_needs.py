@@ -13,14 +13,20 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import pl
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, track_scripts
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    bird_config,
+    endpoints,
+    firewall_needs,
+    track_scripts,
+)
 
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-SYNC_PORT, LINK_PORT = 8848, 9651
+# Without it, a UDP client that keeps its port is sent to a removed server for as long as it sends.
+EXPIRE_SYSCTL = "net.ipv4.vs.expire_nodest_conn"
 # The value for net.ipv4.vs.conn_reuse_mode. With DR and TUN, the last packet of a connection that the director sees is
 # the client's FIN. With the kernel's default of 1, a client that reuses the port within two minutes gets the same real
 # server, even if that server is drained (kernel documentation: networking/ipvs-sysctl.rst).
@@ -29,7 +35,7 @@ REUSE = "3"
 # (sloppy_tcp), and connections of a server that left the table go on as on the other directors.
 ANNOUNCED = {
     "net.ipv4.vs.sloppy_tcp": "1",
-    "net.ipv4.vs.expire_nodest_conn": "0",
+    EXPIRE_SYSCTL: "0",
     "net.ipv4.vs.expire_quiescent_template": "0",
 }
 
@@ -40,23 +46,6 @@ class Checked(t.NamedTuple):
     errors: list[str]
     warnings: list[str]
     document: model.Document | None
-
-
-class Link(t.TypedDict, total=False):
-    """The link between agents, if the file has one: its port, and the addresses of the other agents."""
-
-    link: dict[str, t.Any]
-
-
-class Firewall(Link):
-    """The hosts that send VRRP and connection synchronisation to a director, and on which interfaces.
-
-    This is the format of the option `needs` of the module director_firewall.
-    """
-
-    peers: list[str]
-    routers: list[dict[str, t.Any]]
-    sync: dict[str, t.Any] | None
 
 
 class Needs(t.NamedTuple):
@@ -88,20 +77,19 @@ def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[F
 def wanted(document: model.Document, host: str, known: Inventory) -> dict[str, t.Any]:
     """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
     kernel = needs(document)
-    peers = {address for one in known.directors(host) if one != host for address in known.addresses(one)}
     bird = bird_config.of_host(document, host, known)
     return {
         "modules": kernel.modules,
         "sysctls": kernel.sysctls,
-        "firewall": firewall(document, peers),
+        "firewall": firewall_needs.of_host(document, host, known),
         "addresses": virtual_addresses(document),
         "announce": None if bird is None else digest(bird.encode()),
     }
 
 
 def needs(document: model.Document) -> Needs:
-    """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT, and
-    conn_reuse_mode for DR and TUN."""
+    """The kernel modules and sysctls for the virtual servers: IPVS, schedulers, IP forwarding for NAT,
+    conn_reuse_mode for DR and TUN, and expire_nodest_conn for UDP."""
     if not document.virtual_servers:
         return Needs([], {})
     modules = {"ip_vs"}
@@ -117,30 +105,17 @@ def needs(document: model.Document) -> Needs:
             sysctls.update(_forwarding(document, virtual_server))
         if used - {"NAT"}:
             sysctls["net.ipv4.vs.conn_reuse_mode"] = REUSE
+        if keeps_udp_clients(virtual_server):
+            sysctls[EXPIRE_SYSCTL] = "1"
     if effective.global_defs(document).announce_table is not None:
         sysctls.update(ANNOUNCED)
     return Needs(sorted(modules), sysctls)
 
 
-def firewall(document: model.Document, peers: t.Collection[str]) -> Firewall:
-    """The traffic that the firewall must accept from other directors. peers: the addresses of the other directors."""
-    routers = []
-    for instance in document.vrrp_instances:
-        router = {
-            "interface": instance.interface or "",
-            "family": effective.family(instance),
-            "peers": [peer.address for peer in instance.unicast_peer],
-            "ah": bool(instance.authentication and instance.authentication.auth_type == "AH"),
-        }
-        if instance.interface and router not in routers:
-            routers.append(router)
-    daemon = effective.global_defs(document).lvs_sync_daemon
-    sync = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT} if daemon else None
-    found: Firewall = {"peers": sorted(peers), "routers": routers, "sync": sync}
-    linked = effective.global_defs(document).peers
-    if linked:
-        found["link"] = {"port": linked[0].port or LINK_PORT, "peers": sorted(one.address for one in linked)}
-    return found
+def keeps_udp_clients(virtual_server: model.VirtualServer) -> bool:
+    """Whether a service binds UDP clients to one of several servers."""
+    has_choice = len(virtual_server.real_servers) + (virtual_server.sorry_server is not None) > 1
+    return effective.protocol(virtual_server) == "UDP" and not virtual_server.ops and has_choice
 
 
 def virtual_addresses(document: model.Document) -> list[str]:
@@ -176,15 +151,7 @@ def methods(virtual_server: model.VirtualServer) -> set[str]:
 
 def _forwarding(document: model.Document, virtual_server: model.VirtualServer) -> dict[str, str]:
     """The sysctls that enable IP forwarding for the address families of this service."""
-    addresses = [virtual_server.address] if virtual_server.address else []
-    for group in document.virtual_server_groups:
-        if group.name == virtual_server.group:
-            addresses += [member.address or member.family or "" for member in group.members]
-    families = {"inet6" if ":" in address or address == "inet6" else "inet" for address in addresses}
-    if virtual_server.fwmark is not None:
-        families = {virtual_server.ip_family or "inet"}
-    return {
-        key: "1"
-        for family, key in (("inet", "net.ipv4.ip_forward"), ("inet6", "net.ipv6.conf.all.forwarding"))
-        if family in families
-    }
+    families = {endpoints.family_of(one.address) for one in endpoints.stated(document, virtual_server, ())}
+    families |= {family for _mark, family in endpoints.marks_of(document, virtual_server)}
+    names = {4: "net.ipv4.ip_forward", 6: "net.ipv6.conf.all.forwarding"}
+    return {names[family]: "1" for family in sorted(families)}

@@ -15,6 +15,8 @@ import functools
 import ipaddress
 import typing as t
 
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
+
 DIRECTORS, REAL_SERVERS = "directors", "real_servers"
 DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_group"
 """The variables that select other groups."""
@@ -90,6 +92,17 @@ class Inventory(t.NamedTuple):
             if self.variables(host).get("director_state", "present") == "present":
                 found.setdefault(self.cluster_name(host), []).append(host)
         return found
+
+    def marks(self, director: str) -> tuple[fwmarks.Mark, ...]:
+        """The firewall marks that lvs_fwmarks states for a director's cluster. Raises ValueError."""
+        return fwmarks.read(plain(self.variables(director).get(fwmarks.VARIABLE)))
+
+    def opens_ports(self, director: str) -> bool:
+        """Whether lvs_open_ports is true for a director's cluster. Raises ValueError."""
+        value = str(self.variables(director).get("lvs_open_ports") or False).lower()
+        if value not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
+            raise ValueError(f"lvs_open_ports: {value!r} is neither true nor false")
+        return value in ("true", "yes", "on", "1")
 
     def description(self, host: str) -> t.Any:
         """The configuration of a director: its director_config, or else the lvs_cluster of its cluster. None without

@@ -9,153 +9,141 @@ sorry server counts as a real server.
 
 from __future__ import annotations
 
+import functools
 import ipaddress
 import typing as t
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import endpoints
 
 if t.TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
 
 Service = t.Dict[str, t.Any]
-MOST = 4096  # the largest number of addresses from one range or network of a virtual_server_group
+Use = t.Tuple[model.VirtualServer, endpoints.Destination]
 
 
-def services(document: model.Document, addresses: t.Collection[str]) -> list[Service]:
+def services(document: model.Document, addresses: t.Collection[str], marks: t.Sequence[Mark] = ()) -> list[Service]:
     """The services of a host with these addresses, in the format of the module real_server.
 
-    There is one service for DR, one for TUN for each address of the host, and one for NAT for each port.
+    There is one service for DR, one for TUN for each address of the host and each encapsulation, and one for NAT for
+    each port.
     """
-    mine = {_normalised(address) for address in addresses}
-    virtual: dict[tuple[str, str], dict[str, None]] = {}
-    back: dict[tuple[t.Any, ...], Service] = {}
-    for server in document.virtual_servers:
-        for address, port, method in _servers(server):
-            if _normalised(address) not in mine:
-                continue
-            if method == "NAT":
-                found = _nat_service(document, server, address, port)
-                back.setdefault(tuple(found.values()), found)
-            else:
-                key = (method, address if method == "TUN" else "")
-                virtual.setdefault(key, {}).update(dict.fromkeys(virtual_addresses(document, server)))
-    made: list[Service] = []
-    for (method, address), names in virtual.items():
-        inner: Service = {"address": address} if address else {}
-        if names:
-            made.append({"lvs_method": method, "virtual_ipaddress": list(names), **inner})
+    uses = uses_of(document, addresses)
+    virtual: dict[tuple[tuple[str, object], ...], dict[str, None]] = {}
+    back: dict[tuple[object, ...], Service] = {}
+    for server, destination in uses:
+        if destination.forwarding.method == "NAT":
+            found = _nat_service(document, server, destination, marks)
+            back.setdefault(tuple(found.values()), found)
+        else:
+            names = virtual_addresses(document, server, marks, uses)
+            virtual.setdefault(tuple(_method(destination).items()), {}).update(dict.fromkeys(names))
+    made = [{**dict(method), "virtual_ipaddress": list(names)} for method, names in virtual.items() if names]
     return made + list(back.values())
+
+
+def uses_of(document: model.Document, addresses: t.Collection[str]) -> list[Use]:
+    """Each place where a virtual server sends to one of these addresses."""
+    mine = {normalise(address) for address in addresses}
+    return [
+        (server, destination)
+        for server in document.virtual_servers
+        for destination in endpoints.destinations(server)
+        if normalise(destination.address) in mine
+    ]
 
 
 def addresses_of(document: model.Document) -> set[str]:
     """The addresses of all real servers and sorry servers."""
-    return {_normalised(address) for server in document.virtual_servers for address, _port, _method in _servers(server)}
+    return {normalise(one.address) for server in document.virtual_servers for one in endpoints.destinations(server)}
 
 
-def virtual_addresses(document: model.Document, server: model.VirtualServer) -> list[str]:
-    """The virtual addresses of a service.
+def virtual_addresses(
+    document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark] = (), uses: t.Sequence[Use] = ()
+) -> list[str]:
+    """The addresses that a real server needs for a DR or TUN service. uses: all services of that real server.
 
-    The file does not say which addresses belong to a firewall mark. For a mark, these are therefore all addresses of
-    its family that the virtual routers have.
+    A mark that lvs_fwmarks does not state never gets an address that may be a gateway of this real server, and gets
+    the address of one of its NAT services only if there is no other.
     """
-    if server.address is not None:
-        return [server.address]
-    found: list[str] = []
-    marks: set[str] = {server.ip_family or "inet"} if server.fwmark is not None else set()
-    for group in document.virtual_server_groups:
-        if server.group is None or group.name != server.group:
-            continue
-        for member in group.members:
-            if member.address is None:
-                marks.add(member.family or "inet")
+    certain = [one.address for one in endpoints.stated(document, server, marks)]
+    if not endpoints.unstated_marks(document, server, marks):
+        return list(dict.fromkeys(certain))
+    nat = [(other, one.address) for other, one in uses if one.forwarding.method == "NAT"]
+    gateways = {gateway for other, real in nat for gateway in endpoints.gateways(document, other, real, marks)}
+    translated = {one.address for other, _real in nat for one in endpoints.stated(document, other, marks)}
+    possible = [one.address for one in endpoints.of_service(document, server, marks) if one.address not in gateways]
+    return list(dict.fromkeys([*certain, *([one for one in possible if one not in translated] or possible)]))
+
+
+def gateway(
+    document: model.Document, server: model.VirtualServer, real: str, marks: t.Sequence[Mark] = ()
+) -> str | None:
+    """The gateway for the answers of a NAT real server. None if there is no suitable address."""
+    return next(iter(endpoints.gateways(document, server, real, marks)), None)
+
+
+def ports(document: model.Document, addresses: t.Collection[str], marks: t.Sequence[Mark]) -> list[dict[str, object]]:
+    """The ports of a real server that clients and health checks connect to, in the format of the module real_server."""
+    uses = uses_of(document, addresses)
+    found: dict[tuple[endpoints.Endpoint, str, bool], None] = {}
+    for server, (own, port, forwarding) in uses:
+        for endpoint in endpoints.stated(document, server, marks):
+            if forwarding.method == "NAT":
+                found[endpoints.Endpoint(own, endpoint.protocol, str(port or endpoint.port)), own, True] = None
             else:
-                found += _range(member)
-    for item in _router_addresses(document):
-        if ("inet6" if ":" in item.address else "inet") in marks and item.address not in found:
-            found.append(item.address)
-    return found
-
-
-def gateway(document: model.Document, server: model.VirtualServer, real: str) -> str | None:
-    """The gateway for the answers of a NAT real server. None if there is no suitable address.
-
-    It is an address that moves together with the service address, and on which no service runs.
-    """
-    served = {one.address for one in document.virtual_servers}
-    holders = [
-        instance
-        for instance in document.vrrp_instances
-        if any(item.address == server.address for item in _addresses(instance))
+                found[endpoint, own, True] = None
+        for real in server.real_servers:
+            for check in real.checks if real.address == own else ():
+                if isinstance(check, model.ConnectOptions) and not isinstance(check, model.PingCheck):
+                    address, number = effective.check_target(server, real, check)
+                    if normalise(address) == normalise(own):
+                        found[
+                            endpoints.Endpoint(own, endpoints.check_protocol(server, check), str(number or "")),
+                            own,
+                            False,
+                        ] = None
+    return [
+        {**endpoint._asdict(), "arrives_at": own, "clients": clients}
+        for endpoint, own, clients in found
+        if endpoint.protocol and endpoint.port and (clients or (endpoint, own, True) not in found)
     ]
-    names = {instance.name for instance in holders}
-    for group in document.vrrp_sync_groups:
-        if names & set(group.group or ()):
-            names |= set(group.group or ())
-    near = [
-        item
-        for instance in document.vrrp_instances
-        if not names or instance.name in names
-        for item in _addresses(instance)
-        if item.address not in served and (":" in item.address) == (":" in real)
-    ]
-    sure = [item for item in near if item.prefixlen is not None and _within(real, item)]
-    found = sure or [item for item in near if item.prefixlen is None]
-    return found[0].address if found else None
 
 
-def _servers(server: model.VirtualServer) -> t.Iterator[tuple[str, int, str]]:
-    for real in server.real_servers:
-        method = effective.forwarding(server, real).method
-        yield real.address, effective.real_server_port(server, real), method
-    if server.sorry_server is not None:
-        yield (
-            server.sorry_server.address,
-            effective.sorry_server_port(server),
-            effective.sorry_forwarding(server).method,
-        )
-
-
-def _nat_service(document: model.Document, server: model.VirtualServer, address: str, port: int) -> Service:
-    found: Service = {"lvs_method": "NAT", "address": address}
-    protocol = effective.protocol(server)
-    if port and protocol:
-        found.update(port=port, protocol=protocol.lower())
-    way = gateway(document, server, address)
-    if way:
-        found["gateway"] = way
-    return found
-
-
-def _addresses(instance: model.VrrpInstance) -> tuple[model.VirtualAddress, ...]:
-    return (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
-
-
-def _router_addresses(document: model.Document) -> list[model.VirtualAddress]:
-    return [item for instance in document.vrrp_instances for item in _addresses(instance)]
-
-
-def _within(real: str, item: model.VirtualAddress) -> bool:
-    return ipaddress.ip_address(real) in ipaddress.ip_network(f"{item.address}/{item.prefixlen}", strict=False)
-
-
-def _range(member: model.GroupMember) -> list[str]:
-    address = str(member.address)
-    if member.prefixlen is not None:
-        network = ipaddress.ip_network(f"{address}/{member.prefixlen}", strict=False)
-        return [str(network[at]) for at in range(min(network.num_addresses, MOST))]
-    if member.end is None:
-        return [address]
-    first = ipaddress.ip_address(address)
-    if any(sign in member.end for sign in ".:"):
-        last = int(ipaddress.ip_address(member.end))
-    else:
-        part = int(member.end, 10 if first.version == 4 else 16)
-        last = int(first) - int(first) % (256 if first.version == 4 else 65536) + part
-    return [str(first + at) for at in range(min(last - int(first) + 1, MOST))]
-
-
-def _normalised(address: str) -> str:
+@functools.lru_cache(maxsize=65536)
+def normalise(address: str) -> str:
+    """The canonical text of an address. Other texts stay as they are."""
     try:
         return str(ipaddress.ip_address(address))
     except ValueError:
         return address
+
+
+def _method(destination: endpoints.Destination) -> dict[str, object]:
+    """The options of a DR or TUN service without its addresses."""
+    forwarding = destination.forwarding
+    found: dict[str, object] = {"lvs_method": forwarding.method}
+    if forwarding.method == "TUN":
+        found["address"] = destination.address
+    if forwarding.method == "TUN" and forwarding.tunnel_type in ("gue", "gre"):
+        found["tunnel_type"] = forwarding.tunnel_type
+        if forwarding.tunnel_port:
+            found["tunnel_port"] = forwarding.tunnel_port
+        if forwarding.checksum:
+            found["tunnel_checksum"] = forwarding.checksum
+    return found
+
+
+def _nat_service(
+    document: model.Document, server: model.VirtualServer, destination: endpoints.Destination, marks: t.Sequence[Mark]
+) -> Service:
+    found: Service = {"lvs_method": "NAT", "address": destination.address}
+    protocol = effective.protocol(server)
+    if destination.port and protocol:
+        found.update(port=destination.port, protocol=protocol.lower())
+    way = gateway(document, server, destination.address, marks)
+    if way:
+        found["gateway"] = way
+    return found

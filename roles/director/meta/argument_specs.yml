@@ -59,12 +59,11 @@ argument_specs:
         default: agent
       director_firewall:
         description:
-          - >-
-            Where the directors' traffic is limited to the directors of the cluster: VRRP (with AH where it
-            is used), the port of C(lvs_sync_daemon) and the link between agents.
-          - V(auto) opens firewalld or ufw for it if one of them runs. V(nftables) drops it from all other hosts, in
-            a table of its own; the inventory must then have the addresses from which directors send. V(none) does
-            nothing.
+          - The firewall that is prepared for the traffic between directors and for forwarding by IPVS. The ports of
+            services are opened if the inventory has C(lvs_open_ports=true).
+          - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
+            V(nftables) also drops the directors' traffic from all other hosts, in a table of its own; the inventory
+            must then have the addresses from which directors send. V(none) does nothing.
         type: str
         choices: [auto, nftables, firewalld, ufw, none]
         default: auto
@@ -77,9 +76,9 @@ argument_specs:
       director_sysctls:
         description:
           - Sysctls to set in addition to those that the configuration needs, by their name with dots.
-          - C(net.ipv4.vs.conntrack) is for firewalls that track the connections of IPVS.
+          - Leave C(net.ipv4.vs.conntrack) to O(director_firewall); set alone, it stops DR and TUN behind a firewall.
             C(net.ipv4.vs.expire_nodest_conn) ends connections to a removed server at once; without it a client that
-            uses the same port again gets no answer until the old entry expires.
+            uses the same port again gets no answer until the old entry expires. It is set if there is a UDP service.
         type: dict
         default: {}
       director_scripts:

@@ -4,6 +4,7 @@ real_server_name: default
 real_server_virtual_ipaddress: []
 real_server_lvs_method: DR
 real_server_route: policy
+real_server_firewall: auto
 real_server_phase: all
 real_server_load_agent: false
 real_server_load_agent_settings: {}

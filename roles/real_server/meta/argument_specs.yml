@@ -51,6 +51,19 @@ argument_specs:
         type: str
         choices: [policy, default, none]
         default: policy
+      real_server_firewall:
+        description:
+          - The firewall that is opened for tunnels, for the load agent and, if the directors have
+            C(lvs_open_ports=true) in the inventory, for the ports of services and health checks.
+          - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
+        type: str
+        choices: [auto, nftables, firewalld, ufw, none]
+        default: auto
+      real_server_tunnel_mtu:
+        description:
+          - The MTU of the path from the directors, from which the size of TCP segments with TUN follows. The default
+            is the MTU of the host's interface, at most 1500.
+        type: int
       real_server_phase:
         description:
           - V(add) sets what is needed now and removes nothing. V(remove) removes what is no longer needed, after

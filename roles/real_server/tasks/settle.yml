@@ -8,6 +8,8 @@
     clusters: "{{ omit if real_server_virtual_ipaddress else real_server_clusters | default(omit) }}"
     lvs_method: "{{ real_server_lvs_method }}"
     route: "{{ real_server_route }}"
+    firewall: "{{ real_server_firewall }}"
+    tunnel_mtu: "{{ real_server_tunnel_mtu | default(omit) }}"
     phase: "{{ real_server_phase }}"
     load_agent: "{{ real_server_load_agent_settings if real_server_load_agent | bool else omit }}"
     service_manager: "{{ real_server_service_manager }}"

@@ -276,11 +276,11 @@ def test_not_begun(lab, variables, words):
 
 def test_not_begun_on_a_sick_cluster(lab):
     lab.site("agent")
-    lab.cluster.ssh("r1", "sysctl -w net.ipv4.conf.all.arp_ignore=0")
+    lab.cluster.ssh("r1", "systemctl stop lvs-addresses@default; sysctl -w net.ipv4.conf.all.arp_ignore=0")
     time.sleep(0.5)
     done = lab.play("drill.yml", drill_scenario="stop", drill_confirm="stop")
     looked = lab.play("segment.yml", segment_address=VIP)
-    lab.cluster.ssh("r1", "sysctl -w net.ipv4.conf.all.arp_ignore=1")
+    lab.cluster.ssh("r1", "sysctl -w net.ipv4.conf.all.arp_ignore=1; systemctl start lvs-addresses@default")
     assert done.returncode != 0
     assert "real server r1" in done.stdout
     assert looked.returncode != 0

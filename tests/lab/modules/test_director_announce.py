@@ -55,6 +55,13 @@ def test_the_package_s_file_is_replaced_and_put_back(host) -> None:
     assert not announce(host, state="absent")["changed"]
 
 
+def test_bird_can_read_a_file_that_replaced_none(host) -> None:
+    CONF.unlink()
+    assert announce(host, description=SAID)["changed"]
+    host.run("setpriv", "--reuid=bird", "--regid=bird", "--clear-groups", "bird", "-p", "-c", str(CONF))
+    assert announce(host, state="absent")["changed"]
+
+
 def test_a_file_of_somebody_else_is_kept(host) -> None:
     CONF.write_text("router id 192.0.2.1;\n")
     assert "/etc/bird/bird.conf was not written by this collection" in announce(host, description=SAID)["msg"]

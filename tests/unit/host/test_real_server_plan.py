@@ -77,16 +77,16 @@ def test_the_unit_sets_sysctls_first_and_addresses_last():
 
 
 def test_the_unit_is_done_before_a_network_comes_up():
-    (unit,) = of(Kind.FILE, at_boot("web", served("DR", "192.0.2.1"))).values()
+    unit = of(Kind.FILE, at_boot("web", served("DR", "192.0.2.1")))["/etc/systemd/system/lvs-real-server@web.service"]
     assert "Before=network-pre.target" in unit.splitlines()
 
 
 def test_clusters_have_units_of_their_own():
     web, mail = (at_boot(name, served("DR", "192.0.2.1")) for name in ("web", "mail"))
     assert not set(web) & set(mail)
-    ((link, target),) = of(Kind.SYMLINK, web).items()
-    assert link == "/etc/systemd/system/multi-user.target.wants/lvs-real-server@web.service"
-    assert target in of(Kind.FILE, web)
+    links = of(Kind.SYMLINK, web)
+    assert "/etc/systemd/system/multi-user.target.wants/lvs-real-server@web.service" in links
+    assert set(links.values()) <= set(of(Kind.FILE, web))
 
 
 NAT = {"lvs_method": "NAT", "address": "10.0.0.11", "port": 80, "protocol": "tcp", "gateway": "10.0.0.1"}
@@ -167,8 +167,6 @@ def test_what_cannot_be_a_way_back(change, says):
 def test_ipv6_in_ipv4_has_another_tunnel():
     want = served("TUN", "2001:db8::1", address="10.0.0.11")
     assert (list(of(Kind.MODULE, want)), list(of(Kind.LINK, want))) == (["sit"], ["sit0"])
-    with pytest.raises(AddressError, match="not supported"):
-        served("TUN", "192.0.2.1", address="fd00::11")
 
 
 def test_routes_are_not_in_the_unit_that_runs_before_the_network():

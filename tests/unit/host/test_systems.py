@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import sys
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, linux_io
+from ansible_collections.lvs.cluster.plugins.module_utils.host import director, firewalls, linux_io
 
 
 def running(programs):
@@ -64,3 +66,20 @@ def test_the_python_that_runs_the_agent(system, says, agent_runs_on, tmp_path, m
 )
 def test_a_kernel_without_ip_vs_is_told_with_what_mends_it(release, has_modules, mend):
     assert mend in linux_io.missing_module(release, has_modules)
+
+
+@pytest.mark.parametrize("package", ["bird2", "bird3"])
+def test_the_stock_file_of_bird_may_be_replaced(package, monkeypatch):
+    monkeypatch.setattr(bird_io.file_io, "content", {f"/usr/share/{package}/bird.conf": b"stock"}.get)
+    monkeypatch.setattr(bird_io.shutil, "which", lambda _name: None)
+    assert bird_io.is_free(None, "/etc/bird/bird.conf", b"stock")
+    assert not bird_io.is_free(None, "/etc/bird/bird.conf", b"the operator's")
+
+
+@pytest.mark.parametrize(
+    ("release", "refused"), [("4.18.0-553.el8_10.x86_64", ["gre", "gue"]), ("5.2.21", ["gre"]), ("5.10.0-33-amd64", [])]
+)
+@pytest.mark.parametrize("tunnel", ["ipip", "gue", "gre"])
+def test_a_director_refuses_an_encapsulation_that_its_kernel_lacks(release, refused, tunnel):
+    with pytest.raises(ValueError, match=f"type {tunnel}: ") if tunnel in refused else contextlib.nullcontext():
+        director.check_tunnel_types([tunnel], release)

@@ -18,12 +18,14 @@ def server(method=None):
 
 
 def service(address=V4, lvs_sched=None, lvs_method=None, real_servers=(SERVER,), **more):
+    more.setdefault("protocol", "TCP")
     return model.VirtualServer(
         address=address, port=80, lvs_sched=lvs_sched, lvs_method=lvs_method, real_servers=tuple(real_servers), **more
     )
 
 
 FORWARD = {"net.ipv4.ip_forward": "1"}
+EXPIRE = {"net.ipv4.vs.expire_nodest_conn": "1"}
 REUSE = {"net.ipv4.vs.conn_reuse_mode": "3"}
 
 
@@ -31,6 +33,9 @@ REUSE = {"net.ipv4.vs.conn_reuse_mode": "3"}
     ("servers", "modules", "sysctls"),
     [
         ([], [], {}),
+        ([service(lvs_method=DR, protocol="UDP", real_servers=[SERVER] * 2)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
+        ([service(lvs_method=DR, protocol=None, real_servers=[SERVER] * 2)], ["ip_vs", "ip_vs_wlc"], REUSE | EXPIRE),
+        ([service(lvs_method=DR, protocol="UDP", real_servers=[SERVER] * 2, ops=True)], ["ip_vs", "ip_vs_wlc"], REUSE),
         ([service(lvs_method=DR)], ["ip_vs", "ip_vs_wlc"], REUSE),
         ([service(lvs_method=DR, lvs_sched="wrr"), service(lvs_method=DR, lvs_sched="sh")],
          ["ip_vs", "ip_vs_sh", "ip_vs_wrr"], REUSE),

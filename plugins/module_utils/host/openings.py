@@ -1,0 +1,81 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Packets that a host's firewall must accept, in the syntax of firewalld, ufw and nftables; pure."""
+
+from __future__ import annotations
+
+from typing import Iterable, Mapping, NamedTuple
+
+from .settings import Kind, Setting, Want
+
+_NUMBERS = {"ipip": "4", "ipv6": "41", "gre": "47"}
+_UFW_PROTOCOLS = ("tcp", "udp", "vrrp", "ah", "gre")
+
+
+class Opening(NamedTuple):
+    """Packets to accept. An empty field matches all.
+
+    protocol: tcp, udp, sctp, vrrp, ah, gre, ipip (protocol 4) or ipv6 (41). port: `80` or `10000-20000`. interface: the
+    link on which they arrive; for firewalld it selects the zone. only_there: whether ufw and nftables refuse other
+    links.
+    """
+
+    family: int
+    protocol: str
+    port: str = ""
+    source: str = ""
+    destination: str = ""
+    interface: str = ""
+    only_there: bool = False
+
+
+def family_of(address: str) -> int:
+    """The IP version of an address or network."""
+    return 6 if ":" in address else 4
+
+
+def firewalld(openings: Iterable[Opening], zones: Mapping[str, str]) -> Want:
+    """Rich rules. zones: the zone of each interface. The default zone is used for the others."""
+    want: dict[Setting, str] = {}
+    for one in openings:
+        words = [f"zone={zones[one.interface]}"] if zones.get(one.interface) else []
+        words += [f'rule family="ipv{one.family}"']
+        words += [f'source address="{one.source}"'] if one.source else []
+        words += [f'destination address="{one.destination}"'] if one.destination else []
+        if one.port:
+            words += [f'port port="{one.port}" protocol="{one.protocol}"']
+        else:
+            words += [f'protocol value="{_NUMBERS.get(one.protocol, one.protocol)}"']
+        want[Setting(Kind.RICH_RULE, " ".join([*words, "accept"]))] = "present"
+    return want
+
+
+def ufw(openings: Iterable[Opening]) -> Want:
+    """Rules in the format of `ufw show added`.
+
+    ufw cannot name IP in IP, so such a rule accepts all protocols between its two addresses. SCTP gets no rule.
+    """
+    want: dict[Setting, str] = {}
+    for one in openings:
+        words = [f"in on {one.interface}"] if one.only_there else []
+        words += [f"from {one.source}"] if one.source else []
+        words += [f"to {one.destination or 'any'}"] if one.destination or one.port else []
+        words += [f"port {one.port.replace('-', ':')}"] if one.port else []
+        words += [f"proto {one.protocol}"] if one.protocol in _UFW_PROTOCOLS else []
+        if one.protocol != "sctp":
+            want[Setting(Kind.UFW_RULE, " ".join(words))] = "present"
+    return want
+
+
+def nft_match(one: Opening) -> str:
+    """The part of an nftables rule before its verdict."""
+    header = "ip6" if one.family == 6 else "ip"
+    words = [f'iifname "{one.interface}"'] if one.only_there else []
+    words += [f"{header} saddr {one.source}"] if one.source else []
+    words += [f"{header} daddr {one.destination}"] if one.destination else []
+    if one.port:
+        words += [f"{one.protocol} dport {one.port}"]
+    elif one.protocol:
+        words += [f"meta l4proto {_NUMBERS.get(one.protocol, one.protocol)}"]
+    return " ".join(words)

@@ -1,0 +1,119 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the rules of a real server for the firewall of this host, and limits the TCP segments of tunnels.
+
+The limit is needed with or without a firewall. The director refuses a full-size packet that does not fit into the
+tunnel with an ICMP message. Where that message is lost, an upload hangs. A smaller MSS in the server's SYN-ACK
+avoids it.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from typing import Any, Mapping, Sequence
+
+from . import firewall_host, firewalls, linux_io, nft_rules, real_server, tunnels
+from .openings import Opening, family_of
+from .settings import Kind, Setting, Want
+
+_DEFAULT_MTU = 1500
+
+
+class HostRules:
+    """The firewall settings of this host. warnings: what could not be set, after `of_cluster` or `of_load_agent`."""
+
+    def __init__(self, run: linux_io.Run, backend: str, *, units: bool, mtu: int | None) -> None:
+        self.run, self.backend, self.units, self.mtu = run, backend, units, mtu
+        self.warnings: list[str] = []
+        self._firewall: firewall_host.Firewall | None = None
+
+    def of_cluster(self, name: str, cluster: Mapping[str, Any]) -> Want:
+        """The settings for an entry of the option `clusters`. Raises ValueError and linux_io.HostError."""
+        entries = list(real_server.tunnel_entries(cluster["services"]))
+        if not entries and not cluster.get("open_ports"):
+            return {}
+        owner, networks = f"server-{name}", linux_io.networks(self.run)
+        needed: list[Opening] = []
+        devices, directors = {}, cluster.get("directors") or ()
+        for _address, own, tunnel in entries:
+            interface = firewall_host.interface_of(own, networks) if own else ""
+            devices[tunnels.link(tunnel)] = interface
+            protocol, port = tunnels.outer_protocol(tunnel)
+            sources = _sources(directors, own, networks)
+            needed += [Opening(tunnel.outer, protocol, port, source, own, interface) for source in sources]
+        for one in cluster.get("open_ports") or ():
+            address, interface = one["address"], firewall_host.interface_of(one["arrives_at"], networks)
+            opening = Opening(family_of(address), one["protocol"], one["port"], "", address, interface)
+            sources = [""] if one["clients"] else _sources(directors, address, networks)
+            needed += [opening._replace(source=source) for source in sources]
+        parts = [self._accept(owner, needed, devices), self._limit_segments(owner, entries, networks)]
+        if any(tunnel.inner == 6 for _address, _own, tunnel in entries):
+            parts.append(nft_rules.Rules(firewall_host.without_ipv6_path_filter(self._detect())))
+        if entries and not all(own for _address, own, _tunnel in entries) and self._detect().backend != "none":
+            self.warnings.append(f"the directors are not known here: accept their tunnel in {self._detect().backend}")
+        return nft_rules.persist(owner, parts, units=self.units, systemd=linux_io.has_systemd())
+
+    def of_load_agent(self, port: int, allowed: Sequence[str]) -> Want:
+        """The settings that open the load agent's port for the addresses and networks that it answers."""
+        networks = linux_io.networks(self.run)
+        needed = []
+        for source in allowed:
+            near = firewall_host.interface_of(source.split("/")[0], networks)
+            links = [near] if near else [name for name in networks if name not in real_server.LINKS]
+            needed += [Opening(family_of(source), "tcp", str(port), source, interface=name) for name in links]
+        part = self._accept("load-agent", needed, {})
+        return nft_rules.persist("load-agent", [part], units=self.units, systemd=linux_io.has_systemd())
+
+    def _detect(self) -> firewall_host.Firewall:
+        self._firewall = self._firewall or firewall_host.detect(self.run, self.backend)
+        return self._firewall
+
+    def _accept(self, owner: str, needed: Sequence[Opening], devices: Mapping[str, str]) -> nft_rules.Rules:
+        self.warnings += firewall_host.unsupported(self._detect(), needed)
+        return firewall_host.accept(self.run, self._detect(), owner, needed, devices)
+
+    def _limit_segments(
+        self, owner: str, entries: Sequence[real_server.TunnelEntry], networks: Mapping[str, Sequence[str]]
+    ) -> nft_rules.Rules:
+        sizes: dict[str, int] = {}
+        mtus = linux_io.link_mtus(self.run) if entries else {}
+        for address, own, tunnel in entries:
+            near = mtus.get(firewall_host.interface_of(own, networks) if own else "", _DEFAULT_MTU)
+            size = tunnels.max_segment_size(tunnel, self.mtu or min(near, _DEFAULT_MTU))
+            sizes[address] = min(size, sizes.get(address, size))
+        rules = [
+            f"{'ip6' if ':' in address else 'ip'} saddr {address} tcp flags & syn == syn"
+            f" tcp option maxseg size > {size} tcp option maxseg size set {size}"
+            for address, size in sizes.items()
+        ]
+        table = nft_rules.table(f"lvs_{owner}_mss", "output priority -150", rules)
+        if firewall_host.can_load(self.run, table):
+            return table
+        want: dict[Setting, str] = {}
+        programs: dict[int, str | None] = {}
+        for address, size in sizes.items():
+            rule = f"OUTPUT -t mangle -s {address} -p tcp --tcp-flags SYN SYN -j TCPMSS --set-mss {size}"
+            family = family_of(address)
+            program = programs[family] = programs.get(family) or firewalls.find_iptables(self.run, family, rule)
+            if program:
+                want[Setting(Kind.IPTABLES_RULE, f"{program} {rule}")] = "present"
+            else:
+                self.warnings.append(
+                    f"{address}: neither nft nor iptables can limit its TCP segments to {size} bytes, so large uploads"
+                    " hang where ICMP is dropped: install the package nftables"
+                )
+        pairs = (setting.name.split(" ", 1) for setting in want)
+        return nft_rules.Rules(
+            want, tuple(f"{name} -w -C {rule} 2>/dev/null || {name} -w -A {rule}" for name, rule in pairs)
+        )
+
+
+def _sources(directors: Sequence[str], own: str, networks: Mapping[str, Sequence[str]]) -> list[str]:
+    """The addresses from which directors send to `own`. If none is known in its network, that network too."""
+    if not own:
+        return []
+    known = [ipaddress.ip_address(one) for one in directors if family_of(one) == family_of(own)]
+    local = (ipaddress.ip_interface(one) for each in networks.values() for one in each)
+    near = [one.network for one in local if one.ip == ipaddress.ip_address(own) and one.network.num_addresses > 1]
+    return [*map(str, known), *(str(network) for network in near if not any(one in network for one in known))]

@@ -1,0 +1,191 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The addresses and ports at which clients reach a virtual server, and the gateways of NAT; pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, own_check
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
+
+MAX_ADDRESSES = 4096  # from one range or network of a virtual_server_group
+
+
+class Endpoint(t.NamedTuple):
+    """protocol: tcp, udp or sctp; empty for all. port: `80` or `10000-20000`; empty for all."""
+
+    address: str
+    protocol: str = ""
+    port: str = ""
+
+
+class Destination(t.NamedTuple):
+    """A real server or a sorry server. port: 0 for the port that the client has used."""
+
+    address: str
+    port: int
+    forwarding: model.Forwarding
+
+
+def destinations(server: model.VirtualServer) -> t.Iterator[Destination]:
+    """The real servers and the sorry server."""
+    for real in server.real_servers:
+        yield Destination(real.address, effective.real_server_port(server, real), effective.forwarding(server, real))
+    if server.sorry_server is not None:
+        port = effective.sorry_server_port(server)
+        yield Destination(server.sorry_server.address, port, effective.sorry_forwarding(server))
+
+
+def stated(document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark]) -> list[Endpoint]:
+    """The endpoints that the file or lvs_fwmarks names."""
+    protocol = (effective.protocol(server) or "").lower()
+    found = [] if server.address is None else [Endpoint(server.address, protocol, str(server.port or ""))]
+    for member in _members(document, server):
+        if member.address is not None:
+            found += [Endpoint(address, protocol, str(member.port or "")) for address in _expand(member)]
+    for number, family in marks_of(document, server):
+        for mark in marks:
+            addresses = [one for one in mark.addresses if mark.fwmark == number and family_of(one) == family]
+            ports = [(mark.protocol, port) for port in mark.ports] or [("", "")]
+            found += [Endpoint(address, *port) for address in addresses for port in ports]
+    return found
+
+
+def of_service(document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark]) -> list[Endpoint]:
+    """All endpoints. A mark that lvs_fwmarks does not state has all addresses of the virtual routers, except those that
+    can only be gateways."""
+    families = {family for _number, family in unstated_marks(document, server, marks)}
+    if not families:
+        return stated(document, server, marks)
+    certain = {each[0] for each in all_gateways(document, marks).values() if len(each) == 1}
+    possible = [one.address for one in router_addresses(document.vrrp_instances) if family_of(one.address) in families]
+    return [*stated(document, server, marks), *(Endpoint(one) for one in possible if one not in certain)]
+
+
+def marks_of(document: model.Document, server: model.VirtualServer) -> list[tuple[int, int]]:
+    """The firewall marks of a service, each with its IP version."""
+    own = [] if server.fwmark is None else [(server.fwmark, server.ip_family)]
+    own += [(one.fwmark, one.family) for one in _members(document, server) if one.fwmark is not None]
+    return [(number, _mark_family(server, family)) for number, family in own]
+
+
+def unstated_marks(
+    document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark]
+) -> list[tuple[int, int]]:
+    """The marks of a service for which lvs_fwmarks has no entry of their IP version."""
+    return [
+        (number, family)
+        for number, family in marks_of(document, server)
+        if not any(
+            mark.fwmark == number and (not mark.addresses or family in map(family_of, mark.addresses)) for mark in marks
+        )
+    ]
+
+
+def gateways(document: model.Document, server: model.VirtualServer, real: str, marks: t.Sequence[Mark]) -> list[str]:
+    """The addresses that can be the gateway of a NAT real server.
+
+    They move together with the service's address. They are not the address of a virtual_server, and no real server has
+    them for DR or TUN.
+    """
+    return _reachable(_gateway_candidates(document, server, _served(document, marks)), real)
+
+
+def all_gateways(document: model.Document, marks: t.Sequence[Mark]) -> dict[tuple[int, str], list[str]]:
+    """The result of `gateways` by the index of each virtual server and the address of each of its NAT servers."""
+    found: dict[tuple[int, str], list[str]] = {}
+    served = _served(document, marks)
+    for index, server in enumerate(document.virtual_servers):
+        behind = [one.address for one in destinations(server) if one.forwarding.method == "NAT"]
+        candidates = _gateway_candidates(document, server, served) if behind else []
+        found.update({(index, real): _reachable(candidates, real) for real in behind})
+    return found
+
+
+def check_protocol(server: model.VirtualServer, check: model.ConnectOptions) -> str:
+    """The protocol of a health check, tcp or udp."""
+    if isinstance(check, own_check.SipCheck):
+        return (check.transport or ("TCP" if check.tls else effective.protocol(server)) or "UDP").lower()
+    return "udp" if isinstance(check, (model.UdpCheck, model.DnsCheck, own_check.RadiusCheck)) else "tcp"
+
+
+def router_addresses(instances: t.Iterable[model.VrrpInstance]) -> list[model.VirtualAddress]:
+    """The addresses of these virtual routers."""
+    return [item for one in instances for item in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
+
+
+def family_of(address: str) -> int:
+    """The IP version of an address."""
+    return 6 if ":" in address else 4
+
+
+def _served(document: model.Document, marks: t.Sequence[Mark]) -> set[str]:
+    found = {one.address for one in document.virtual_servers if one.address}
+    for server in document.virtual_servers:
+        if server.address is None and any(one.forwarding.method != "NAT" for one in destinations(server)):
+            found.update(endpoint.address for endpoint in stated(document, server, marks))
+    return found
+
+
+def _gateway_candidates(
+    document: model.Document, server: model.VirtualServer, served: set[str]
+) -> list[model.VirtualAddress]:
+    names = {
+        instance.name
+        for instance in document.vrrp_instances
+        if any(item.address == server.address for item in router_addresses([instance]))
+    }
+    for group in document.vrrp_sync_groups:
+        if names & set(group.group or ()):
+            names |= set(group.group or ())
+    moving = router_addresses(one for one in document.vrrp_instances if not names or one.name in names)
+    return [item for item in moving if item.address not in served]
+
+
+def _reachable(candidates: t.Sequence[model.VirtualAddress], real: str) -> list[str]:
+    """The candidates in whose network the real server is, or else those without a prefix length."""
+    near = [item for item in candidates if family_of(item.address) == family_of(real)]
+    within = [
+        item
+        for item in near
+        if item.prefixlen is not None
+        and ipaddress.ip_address(real) in ipaddress.ip_network(f"{item.address}/{item.prefixlen}", strict=False)
+    ]
+    return [item.address for item in within or near if within or item.prefixlen is None]
+
+
+def _members(document: model.Document, server: model.VirtualServer) -> list[model.GroupMember]:
+    return [
+        member for group in document.virtual_server_groups if group.name == server.group for member in group.members
+    ]
+
+
+def _mark_family(server: model.VirtualServer, family: str | None) -> int:
+    """As in keepalived: the stated family, else that of the servers without TUN, else that of all servers."""
+    if family or server.ip_family:
+        return 6 if (family or server.ip_family) == "inet6" else 4
+    servers = list(destinations(server))
+    plain = [one for one in servers if one.forwarding.method != "TUN"]
+    return 6 if {family_of(one.address) for one in plain[:1] or servers} == {6} else 4
+
+
+def _expand(member: model.GroupMember) -> list[str]:
+    address = str(member.address)
+    if member.prefixlen is not None:
+        network = ipaddress.ip_network(f"{address}/{member.prefixlen}", strict=False)
+        return [str(network[at]) for at in range(min(network.num_addresses, MAX_ADDRESSES))]
+    if member.end is None:
+        return [address]
+    first = ipaddress.ip_address(address)
+    if any(sign in member.end for sign in ".:"):
+        last = int(ipaddress.ip_address(member.end))
+    else:
+        part = int(member.end, 10 if first.version == 4 else 16)
+        last = int(first) - int(first) % (256 if first.version == 4 else 65536) + part
+    return [str(first + at) for at in range(min(last - int(first) + 1, MAX_ADDRESSES))]

@@ -1,0 +1,144 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Derives from a director's keepalived.conf what its firewall must accept; pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import typing as t
+from dataclasses import replace
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, endpoints
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.endpoints import Endpoint
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+SYNC_PORT, LINK_PORT = 8848, 9651
+BFD_PORT, BFD_MULTIHOP_PORT, BGP_PORT = "3784", "4784", "179"
+
+
+def of_host(document: model.Document, host: str, known: Inventory) -> dict[str, object]:
+    """The option `needs` of the module director_firewall. Raises ValueError for a wrong variable of the inventory.
+
+    peers: the addresses of the other directors. routers: the interfaces and senders of VRRP. devices: its macvlans and
+    ipvlans. interfaces: those with virtual addresses. sync, link: the sync daemon and the link between agents.
+    engine, check_ports: for SELinux. tunnel_types: what the kernel must be able to send.
+
+    The other keys have lists of endpoints. neighbors: the senders of BFD and BGP, with the port on this host. direct,
+    nat: the services with DR or TUN servers, and with NAT servers. nat_servers: those servers. data_path: what checks
+    connect to through IPVS. open_ports: the services to open for clients.
+    """
+    peers = {address for one in known.directors(host) if one != host for address in known.addresses(one)}
+    marks = known.marks(host)
+    lists = {**_services(document, marks), "neighbors": _neighbors(document, known.description(host))}
+    if known.opens_ports(host):
+        stated = (one for server in document.virtual_servers for one in endpoints.stated(document, server, marks))
+        lists["open_ports"] = [one for one in stated if one.protocol and one.port]
+    rows = {key: [one._asdict() for one in dict.fromkeys(each)] for key, each in lists.items() if each}
+    engine = str(known.variables(host).get("director_engine", "agent"))
+    system = {"engine": engine, "check_ports": _check_ports(document), "tunnel_types": _tunnel_types(document)}
+    return {"peers": sorted(peers), **_vrrp(document), **_between_directors(document), **system, **rows}
+
+
+def _vrrp(document: model.Document) -> dict[str, object]:
+    owned = bridge.devices.own(replace(document, vrrp_instances=tuple(map(_without_groups, document.vrrp_instances))))
+    routers, devices, interfaces = [], [], set()
+    for instance in document.vrrp_instances:
+        own = owned[instance.name]
+        router = {
+            "interface": instance.interface or "",
+            "family": effective.family(instance),
+            "peers": [peer.address for peer in instance.unicast_peer],
+            "ah": bool(instance.authentication and instance.authentication.auth_type == "AH"),
+            "devices": [name for name in own.hears if name != instance.interface],
+        }
+        if instance.interface and router not in routers:
+            routers.append(router)
+        for (below, family), name in own.by_place:
+            devices.append({"name": name, "interface": below, "family": family or effective.family(instance)})
+        interfaces |= {item.dev or instance.interface for item in endpoints.router_addresses([instance])}
+    return {"routers": routers, "devices": devices, "interfaces": sorted(filter(None, interfaces))}
+
+
+def _without_groups(instance: model.VrrpInstance) -> model.VrrpInstance:
+    """The agent's plan refuses interface groups by name, which keepalived accepts. They do not affect device names."""
+    vmac, ipvlan = instance.use_vmac, instance.use_ipvlan
+    return replace(
+        instance,
+        use_vmac=None if vmac is None else replace(vmac, group=None),
+        use_ipvlan=None if ipvlan is None else replace(ipvlan, group=None),
+    )
+
+
+def _between_directors(document: model.Document) -> dict[str, object]:
+    daemon, linked = effective.global_defs(document).lvs_sync_daemon, effective.global_defs(document).peers
+    found: dict[str, object] = {"sync": None}
+    if daemon:
+        family = endpoints.family_of(daemon.group or "")
+        found["sync"] = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT, "family": family}
+    if linked:
+        found["link"] = {"port": linked[0].port or LINK_PORT, "peers": sorted(one.address for one in linked)}
+    return found
+
+
+def _neighbors(document: model.Document, description: object) -> list[Endpoint]:
+    found = [
+        Endpoint(one.neighbor_ip, "udp", BFD_MULTIHOP_PORT if one.multihop else BFD_PORT)
+        for one in document.bfd_instances
+        if one.neighbor_ip
+    ]
+    if isinstance(description, dict) and "announce" in description:
+        announced, _findings = announce.read(description["announce"], "announce")
+        for router in announced.routers if announced else ():
+            found.append(Endpoint(router.address, "tcp", BGP_PORT))
+            found += [Endpoint(router.address, "udp", BFD_PORT)] if router.bfd else []
+    return found
+
+
+def _services(document: model.Document, marks: t.Sequence[Mark]) -> dict[str, list[Endpoint]]:
+    found: dict[str, list[Endpoint]] = {"direct": [], "nat": [], "nat_servers": [], "data_path": []}
+    for server in document.virtual_servers:
+        service, servers = endpoints.of_service(document, server, marks), list(endpoints.destinations(server))
+        is_direct = any(one.forwarding.method != "NAT" for one in servers)
+        behind = [one for one in servers if one.forwarding.method == "NAT" and not _is_loopback(one.address)]
+        found["direct"] += service if is_direct else []
+        found["nat"] += service if behind or not is_direct else []
+        for protocol, port in dict.fromkeys((one.protocol, one.port) for one in service):
+            found["nat_servers"] += [Endpoint(one.address, protocol, str(one.port or port)) for one in behind]
+        for real in server.real_servers:
+            for check in real.checks:
+                if isinstance(check, model.ConnectOptions) and check.data_path:
+                    address, number = effective.check_target(server, real, check)
+                    found["data_path"] += [
+                        Endpoint(address, endpoints.check_protocol(server, check), str(number or ""))
+                    ]
+    return found
+
+
+def _tunnel_types(document: model.Document) -> list[str]:
+    """The encapsulations that the file names."""
+    servers = (one for server in document.virtual_servers for one in endpoints.destinations(server))
+    return sorted({one.forwarding.tunnel_type for one in servers if one.forwarding.tunnel_type})
+
+
+def _check_ports(document: model.Document) -> list[int]:
+    """The TCP ports that health checks connect to."""
+    return sorted(
+        {
+            effective.check_target(server, real, one)[1]
+            for server in document.virtual_servers
+            for real in server.real_servers
+            for one in real.checks
+            if isinstance(one, (model.TcpCheck, model.HttpGet, model.SmtpCheck))
+        }
+    )
+
+
+def _is_loopback(address: str) -> bool:
+    return ipaddress.ip_address(address).is_loopback

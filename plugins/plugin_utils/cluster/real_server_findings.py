@@ -1,0 +1,114 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds real servers that cannot be prepared with certainty from a cluster's file and the inventory; pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    director_needs,
+    endpoints,
+    fwmarks,
+    real_server_plan,
+)
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+
+def errors(document: model.Document, addresses: t.Sequence[str], marks: t.Sequence[fwmarks.Mark]) -> t.Iterator[str]:
+    """The marks of a real server whose addresses cannot be told from its gateway. addresses: the server's own."""
+    uses = real_server_plan.uses_of(document, addresses)
+    for server, destination in uses:
+        for number, family in endpoints.unstated_marks(document, server, marks):
+            held = [one.address for one in endpoints.router_addresses(document.vrrp_instances)]
+            held = [one for one in held if endpoints.family_of(one) == family]
+            needs_address = held and destination.forwarding.method != "NAT"
+            if needs_address and not real_server_plan.virtual_addresses(document, server, marks, uses):
+                yield (
+                    f"fwmark {number}: error[fwmark-addresses]: the file does not say which of {', '.join(held)} belong"
+                    f" to this mark, and which is the gateway of NAT for {destination.address}\n"
+                    f"  help: set {fwmarks.example(number, ())} for the directors"
+                )
+
+
+def warnings(document: model.Document, inventory: Inventory, director: str) -> t.Iterator[str]:
+    """Assumptions about marks, real servers that no play prepares, and services that some clients cannot use."""
+    marks = inventory.marks(director)
+    yield from _sticky_udp(document, inventory.variables(director).get("director_sysctls") or {})
+    yield from _unknown_ports(document, marks) if inventory.opens_ports(director) else ()
+    yield from dict.fromkeys(_assumed_addresses(document, inventory, marks))
+    yield from _unknown_servers(document, inventory)
+
+
+def _sticky_udp(document: model.Document, sysctls: t.Mapping[str, object]) -> t.Iterator[str]:
+    name = director_needs.EXPIRE_SYSCTL
+    expires = str({**director_needs.needs(document).sysctls, **sysctls}.get(name)) == "1"
+    for server in filter(director_needs.keeps_udp_clients, document.virtual_servers):
+        if not expires or any(effective.inhibit_on_failure(server, real) for real in server.real_servers):
+            yield (
+                f"{server.address or server.group} {server.port or ''}: warning[udp-clients-stay]: clients that keep"
+                " their port stay with a server that has failed, as long as they send\n"
+                f"  help: use ops, or {name}: 1 (director_sysctls) without inhibit_on_failure"
+            )
+
+
+def _unknown_ports(document: model.Document, marks: t.Sequence[fwmarks.Mark]) -> t.Iterator[str]:
+    for server in document.virtual_servers:
+        unstated = endpoints.unstated_marks(document, server, marks)
+        if unstated or not all(one.port for one in endpoints.stated(document, server, marks)):
+            yield (
+                f"{server.address or server.group or f'fwmark {server.fwmark}'}: warning[unknown-ports]: lvs_open_ports"
+                " does not open this service, because its ports are not known\n"
+                f"  help: open them yourself; for a firewall mark, state addresses and ports in {fwmarks.VARIABLE}"
+            )
+
+
+def _prepared_hosts(inventory: Inventory) -> list[str]:
+    """The real servers whose settings are derived from the directors' file."""
+    hosts = inventory.groups.get(inventory.real_servers_group, ())
+    return [host for host in hosts if not inventory.variables(host).get("real_server_virtual_ipaddress")]
+
+
+def _assumed_addresses(
+    document: model.Document, inventory: Inventory, marks: t.Sequence[fwmarks.Mark]
+) -> t.Iterator[str]:
+    if not any(endpoints.unstated_marks(document, server, marks) for server in document.virtual_servers):
+        return
+    held = [one.address for one in endpoints.router_addresses(document.vrrp_instances)]
+    for host in _prepared_hosts(inventory):
+        uses = real_server_plan.uses_of(document, inventory.addresses(host))
+        for server in (server for server, destination in uses if destination.forwarding.method != "NAT"):
+            for number, family in endpoints.unstated_marks(document, server, marks):
+                if [endpoints.family_of(one) for one in held].count(family) != 1:
+                    assumed = real_server_plan.virtual_addresses(document, server, marks, uses)
+                    yield (
+                        f"fwmark {number}: warning[fwmark-addresses]: the file does not say which addresses belong to"
+                        f" this mark; its real servers get {', '.join(assumed) or 'none'}\n"
+                        f"  help: state them for the directors: {fwmarks.example(number, assumed)}"
+                    )
+
+
+def _unknown_servers(document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+    """An inventory without real servers leaves them to others on purpose, and gets no warning."""
+    if not _prepared_hosts(inventory):
+        return
+    hosts = inventory.groups.get("all", ())
+    known = {real_server_plan.normalise(address) for host in hosts for address in inventory.addresses(host)}
+    unknown: dict[str, dict[str, None]] = {}
+    for server in document.virtual_servers:
+        for address, _port, forwarding in endpoints.destinations(server):
+            if real_server_plan.normalise(address) not in known and not ipaddress.ip_address(address).is_loopback:
+                unknown.setdefault(forwarding.method, {})[address] = None
+    for method, addresses in unknown.items():
+        missing = "route back through the directors" if method == "NAT" else "virtual address"
+        yield (
+            f"{', '.join(addresses)}: warning[unknown-real-server]: no host of the inventory has these addresses, so"
+            f" they get no {missing} for {method}, and clients time out unless it is set up elsewhere\n"
+            "  help: add each address to lvs_address of its host"
+        )

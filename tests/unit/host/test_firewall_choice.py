@@ -1,0 +1,114 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a director gets under each firewall."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, forwarded, nft_rules, selinux
+from ansible_collections.lvs.cluster.plugins.module_utils.host.firewall_choice import choose
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting, Step
+
+DR = {"address": "192.0.2.80", "protocol": "tcp", "port": "80"}
+NAT = {**DR, "address": "192.0.2.81"}
+CONNTRACK = Setting(Kind.SYSCTL, "net.ipv4.vs.conntrack")
+LINKS = [{"ifname": "eth0", "flags": ["UP"], "addr_info": [{"local": "192.0.2.1", "prefixlen": 24}]}]
+VMAC = {
+    "peers": ["192.0.2.2"],
+    "routers": [{"interface": "eth0", "devices": ["vrrp.51"]}],
+    "devices": [{"name": "vrrp.51", "interface": "eth0", "family": 4}],
+}
+
+
+def host(*pairs):
+    """A host on which the commands that start with these words give these outputs."""
+    answers = {"ip -json": json.dumps(LINKS), **dict(pairs)}
+
+    def run(words, _text):
+        found = [out for start, out in answers.items() if " ".join(words).startswith(start)]
+        return (0, found[0], "") if found else (127, "", "")
+
+    return run
+
+
+NFT = ("nft", "")
+
+
+def names(want, kind):
+    return sorted(setting.name for setting in want if setting.kind is kind)
+
+
+@pytest.mark.parametrize("backend", ["firewalld", "ufw"])
+@pytest.mark.parametrize(
+    ("needs", "programs", "untracked", "conntrack", "warns"),
+    [
+        ({"direct": [DR]}, [NFT], True, False, False),
+        ({"nat": [NAT]}, [], False, True, False),
+        ({"direct": [DR], "nat": [NAT]}, [NFT], True, True, False),
+        ({"direct": [DR], "data_path": [DR]}, [NFT], True, True, False),
+        ({"direct": [DR], "nat": [NAT]}, [], False, False, True),
+    ],
+)
+def test_conntrack_is_never_on_while_dr_is_tracked(backend, needs, programs, untracked, conntrack, warns):
+    chosen = choose(host(*programs), needs, backend)
+    assert (bool(names(chosen.want, Kind.TABLE)), CONNTRACK in chosen.want) == (untracked, conntrack)
+    assert bool(chosen.warnings) == warns
+
+
+def test_a_mark_without_ports_leaves_nat_and_own_connections_tracked():
+    direct, nat = forwarded.Endpoint("192.0.2.81", "", ""), forwarded.Endpoint("192.0.2.81", "tcp", "80")
+    text, _digest = forwarded.untracked([direct], [nat]).want.values()
+    assert [line.partition("} ")[2] for line in text.splitlines() if "daddr" in line][:2] == [
+        "tcp dport 80 return",
+        "tcp dport != 32768-60999 notrack",
+    ]
+
+
+def test_a_macvlan_gets_the_zone_of_its_interface():
+    want = choose(host(("firewall-cmd --get-zone-of-interface=eth0", "work\n")), VMAC, "firewalld").want
+    assert names(want, Kind.ZONE_INTERFACE) == ["zone=work vrrp.51"]
+    assert [name.split()[0] for name in names(want, Kind.RICH_RULE)] == ["zone=work"]
+
+
+@pytest.mark.parametrize(("version", "protocol"), [("0.36.2", " proto vrrp"), ("0.36.1", "")])
+def test_ufw_accepts_adverts_on_the_macvlan(version, protocol):
+    want = choose(host(("ufw --version", f"ufw {version}\n")), VMAC, "ufw").want
+    assert names(want, Kind.UFW_RULE) == [f"in on {link} from 192.0.2.2{protocol}" for link in ("eth0", "vrrp.51")]
+
+
+def test_a_rule_that_firewalld_has_only_permanently_is_restored_to_that():
+    rule = Setting(Kind.RICH_RULE, "rule accept")
+    run = host(("firewall-cmd --permanent --list-all", "public\n  rich rules: \n\trule accept\n"))
+    assert firewalls.values(run, [rule]) == {rule: "permanent"}
+    assert firewalls.plan_steps(run, [Step(rule, "present", "permanent")]) == [
+        ["firewall-cmd", "--remove-rich-rule=rule accept"],
+        ["firewall-cmd", "--permanent", "--add-rich-rule=rule accept"],
+    ]
+
+
+@pytest.mark.parametrize(
+    ("table", "chain", "is_ours_to_open"),
+    [("inet filter", "input", True), ("ip filter", "INPUT", False), ("inet firewalld", "filter_INPUT", False),
+     ("inet lvs_director", "input", False), ("bridge filter", "input", False)],
+)  # fmt: skip
+def test_chains_of_other_programs_are_left_alone(table, chain, is_ours_to_open):
+    listing = (
+        f"table {table} {{\n\tchain {chain} {{\n\t\ttype filter hook input priority filter; policy drop;\n\t}}\n}}\n"
+    )
+    assert bool(nft_rules.base_chains(listing)) == is_ours_to_open
+
+
+@pytest.mark.parametrize(
+    ("engine", "ports", "has_selinux", "is_set"),
+    [("keepalived", [80, 8080], True, True), ("keepalived", [80, 443], True, False),
+     ("keepalived", [8080], False, False), ("agent", [8080], True, False)],
+)  # fmt: skip
+def test_keepalived_may_connect_to_its_checks_under_selinux(engine, ports, has_selinux, is_set):
+    run = host(*[("getsebool", "keepalived_connect_any --> off\n")] * has_selinux)
+    assert choose(run, {"engine": engine, "check_ports": ports}, "none").want == (
+        {selinux.CONNECT_ANY: "on"} if is_set else None
+    )
+    assert firewalls.value(run, selinux.CONNECT_ANY) == ("off" if has_selinux else None)
+    assert firewalls.plan_commands(selinux.CONNECT_ANY, "off") == [["setsebool", "-P", "keepalived_connect_any", "off"]]
