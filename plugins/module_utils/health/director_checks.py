@@ -24,6 +24,7 @@ CONNTRACK_MAX, RP_FILTER = "net/netfilter/nf_conntrack_max", "net/ipv4/conf/{}/r
 MAX_CHAIN_LENGTH = 16
 """The connections for each bucket of the IPVS hash table from which the table counts as too small."""
 MAX_CONNTRACK_SHARE = 0.9
+_TRACK_CONNECTIONS = "run lvs.cluster.site, or sysctl -w net.ipv4.vs.conntrack=1 with `notrack` for DR and TUN services"
 
 
 class Facts(NamedTuple):
@@ -190,7 +191,7 @@ def _check_firewall(service: Service, expected: Expected, facts: Facts) -> Itera
         answer = Packet(service["family"], protocol, sport=source, states=(state,))
         table = ruleset.find_dropping_table(tables, "forward", answer) if _has_remote(service, "NAT", facts) else ""
         if table:
-            remedy = "accept established connections in forward" if is_tracked else "sysctl -w net.ipv4.vs.conntrack=1"
+            remedy = "accept established connections in forward" if is_tracked else _TRACK_CONNECTIONS
             yield Finding(ERROR, "answers-blocked", f"{table} drops the answers of the NAT servers", remedy, name)
 
 
