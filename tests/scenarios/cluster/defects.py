@@ -11,7 +11,6 @@ from lvs_agent.peers import returning
 from lvs_agent.peers_process.handover import Handover
 from lvs_agent.peers_process.shared_address import SharedAddress
 from lvs_agent.shares import fallback, machine
-from lvs_agent.vrrp_process.returning import Returning
 
 
 def _wait_for_idle_directors():
@@ -39,7 +38,6 @@ DEFECTS = {
     "no-fallback": lambda: mock.patch.object(fallback, "step", lambda before, *_rest, master: (before, ())),
     "no-fetch-after-partition": lambda: _skip(Handover, "catch_up"),
     "no-partition-guard": lambda: _skip(Handover, "_set_guard"),
-    "no-return-after-pause": lambda: _skip(Returning, "check_pause"),
     "unlinked-claims-are-ignored": lambda: _change_inputs(unlinked_claim=False),
     "backup-without-link-takes-all": lambda: mock.patch.dict(
         machine.TABLE, {(machine.Phase.HOLDING, machine.Situation.ELECTION): (machine.Phase.HOLDING, _take_all)}

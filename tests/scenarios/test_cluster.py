@@ -1,0 +1,49 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fixed seeds of the simulator, and the proof that it finds faults. `tools/simulate --first N --count 1` replays one."""
+
+from __future__ import annotations
+
+import pytest
+
+from .cluster import guarantees, schedule
+from .cluster.defects import DEFECTS
+from .cluster.schedule import Fault, Schedule
+
+SEEDS = 120
+
+
+def one_fault(kind, director="d1", count=2, duration=12.0, **options):
+    return Schedule(1, count, (Fault(8.0, duration, kind, director),), **options)
+
+
+REVEALED_BY = {
+    "idle-third-is-waited-for": one_fault("power_cut", count=3),
+    "no-fallback": one_fault("dead_peers", shared=True),
+    "no-fetch-after-partition": one_fault("partition", keeps_connections=True),
+    "no-partition-guard": one_fault("partition", duration=11.6, keeps_connections=True, advert_int=0.5),
+    "unlinked-claims-are-ignored": one_fault("link_cut", shared=True),
+    "backup-without-link-takes-all": one_fault("power_cut", count=3, shared=True, advert_int=2.0),
+    "shared-mac-is-not-announced": one_fault("dead_peers", shared=True),
+}
+
+
+@pytest.mark.parametrize("seed", range(SEEDS))
+def test_no_guarantee_is_broken(seed):
+    guarantees.run(schedule.draw(seed))
+
+
+@pytest.mark.parametrize("defect", DEFECTS)
+def test_a_defect_is_found(defect):
+    guarantees.run(REVEALED_BY[defect])
+    with DEFECTS[defect]():
+        assert guarantees.find_violation(REVEALED_BY[defect])
+
+
+def test_a_failure_replays_and_shrinks():
+    needed = Fault(12.0, 16.0, "dead_peers", "d1")
+    failing = Schedule(1, 3, (Fault(2.0, 1.0, "delay", "d2"), needed, Fault(30.0, 1.0, "cable", "d3")), shared=True)
+    with DEFECTS["no-fallback"]():
+        assert guarantees.find_violation(failing) == guarantees.find_violation(failing) != ""
+        small = schedule.shrink(failing, lambda one: bool(guarantees.find_violation(one)))
+    assert small == Schedule(1, 2, (needed,), shared=True)
