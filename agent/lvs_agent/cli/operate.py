@@ -11,11 +11,14 @@ import os
 import socket
 import sys
 import time
-from typing import Any, Callable, Dict, List, Mapping, Optional, TypeVar
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, TypeVar
 
 from ..control import requests, unix
 from ..text import printable_within
 from .parser import parser
+
+if TYPE_CHECKING:
+    from ..status_types import Status
 
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
@@ -103,7 +106,7 @@ def _period(text: str) -> float:
     return seconds
 
 
-def _screen(document: Mapping[str, Any]) -> str:
+def _screen(document: Status) -> str:
     from . import status_text  # noqa: PLC0415 - status alone needs it
 
     return status_text.render(printable_within(document), colour=sys.stdout.isatty() and "NO_COLOR" not in os.environ)

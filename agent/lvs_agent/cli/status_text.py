@@ -9,9 +9,12 @@ from __future__ import annotations
 
 import functools
 import re
-from typing import Any, Iterator, List, Mapping, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ..monitoring import problems, status_tracking
+
+if TYPE_CHECKING:
+    from ..status_types import Group, Instance, Request, Status
 
 _COLOURS = {"good": "32", "bad": "1;31", "doubt": "33", "quiet": "2", "head": "1"}
 CLEAR, RESTORE = "\033[?1049h\033[?25l", "\033[?25h\033[?1049l"
@@ -41,7 +44,7 @@ class Screen:
             yield "  " + "  ".join(padded).rstrip()
 
 
-def render(status: Mapping[str, Any], *, colour: bool) -> str:
+def render(status: Status, *, colour: bool) -> str:
     """The whole output as text without a final newline."""
     screen = Screen(colour=colour)
     config = status["config"]
@@ -106,17 +109,17 @@ def _cut(line: str, columns: int) -> str:
     return "".join(kept)
 
 
-def _troubles(screen: Screen, status: Mapping[str, Any]) -> Iterator[str]:
+def _troubles(screen: Screen, status: Status) -> Iterator[str]:
     for text in troubles(status):
         yield screen.paint("! ", "bad") + text
 
 
-def troubles(status: Mapping[str, Any]) -> List[str]:
+def troubles(status: Status) -> List[str]:
     """The problems to show first; empty if there are none."""
     return [problem.text for problem in problems.read(status)]
 
 
-def _instance(name: str, instance: Mapping[str, Any], request: Optional[Mapping[str, Any]]) -> List[Any]:
+def _instance(name: str, instance: Instance, request: Request | None) -> List[Any]:
     state = instance["state"]
     priority = str(instance["effective_priority"])
     if instance["effective_priority"] != instance["priority"]:
@@ -140,11 +143,11 @@ def _share(address: str, share: Mapping[str, Any]) -> List[Any]:
     return [address, here, parts or "nobody", ("drained", "doubt") if share["drained"] else moving]
 
 
-def _request_text(request: Mapping[str, Any]) -> str:
+def _request_text(request: Request) -> str:
     return f"{request['asked']} as asked, {duration(request['seconds_left'])} left"
 
 
-def _group(name: str, group: Mapping[str, Any], mastership_requests: Mapping[str, Any]) -> List[Any]:
+def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) -> List[Any]:
     members = group["members"]
     request = next((mastership_requests[member] for member in members if member in mastership_requests), None)
     last = "" if request is None else (_request_text(request), "doubt")

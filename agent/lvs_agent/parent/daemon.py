@@ -22,6 +22,7 @@ import time
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional
 
 from .. import __version__
+from ..config.revision_io import read_revision
 from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile
 from ..ipc import messages
@@ -43,6 +44,7 @@ from .supervisor import Hooks, Supervisor
 from .watchdog import Watchdog
 
 if TYPE_CHECKING:
+    from .. import status_types
     from ..config.load import Config
     from ..control.client import Answer
     from .callbacks import Callbacks
@@ -388,14 +390,15 @@ class Parent:
         channel = self.children[name].channel if name in self.children else None
         self.relay.ask(name, channel.send if channel is not None else None, kind, words, answer)
 
-    def _own_status(self) -> Dict[str, Any]:
-        config = {
+    def _own_status(self) -> status_types.Own:
+        config: status_types.Config = {
             "file": self.options.file,
             "sha256": self.config.sha256,
             "loaded_at": self.loaded_at,
             "warnings": len(self.config.rendered),
             "reloads": dict(self.reloads),
             "last_refusal": self.last_refusal,
+            "revision": read_revision(self.config.sha256),
         }
         watchers = observers.watchers(self.children.values(), self.exposition, self.options.pid_file)
         return parent_status.report(config, self.children.values(), watchers, self.loop.now())

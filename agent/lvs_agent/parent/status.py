@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Set
 
 from .. import __file__ as package
 from .. import __version__
-from ..config.revision_io import read_revision
 from ..ipc.messages import AskStatusPart
 from ..monitoring import problems
 
 if TYPE_CHECKING:
     from ..loop import Loop
     from ..problem import Problem
+    from ..status_types import Config, Own
     from .child import Child
 
 PROGRAM = os.path.dirname(os.path.dirname(os.path.realpath(package)))
@@ -33,11 +33,9 @@ def joined(own: Mapping[str, Any], parts: Mapping[str, Any]) -> str:
     return f"{json.dumps(own, separators=(',', ':'))[:-1]}{''.join(told)}}}"
 
 
-def report(
-    config: Mapping[str, Any], children: Iterable[Child], watchers: Mapping[str, Any], now: float
-) -> Dict[str, Any]:
+def report(config: Config, children: Iterable[Child], watchers: Mapping[str, Mapping[str, str]], now: float) -> Own:
     """The parent's own part of the status."""
-    processes = {
+    processes: dict[str, dict[str, float | None]] = {
         c.name: {
             "pid": c.pid or None,
             "ready": c.ready,
@@ -51,7 +49,7 @@ def report(
         "version": __version__,
         "program": PROGRAM,
         "pid": os.getpid(),
-        "config": {**config, "revision": read_revision(config.get("sha256", ""))},
+        "config": config,
         "processes": processes,
         "watchers": watchers,
     }
@@ -61,7 +59,7 @@ def report(
 class _Pending:
     """A status request that waits for the children's parts."""
 
-    status: Dict[str, Any]
+    status: Own
     parts: Dict[str, Any]
     missing: Set[str]
     done: Callable[[str], None]
@@ -75,7 +73,7 @@ class Statuses:
         self,
         loop: Loop,
         children: Mapping[str, Child],
-        own: Callable[[], Dict[str, Any]],
+        own: Callable[[], Own],
         own_problems: Callable[[], Iterable[Problem]] = tuple,
     ) -> None:
         """own: gives the parent's part."""
@@ -124,5 +122,4 @@ class Statuses:
                 pending.status["processes"].setdefault(name, {"pid": None, "deaths": 0})["silent"] = True
             parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
             listed = problems.collect({**pending.status, **parts}, pending.problems)
-            pending.status["problems"] = [problem._asdict() for problem in listed]
-            pending.done(joined(pending.status, pending.parts))
+            pending.done(joined({**pending.status, "problems": [each._asdict() for each in listed]}, pending.parts))

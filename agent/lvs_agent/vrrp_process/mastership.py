@@ -21,6 +21,7 @@ from ..vrrp.router import State
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from ..status_types import Request
     from .instance import VirtualRouter
 
 log = logging.getLogger("lvs-agent")
@@ -106,7 +107,7 @@ class Mastership:
         longest = max((planned.longest_standby(routers[name].router) for name in chosen), default=0.0)
         self._await_switch(number, kind, chosen, now + longest + 1.0, now)
 
-    def status(self) -> Dict[str, Dict[str, Any]]:
+    def status(self) -> dict[str, Request]:
         """JSON-able."""
         now = self.loop.now()
         return {

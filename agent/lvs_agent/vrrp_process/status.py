@@ -4,22 +4,23 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict
+from typing import TYPE_CHECKING
 
 from ..vrrp import group
 from .interface import text
 
 if TYPE_CHECKING:
+    from ..status_types import Instance, Vrrp
     from .instance import VirtualRouter
     from .routers import Routers
 
 
-def report(routers: Routers) -> Dict[str, Any]:
+def report(routers: Routers) -> Vrrp:
     """The status of all virtual routers; durations are in seconds."""
     now, every = routers.loop.now(), routers.routers
     return {
         "instances": {
-            name: {**instance(router, now), "tracked": [routers.tracking.describe(one) for one in router.plan.tracked]}
+            name: instance(router, [routers.tracking.describe(one) for one in router.plan.tracked], now)
             for name, router in every.items()
         },
         "groups": {
@@ -40,7 +41,7 @@ def report(routers: Routers) -> Dict[str, Any]:
     }
 
 
-def instance(one: VirtualRouter, now: float) -> Dict[str, Any]:
+def instance(one: VirtualRouter, tracked: list[dict[str, object]], now: float) -> Instance:
     """JSON-able; `since` in seconds since the epoch, durations in seconds."""
     router, settings = one.router, one.plan.settings
     return {
@@ -69,4 +70,5 @@ def instance(one: VirtualRouter, now: float) -> Dict[str, Any]:
         "protocol_error": one.reasons.protocol_error,
         "counters": dict(sorted(one.counters.items())),
         "discards": dict(sorted(one.discards.items())),
+        "tracked": tracked,
     }
