@@ -6,7 +6,7 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/run-tests tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 
-.PHONY: help demo test test-all unit lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo test test-all unit lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
@@ -85,6 +85,9 @@ pools: setup           # a storm of failing checks, drains, alerts, each kind of
 
 safe: setup            # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (30 minutes)
 	@tools/run-tests safe
+
+chaos: setup           # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
+	@tools/run-tests chaos
 
 release-check: setup   # all that a release has to pass, with times: sanity on three cores, importer, molecule, ...
 	@tools/release-check
