@@ -79,6 +79,25 @@ def test_it_returns_when_it_needs_no_table(segment, rest) -> None:
     assert "last-resort" not in preferred.problems()
 
 
+def test_it_leaves_the_clients_of_a_shared_address_to_the_others(segment) -> None:
+    def configure(peer: int, priority: int) -> str:
+        link = f"global_defs {{\n @lvs_agent peer 10.9.0.{peer}\n @lvs_agent peer_key {'k' * 32}\n}}\n"
+        return link + instance(priority, "@lvs_agent active_active")
+
+    def list_directors(director) -> list[str]:
+        share = director.status()["peers"]["shares"][VIP]
+        return sorted(share["directors"]) if share["agreed"] else []
+
+    preferred, other = segment.add(), segment.add()
+    other.launch(configure(1, 100))
+    preferred.up(UNREACHABLE_TABLE + configure(2, 150))
+    other.expect(lambda: other.is_ready() and list_directors(other) == ["10.9.0.1", "10.9.0.2"], 20)
+    preferred.conf.write_text(preferred.conf.read_text() + SERVICE)
+    assert preferred.ask("reload")["ok"]
+    other.expect(lambda: other.status()["peers"]["shares"][VIP]["share"] == 1, 20)
+    preferred.expect(lambda: preferred.status()["peers"]["shares"][VIP]["share"] == 0)
+
+
 def test_a_checker_that_dies_again_and_again_is_a_reason(segment) -> None:
     director = segment.add()
     director.up(instance(150) + SERVICE)
