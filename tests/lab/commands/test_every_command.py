@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import io
 import json
 import os
@@ -65,7 +66,9 @@ def call(director, *words: str) -> tuple[int, str]:
     """A command's exit status and output. It runs in this process, because there are thousands."""
     output = io.StringIO()
     with director, contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
-        return main([*words, "--socket", director.socket]), output.getvalue()
+        code = main([*words, "--socket", director.socket])
+    gc.enable()  # commands turn it off, because their own process ends soon
+    return code, output.getvalue()
 
 
 def serve(director, text: str) -> bool:
