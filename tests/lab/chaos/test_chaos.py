@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Random faults, one a round. While one lasts, clients are served; after it, the preferred director is the one master.
 
-CHAOS_SEED chooses the faults and their victims, CHAOS_ROUNDS how many each site gets.
+CHAOS_SEED chooses the faults and their victims, CHAOS_ROUNDS how many each site gets. CHAOS_SITES lists the sites: plain,
+link or active_active, each with 2 or 3 directors, as in `link-2,active_active-3`.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ import chaos
 import pytest
 
 SEED, ROUNDS = int(os.environ.get("CHAOS_SEED", "1")), int(os.environ.get("CHAOS_ROUNDS", "5"))
+SITES = [(each[:-2], int(each[-1])) for each in os.environ.get("CHAOS_SITES", "plain-2,link-2").split(",")]
 pytestmark = pytest.mark.uml(limit=600 + 200 * ROUNDS, mem="900M")
 
 
@@ -34,8 +36,7 @@ def list_faults(mode: str) -> dict:
     }
 
 
-@pytest.mark.parametrize("count", [2, 3])
-@pytest.mark.parametrize("mode", ["plain", "link", "active_active"])
+@pytest.mark.parametrize(("mode", "count"), SITES)
 def test_clients_are_served_and_the_site_recovers(mode, count) -> None:
     choice, faults = random.Random(f"{SEED} {mode} {count}"), list_faults(mode)
     site = chaos.Site(mode, count)

@@ -28,7 +28,7 @@ from netns import SLOWER
 HERE = Path(__file__).parents[1]
 LIMIT = 600  # s for all the tests of one file on a quiet machine, unless the mark says limit=...
 MEMORY = "512M"  # of a guest, unless the mark says mem=...
-HANDED_ON = ("CHAOS_SEED", "CHAOS_ROUNDS", "PYTHONPATH", "RESTARTS", "ROUTED")
+HANDED_ON = ("CHAOS_SEED", "CHAOS_SITES", "CHAOS_ROUNDS", "PYTHONPATH", "RESTARTS", "ROUTED")
 """What a guest gets of the environment."""
 LOST = "the test's report never came: {why}\n\nLast words from there:\n{tail}"
 
