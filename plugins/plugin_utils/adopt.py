@@ -130,9 +130,7 @@ def _changes(document: t.Any, table: str) -> list[str]:
     backup."""
     if not table.strip():
         return []
-    preview = bridge.agent("plan.table_diff")
-    have = bridge.agent("ipvs.restore").read(table)
-    return list(preview.changes(document, have, preview.Running()))
+    return list(bridge.table_diff.changes(document, bridge.restore.read(table), bridge.table_diff.Running()))
 
 
 def _has_configuration(view: View) -> bool:
@@ -214,7 +212,6 @@ def _setup(view: View) -> Setup:
 
 def _from_other_tools(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster:
     """The cluster of directors that have files of other tools, or only an IPVS table."""
-    conversion = bridge.agent("convert.conversion")
     sources = {
         host: {path: text for path, text in views[host]["files"].items() if path != KEEPALIVED} for host in directors
     }
@@ -226,7 +223,7 @@ def _from_other_tools(views: t.Mapping[str, View], directors: list[str], finding
             if sources[host] and sources[host].get(path) != sources[first].get(path)
         ]
     files = list(sources[first].items()) or [("ipvsadm -S -n", views[first]["table"])]
-    found = conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]))
+    found = bridge.conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]))
     if found.description is None:
         raise ValueError("\n".join(finding.render() for finding in found.findings if finding.level == "error"))
     findings += [
@@ -271,9 +268,8 @@ def _proof(description: dict[str, t.Any], converted: t.Any, directors: list[str]
     return [f"{host}: {difference.render()}" for difference in differences]
 
 
-def _names(view: View) -> t.Any:
+def _names(view: View) -> bridge.names.Names:
     """The host and port names of the files, and the interfaces of their addresses, as on the director."""
-    names = bridge.agent("convert.names")
     known = view["names"]
 
     def link(address: str) -> tuple[str, int] | None:
@@ -281,14 +277,14 @@ def _names(view: View) -> t.Any:
         found = [
             (name, network.prefixlen)
             for name, network in networks
-            if names.is_address(address) and network.num_addresses > 1 and ip_address(address) in network
+            if bridge.names.is_address(address) and network.num_addresses > 1 and ip_address(address) in network
         ]
         return max(found, key=lambda one: one[1], default=None)
 
     def host(name: str, family: int) -> str | None:
         return next((one for one in known["hosts"].get(name, ()) if (":" in one) is (family == 6)), None)
 
-    return names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol), link)
+    return bridge.names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol), link)
 
 
 def _real_server_findings(host: str, view: View, services: set[str]) -> t.Iterator[str]:

@@ -13,9 +13,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 from plugin_utils.inventories import inventory
+
+from lvs_agent.cli.commands import COMMANDS
 
 ROOT = Path(__file__).parents[3]
 sys.path.append(str(ROOT / "tests" / "lab" / "support"))
@@ -48,7 +49,7 @@ def test_plays_and_modules_that_are_typed_are_there(line):
 
 @pytest.mark.parametrize("line", [line for line in TYPED if line.startswith("lvs-agent ")])
 def test_commands_of_the_agent_are_there(line):
-    assert line.split()[1].rstrip(",") in bridge.agent("cli.commands").COMMANDS
+    assert line.split()[1].rstrip(",") in COMMANDS
 
 
 def test_there_is_something_to_read():
