@@ -109,8 +109,12 @@ def convert(
     keepalived.conf too, because only the description is wanted. opener: for its includes. node: its director's name.
     """
     findings: List[Finding] = []
+    files = [(file, text.removeprefix("\ufeff")) for file, text in files]
     sources = [(format_of(text), Source(file, text, findings)) for file, text in files]
     for _name, source in sources:
+        if source.text[:40].count("\0") > len(source.text[:40]) // 3:
+            source.refuse(1, "the file is in UTF-16", "convert the file: iconv -f UTF-16 -t UTF-8")
+            return Conversion(None, tuple(findings))
         if "\r" in source.text.strip() and "\n" not in source.text.strip():
             source.refuse(1, "the lines end with CR only", "convert the file: tr '\\r' '\\n'")
             return Conversion(None, tuple(findings))

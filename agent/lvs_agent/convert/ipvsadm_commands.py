@@ -31,6 +31,10 @@ _WITHOUT_EFFECT = re.compile(r"-[nc]*[LlSZhv]\w*|--(?:list|save|zero|help|versio
 _SERVICE = ("-t", "-u", "--sctp-service", "-f", "-6")
 _BEFORE_COMMAND = re.compile(r"sudo|-[EnH]|command|exec|time|nohup|eval|\w+=.*")
 _HOST_COMMANDS = ("ifconfig", "ip", "route", "iptables", "ip6tables", "nft", "sysctl", "arping")
+_RUNS_COMMANDS = ("xargs", "sh", "bash", "ssh", "eval", "su", "timeout", "flock", "env", "nsenter", "docker")
+_CHANGES = re.compile(r"\bipvsadm[ \t]+(?:-[AaEeDdCR]|--(?:add|edit|delete|clear|restore))")
+_LIBRARY = re.compile(r".*/(?:(?:init-)?functions|rc\.status|profile|vars\.sh|sysconfig/network)")
+"""Files of the system that init scripts read, and that say nothing about the table."""
 Options = dict[str, str]
 
 
@@ -57,6 +61,7 @@ def rules(source: Source, names: Names) -> tuple[list[Rule], dict[str, Any]]:
     _report_the_rest(source, commands, table.lines)
     if table.incomplete:
         raise RefusedError("only a run can tell the table")
+    _report_sourced_files(source, commands)
     found = [rule for service, servers in table.services.values() for rule in (service, *servers.values())]
     if not found:
         raise source.refuse(
@@ -78,7 +83,20 @@ def _arguments(command: Command) -> list[str] | None:
     return words if words and re.fullmatch(r"-[AaEeDdC][tuf]?|--(?:add|edit|delete|clear|set)\S*", words[0]) else None
 
 
+def _report_sourced_files(source: Source, commands: list[Command]) -> None:
+    for line, words, _condition, _stdin in commands:
+        if words[0] in (".", "source") and words[1:] and not _LIBRARY.fullmatch(words[1]):
+            message = f"{words[1].replace(UNKNOWN, '')} is not read: it may set other values or change the table"
+            source.warn(OPEN, line, message, "put its text in place of this line, or compare: convert --prove")
+
+
 def _report_the_rest(source: Source, commands: list[Command], followed: set[int]) -> None:
+    for command in commands:
+        program = next((word for word in command.words[:2] if word.rpartition("/")[2] in _RUNS_COMMANDS), "")
+        if program and _arguments(command) is None and _CHANGES.search(" ".join(command.words)):
+            followed = followed | {command.line}
+            message = f"this ipvsadm command is an argument of {program}, so it is not converted"
+            source.warn(LOST, command.line, message, "write it as a plain command, or convert ipvsadm -S -n")
     for at, line in enumerate(source.lines, 1):
         if at not in followed and re.search(ADDS, line.partition(" #")[0]) and not line.lstrip().startswith("#"):
             source.warn(LOST, at, "a call with start does not run this command, so it is not converted")

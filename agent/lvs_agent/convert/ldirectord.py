@@ -14,7 +14,7 @@ from ipaddress import IPv4Address
 from typing import Dict, List, Mapping, Optional, Tuple
 
 from .names import Names, is_address, number
-from .source import MEANING, Source
+from .source import MEANING, Source, without_secret
 
 GLOBAL_NUMBERS = {"checktimeout", "negotiatetimeout", "checkinterval", "checkcount", "failurecount", "emailalertfreq"}
 SECTION_NUMBERS = {*GLOBAL_NUMBERS, "checkport", "persistent"}
@@ -150,7 +150,8 @@ class _Reader:
                 continue
             if line[0] in " \t":
                 mend = "indent the section's lines by a tab or four blanks, without an empty line between them"
-                raise self.source.refuse(at, f"ldirectord takes '{line.strip()}' for no part of a section", mend)
+                shown = without_secret(line.strip())
+                raise self.source.refuse(at, f"ldirectord takes '{shown}' for no part of a section", mend)
             section = self._global(at, line)
         self._refuse_repeated()
         return Configuration(self.options, self.lines, self.fallbacks, tuple(self.sections))
@@ -207,7 +208,9 @@ class _Reader:
         if where:
             return self.source.refuse(at, f"ldirectord knows no '{word}' {where}")
         mend = "quotes are needed" if word in GLOBAL_QUOTED | SECTION_QUOTED else ""
-        return self.source.refuse(at, f"ldirectord knows no '{line.strip()[:60]}'", mend)
+        if line.count('"') % 2 and "#" in self.source.lines[at - 1]:
+            mend = "# begins a comment for ldirectord, also between quotes: use a value without it"
+        return self.source.refuse(at, f"ldirectord knows no '{without_secret(line.strip())[:60]}'", mend)
 
     def _take(self, at: int, word: str, value: str, into: Dict[str, str], kinds: Tuple[object, ...]) -> bool:
         """Store a directive's value if it has a valid form; return whether it has."""

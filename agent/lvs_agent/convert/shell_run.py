@@ -10,14 +10,15 @@ from __future__ import annotations
 
 import re
 from fnmatch import fnmatchcase
+from itertools import takewhile
 from typing import NamedTuple
 
 from .shell_tree import MAX_DEPTH, Node, parse
+from .shell_variables import ASSIGNMENT, Variables, assigned, positional, set_by
 from .shell_words import UNKNOWN, ShellError, expand, tokens, unknown
 
 MAX_STEPS = 200_000
 _ARGUMENT = unknown("$1")
-_ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(?:\[(\d{1,3})\])?(\+?)=(.*)", re.DOTALL)
 _DECLARATIONS = ("export", "local", "readonly", "declare", "typeset")
 _PROMPT = re.compile(
     r"[ \t]*(?:\[[^\]\n]*\][ \t]*[#$]|[\w.-]+@[\w.-]+[^#$\n]*[#$]|[\w.-]+:[~/]\S* ?[#$]|[$%>](?= ))[ \t]*"
@@ -56,12 +57,16 @@ def commands(text: str) -> list[Command]:
 
 class _Run:
     def __init__(self) -> None:
-        self.variables: dict[str, list[str]] = {"1": [_ARGUMENT], "@": [_ARGUMENT]}
+        self.variables: Variables = {"1": [_ARGUMENT], "@": [_ARGUMENT], "IFS": [" \t\n"]}
+        self.scopes: list[dict[str, list[str] | None]] = []
+        """For each function that runs, the outer values of its local variables."""
         self.functions: dict[str, Node] = {}
         self.commands: list[Command] = []
         self.leaving = ""
         """exit, return, break or continue, while the commands that it skips are passed."""
-        self.steps = self.calls = 0
+        self.levels = 0
+        """The number of loops that a break or continue still applies to."""
+        self.steps = self.loops = 0
 
     def words(self, words: tuple[str, ...]) -> list[str]:
         return [made for word in words for made in expand(word, self.variables)]
@@ -69,12 +74,14 @@ class _Run:
     def follow(self, node: Node, condition: int) -> bool | None:
         """Follow one command. Returns whether it succeeds, None if only a run can tell."""
         self.steps += 1
-        if self.steps > MAX_STEPS or self.calls > MAX_DEPTH:
+        if self.steps > MAX_STEPS or len(self.scopes) > MAX_DEPTH:
             raise ShellError(node.line, "the script is too long to be followed")
         if self.leaving:
             return None
         if node.kind == "command":
             return self.command(node, condition, None)
+        if node.kind == "subshell":
+            return self.subshell(node.parts[0], condition)
         if node.kind == "list":
             return [None, *(self.follow(part, condition) for part in node.parts)][-1]
         if node.kind in ("&&", "||"):
@@ -147,9 +154,13 @@ class _Run:
             return
         for item in items:
             self.variables[node.words[0]] = [item]
+            self.loops += 1
             self.follow(node.parts[0], condition)
-            leaving, self.leaving = self.leaving, "" if self.leaving in ("break", "continue") else self.leaving
-            if leaving not in ("", "continue"):
+            self.loops -= 1
+            leaving, self.levels = self.leaving, self.levels - 1
+            if leaving in ("break", "continue") and self.levels <= 0:
+                self.leaving = ""
+            if self.leaving or leaving == "break":
                 break
 
     def case(self, node: Node, condition: int) -> None:
@@ -166,7 +177,7 @@ class _Run:
         text = None
         for part in node.parts:
             if part.kind != "command":
-                self.follow(part, condition)
+                self.subshell(part, condition)
                 text = (part.line, unknown("the output of a command"))
                 continue
             self.command(part, condition, text)
@@ -186,43 +197,55 @@ class _Run:
         return node.stdin.line, expand(node.stdin.text, self.variables, split=False)[0]
 
     def command(self, node: Node, condition: int, piped: tuple[int, str] | None) -> bool | None:
-        raw = node.words[1:] if node.words[:1] and node.words[0] in _DECLARATIONS else node.words
-        assignments = [found for found in map(_ASSIGNMENT.fullmatch, raw) if found]
-        if assignments and (len(assignments) == len(raw) or raw != node.words):
-            for found in assignments:
-                self.assign(found[1], found[2], found[3], found[4])
+        if node.words[:1] and node.words[0] in _DECLARATIONS:
+            self.declare(node.words[0], node.words[1:])
             return None
-        words = self.words(node.words)
-        name = words[0] if words else ""
-        if name in ("exit", "return", "break", "continue"):
-            self.leaving = name
-        elif name in ("read", "unset", "let", "shift"):
-            changed = (
-                ["1", "2", "3", "@"] if name == "shift" else re.findall(r"(?<![\w$])[A-Za-z_]\w*", " ".join(words))
-            )
-            self.variables.update({word: [unknown(f"${word} after {name}")] for word in changed})
-        elif name in self.functions:
-            self.call(self.functions[name], words[1:], condition)
-        elif words:
+        assignments = list(takewhile(bool, map(ASSIGNMENT.fullmatch, node.words)))
+        words = self.words(node.words[len(assignments) :])
+        values: Variables = {}
+        for found in filter(None, assignments):
+            values.update(assigned(found, {**self.variables, **values}))
+        if not words:
+            self.variables.update(values)
+        elif words[0] in ("exit", "return", "break", "continue"):
+            self.leaving = words[0]
+            self.levels = min(self.loops, int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1)
+        elif words[0] in self.functions:
+            self.call(self.functions[words[0]], {**values, **positional(words[1:])}, condition)
+        else:
             self.commands.append(Command(node.line, words, condition, self.stdin(node) or piped))
+            self.variables.update(set_by(words, self.variables))
             return _result([word.replace(_ARGUMENT, "start") for word in words])
         return None
 
-    def assign(self, name: str, index: str | None, plus: str, word: str) -> None:
-        items, at = list(self.variables.get(name, ())), int(index or 0)
-        items += [""] * (at + 1 - len(items))
-        items[at] = (items[at] if plus else "") + expand(word, self.variables, split=False)[0]
-        self.variables[name] = items
+    def declare(self, command: str, words: tuple[str, ...]) -> None:
+        local = self.scopes and command not in ("export", "readonly") and "-g" not in words
+        for word in words:
+            found = ASSIGNMENT.fullmatch(word)
+            name = found[1] if found else word
+            if local and name.isidentifier():
+                self.scopes[-1].setdefault(name, self.variables.get(name))
+                self.variables.update({} if found else {name: []})
+            if found:
+                self.variables.update(assigned(found, self.variables))
 
-    def call(self, body: Node, arguments: list[str], condition: int) -> None:
-        outer = {name: items for name, items in self.variables.items() if name.isdigit() or name == "@"}
-        given = {str(number): arguments[number - 1 : number] for number in range(1, 10)}
-        self.variables.update({**given, "@": arguments})
-        self.calls += 1
-        self.follow(body, condition)
-        self.calls -= 1
-        self.variables = {**{name: items for name, items in self.variables.items() if name not in given}, **outer}
+    def call(self, body: Node, own: Variables, condition: int) -> None:
+        """Follow a function. own: its arguments, and the variables that are set for this call only."""
+        self.scopes.append({name: self.variables.get(name) for name in own})
+        self.variables.update(own)
+        try:
+            self.follow(body, condition)
+        finally:
+            restored = {**self.variables, **self.scopes.pop()}
+            self.variables = {name: items for name, items in restored.items() if items is not None}
         self.leaving = "" if self.leaving == "return" else self.leaving
+
+    def subshell(self, node: Node, condition: int) -> bool | None:
+        """Follow a command whose variables and exit do not reach the script."""
+        outer, self.variables = self.variables, dict(self.variables)
+        result = self.follow(node, condition)
+        self.variables, self.leaving = outer, ""
+        return result
 
 
 def _result(words: list[str]) -> bool | None:

@@ -19,6 +19,7 @@ class Node(NamedTuple):
     command   its words               none; `stdin` is its here document, or "<" for a file
     array     name, items             none
     list      none                    commands in turn; also `pipe`, `&&` and `||`
+    subshell  none                    body
     if        none                    condition, then, else
     while     none                    condition, body
     for       variable, items         body
@@ -112,7 +113,7 @@ class _Parser:
             return self.arithmetic(line)
         if text in ("{", "("):
             self.take()
-            return self.body("}" if text == "{" else ")", line)
+            return self.body("}", line) if text == "{" else Node("subshell", line, parts=(self.body(")", line),))
         if self.accept("if"):
             return self.condition(line)
         if self.accept("while", "until"):

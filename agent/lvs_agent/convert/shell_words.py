@@ -76,7 +76,9 @@ def expand(word: str, variables: Mapping[str, list[str]], *, split: bool = True)
     braces = _BRACES.search(word) if split and not word.startswith(("'", '"')) else None
     if braces:
         low, high = int(braces[1] or 0), int(braces[2] or 0)
-        items = braces[3].split(",") if braces[3] else [str(n) for n in range(low, min(high, low + MAX_WORDS) + 1)]
+        width = len(braces[1]) if braces[1] and braces[1][0] == "0" else 1
+        numbers = range(low, min(high, low + MAX_WORDS) + 1)
+        items = braces[3].split(",") if braces[3] else [str(number).zfill(width) for number in numbers]
         before, after = word[: braces.start()], word[braces.end() :]
         if not items or len(items) > MAX_WORDS or _BRACES.search(after):
             return [unknown(word)]
@@ -91,7 +93,7 @@ def expand(word: str, variables: Mapping[str, list[str]], *, split: bool = True)
             words[-1] += inner if part[0] == "'" else _IN_QUOTES.sub(lambda one: _value(one[0], variables), inner)
             continue
         value = _value(part, variables)
-        first, *rest = re.split(r"\s+", value) if split and part[0] == "$" and UNKNOWN not in value else [value]
+        first, *rest = _fields(value, variables) if split and part[0] == "$" and UNKNOWN not in value else [value]
         words[-1] += first
         words += rest
     return [one for one in words if one or (quoted and len(words) == 1) or not split]
@@ -100,6 +102,14 @@ def expand(word: str, variables: Mapping[str, list[str]], *, split: bool = True)
 def unknown(what: str) -> str:
     """The text for a value that only a run can tell. what: its name in messages."""
     return f"{UNKNOWN}{' '.join(what.split())[:60]}{UNKNOWN}"
+
+
+def _fields(value: str, variables: Mapping[str, list[str]]) -> list[str]:
+    """The value, split at the characters of IFS."""
+    separators = "".join(variables.get("IFS", [UNKNOWN]))
+    if UNKNOWN in separators:
+        return re.split(r"\s+", value)
+    return re.split(f"[{re.escape(separators)}]+", value) if separators else [value]
 
 
 def _value(part: str, variables: Mapping[str, list[str]]) -> str:
@@ -115,5 +125,5 @@ def _value(part: str, variables: Mapping[str, list[str]]) -> str:
     if items is None:  # a default applies unless the environment sets the variable, which an init script's does not
         return default.strip("'\"") if default is not None and not name.isdigit() else unknown(f"${name}")
     chosen = items if index in ("@", "*") or name in ("@", "*") else items[int(index or 0) :][:1]
-    value = " ".join(chosen)
+    value = ("".join(variables.get("IFS", ())).partition(UNKNOWN)[0][:1] or " ").join(chosen)
     return value if len(value) < MAX_WORDS * 64 and (value or default is None) else default or unknown(part)

@@ -23,6 +23,11 @@ UNUSED = "old-unused"
 _SECRET = re.compile(r"^(\s*(?:passwd|secret)\s*=\s*).*|^(\s*\d+\s+(?:md5|sha1)\s+).*", re.IGNORECASE | re.DOTALL)
 
 
+def without_secret(line: str) -> str:
+    """The line with its password or key masked."""
+    return _SECRET.sub(lambda found: (found[1] or found[2]) + "********", line)
+
+
 class RefusedError(Exception):
     """The old tool would refuse the file; the finding has been added already."""
 
@@ -39,7 +44,7 @@ class Source:
 
     def _tell(self, level: str, code: str, line: int, message: str, mend: str) -> None:
         shown = self.lines[line - 1].rstrip("\r") if 0 < line <= len(self.lines) else ""
-        shown = _SECRET.sub(lambda found: (found[1] or found[2]) + "********", shown)
+        shown = without_secret(shown)
         column = len(shown) - len(shown.lstrip()) + 1
         self.findings.append(Finding(level, code, message, mend, self.file, line, column, shown))
 

@@ -128,3 +128,73 @@ def test_what_only_a_run_can_tell_is_named_and_nothing_is_run(tmp_path, before: 
     assert (found.status, error.line, error.code) == (2, 2, "needs-an-answer")
     assert unknown in error.message
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.parametrize(
+    ("script", "hosts"),
+    [
+        ("n=1; (n=2); add $n", [1]),
+        ("(add 1; exit); add 2", [1, 2]),
+        ("n=1; true | { n=2; }; add $n", [1]),
+        ("n=1; f() { local n=2; add $n; }; f; add $n", [2, 1]),
+        ("n=1; f() { local n; n=2; }; f; add $n", [1]),
+        ("n=1; f() { declare n=2; }; f; add $n", [1]),
+        ("n=1; f() { declare -g n=2; }; f; add $n", [2]),
+        ("n=1; f() { add $n; }; n=2 f; add $n", [2, 1]),
+        ("for a in 1 2; do for b in 1 2; do add $a$b; break 2; done; done; add 3", [11, 3]),
+        ("for a in 1 2; do for b in 1 2; do add $a$b; continue 2; done; add 3; done", [11, 21]),
+        ("for a in 1 2; do add $a; break 2; done; add 3", [1, 3]),
+        ('f() { shift; for n in "$@"; do add $n; done; }; f 1 2 3', [2, 3]),
+        ("f() { shift 2; add $1; }; f 1 2 3", [3]),
+        ("f() { set -e; set -- 2; add $1; }; f 1", [2]),
+        ("all=1,2; old=$IFS; IFS=,; for n in $all; do add $n; done; IFS=$old; all='3 4'; add $all", [1, 2, 3]),
+        ("IFS=$'\\n\\t'; all='1\n2'; for n in $all; do add $n; done", [1, 2]),
+        ("for n in {09..10}; do add 1$n; done", [109, 110]),
+    ],
+)
+def test_a_script_has_the_scopes_and_loops_of_the_shell(script: str, hosts: list[int]) -> None:
+    found = convert(f"ipvsadm -A -t 192.0.2.80:80\nadd() {{ ipvsadm -a -t 192.0.2.80:80 -r 192.0.2.$1; }}\n{script}\n")
+    assert found.description, [one.render() for one in found.findings]
+    servers = found.description["virtual_servers"][0]["real_servers"]
+    assert [one["address"] for one in servers] == [f"192.0.2.{host}" for host in hosts]
+
+
+@pytest.mark.parametrize(
+    "change", ["IFS=, read V rest", "eval V=$other", "printf -v V %s x", "mapfile -t V", "getopts v: V"]
+)
+def test_a_variable_that_a_command_sets_is_unknown(change: str) -> None:
+    found = convert(f"V=192.0.2.80\n{change}\n" + ADD.replace("192.0.2.80", "$V"))
+    assert found.status == 2
+    assert "only a run of the script can tell $V" in found.findings[0].message
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        (". /etc/sysconfig/lvs", "/etc/sysconfig/lvs is not read"),
+        ("[ -f /etc/default/lvs ] && source /etc/default/lvs", "/etc/default/lvs is not read"),
+        (". /etc/rc.d/init.d/functions", ""),
+        (". /lib/lsb/init-functions", ""),
+        ("echo 192.0.2.12 | xargs ipvsadm -a -t 192.0.2.80:80 -r", "an argument of xargs"),
+        ("sh -c 'ipvsadm -d -t 192.0.2.80:80 -r 192.0.2.11'", "an argument of sh"),
+    ],
+)
+def test_what_may_change_the_table_unseen_is_named(line: str, message: str) -> None:
+    reported = [one.message for one in convert(f"{ADD}{line}\n").findings if one.line == 3]
+    assert [message in one for one in reported] == [True] * bool(message)
+
+
+@pytest.mark.parametrize("text", [WEB, ADD, "a 192.0.2.80/24/eth0\n", piranha("port = 80")])
+def test_a_byte_order_mark_changes_nothing_and_utf_16_is_named(text: str) -> None:
+    assert convert("\ufeff" + text).description == convert(text).description
+    (error,) = convert(text.encode("utf-16").decode(errors="surrogateescape")).findings
+    assert "UTF-16" in error.message
+
+
+@pytest.mark.parametrize(
+    ("line", "help_text"), [('passwd="hunter2#1"', "# begins a comment"), ("passwd=hunter2", "quotes are needed")]
+)
+def test_a_refused_password_gets_the_right_help_and_is_not_shown(line: str, help_text: str) -> None:
+    (error,) = convert(f"{WEB}\t{line}\n").findings
+    assert help_text in error.help
+    assert "hunter2" not in error.render()

@@ -1,0 +1,56 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How assignments and the shell's own commands change the variables of a script. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from .shell_words import UNKNOWN, expand, unknown
+
+Variables = dict[str, list[str]]
+"""The items of each variable. A plain one has one item."""
+ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(?:\[(\d{1,3})\])?(\+?)=(.*)", re.DOTALL)
+POSITIONS = (*"123456789", "@")
+_NAME = r"(?<![\w$-])[A-Za-z_]\w*"
+_SETS = {
+    **dict.fromkeys(("read", "unset", "let", "mapfile", "readarray", "getopts"), _NAME),
+    "eval": rf"{_NAME}(?=\+?=)",
+    "printf": r"(?<=^-v )\w+",
+}
+"""For each command, a regular expression for the variables among its arguments that it sets."""
+
+
+def assigned(found: re.Match[str], variables: Variables) -> Variables:
+    """The variable that a match of ASSIGNMENT sets, with its new items."""
+    name, index, plus, word = found.groups()
+    if word.startswith("$'"):
+        word = word[1:].replace("\\n", "\n").replace("\\t", "\t")
+    items, at = list(variables.get(name, ())), int(index or 0)
+    items += [""] * (at + 1 - len(items))
+    items[at] = (items[at] if plus else "") + expand(word, variables, split=False)[0]
+    return {name: items}
+
+
+def positional(arguments: list[str]) -> Variables:
+    """$1 to $9 and $@ for these arguments."""
+    return {**{str(number): arguments[number - 1 : number] for number in range(1, 10)}, "@": arguments}
+
+
+def set_by(words: list[str], variables: Variables) -> Variables:
+    """The variables that a command sets, with their new items."""
+    name, arguments = words[0], words[1:]
+    if name in _SETS:
+        return {one: [unknown(f"${one} after {name}")] for one in re.findall(_SETS[name], " ".join(arguments))}
+    if name == "shift":
+        count = arguments[0] if arguments else "1"
+        known, arguments = variables["@"], [UNKNOWN]
+        if re.fullmatch(r"[0-9]{1,3}", count) and UNKNOWN not in "".join(known):
+            arguments = known[int(count) :] if int(count) <= len(known) else known
+    elif name == "set" and arguments[:1] == ["--"]:
+        arguments = arguments[1:]
+    elif name != "set" or not arguments or arguments[0].startswith(("-", "+")):
+        return {}
+    if UNKNOWN in "".join(arguments):
+        return {one: [unknown(f"${one} after {name}")] for one in POSITIONS}
+    return positional(arguments)
