@@ -80,7 +80,7 @@ def found(config: Any) -> list[str]:
         (
             {
                 "virtual_servers": [
-                    {**SERVICE, "real_servers": [REAL, {**REAL, "address": "10.1.0.2", "weight": 3, "uthreshold": 3, "lthreshold": 9}]}
+                    {**SERVICE, "real_servers": [REAL, {**REAL, "address": "10.1.0.2", "uthreshold": 3, "lthreshold": 9}]}
                 ]
             },
             ["virtual_servers[0].real_servers[1].lthreshold threshold-range"],
@@ -128,7 +128,7 @@ def test_every_line_of_every_document_leads_to_its_place(document: model.Documen
     tree = mapping.to_mapping(document)
     made = mapping.described(tree)
     for number, line in enumerate((made.text or "").split("\n"), 1):
-        if line.strip() in ("", "}", "@lvs_agent }"):
+        if line.split() in ([], ["}"], ["@lvs_agent", "}"]):
             assert number not in made.origins.lines
             continue
         here: Any = tree
