@@ -16,6 +16,7 @@ _LONGEST = 64
 _UNIT = re.compile(r"(\d+(?:\.\d+)?)(us|ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)\Z", re.IGNORECASE)
 _IN_SECONDS = {"u": 0.000001, "s": 1, "m": 60, "h": 3600, "d": 86400}
 _IPV4 = re.compile(r"(?:(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(?:\.(?!\Z)|\Z)){4}\Z")
+_IPV6 = re.compile(r"(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f.]*\Z")
 _BRACKETS = re.compile(r"\[([0-9A-Fa-f:.]+)\](?::([0-9]+))?\Z")
 _HOST = re.compile(r"(?=.*[A-Za-z])[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?\Z")
 _STRING = re.compile(r'"[^"]*"?')
@@ -91,6 +92,8 @@ def instead_of_number(word: str, wanted: str, scale: float = 0) -> str:
         return f"write {float(unit.group(1)) * each * scale:.10g}, without a unit: {wanted}"
     if unit:
         return f"without a unit: {wanted}"
+    if re.match(r"[1-9]\d{0,2},\d{3}\Z", word):  # the comma can separate thousands or decimals
+        return f"without a comma: {wanted}"
     if re.match(r"\d+,\d+\Z", word) and scale:
         return f"write {word.replace(',', '.')}"
     digits = word.rstrip(";,")
@@ -124,6 +127,6 @@ def instead_of_address(word: str, *, with_port: bool = False) -> str:
     if colon and _IPV4.match(where):
         return f"write {where} {port}, the port is a word of its own" if with_port else f"write {where}, without a port"
     where = word.partition("/")[0]
-    if where != word and (_IPV4.match(where) or ":" in where):
+    if where != word and (_IPV4.match(where) or _IPV6.match(where)):
         return f"write {where}, no prefix length belongs here"
     return "without a comma, one address a line" if word.endswith((",", ";")) else ""

@@ -62,8 +62,8 @@ def derive(description: t.Any, host: str, inventory: Inventory, path: str) -> De
     """The configuration of the director `host`. path: the name of the description in findings."""
     if not isinstance(description, dict):
         return Derived(description, [], {})
-    selected, findings, moved = directors.select(description, host, path)
     deriving = _Deriving(host, inventory)
+    selected, findings, moved = directors.select(description, host, path, deriving.order)
     config = deriving.whole(selected, path) if isinstance(selected, dict) else selected
     places = {**moved, **{new: place(old, moved) for new, old in deriving.places.items()}}
     return Derived(config, [*findings, *(placed(finding, moved) for finding in deriving.findings)], places)
@@ -200,8 +200,7 @@ class _Deriving:
                 at = f"{path}[{len(found)}]"
                 self.places[at] = where
                 self.places.update({f"{at}.{word}": place for word, place in places.items()})
-                own = not isinstance(server, dict) or any(word in server for word in CHECKS)
-                found.append(server if own else {**server, **checks})
+                found.append(_with_checks(server, checks) if isinstance(server, dict) else server)
         return found
 
     def _servers_of_item(self, service: Block, item: t.Any, path: str) -> list[tuple[t.Any, dict[str, str]]]:
@@ -267,6 +266,20 @@ class _Deriving:
 
     def _wrong(self, code: str, message: str, help_text: str, path: str) -> None:
         self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
+
+
+def _with_checks(server: Block, checks: Block) -> Block:
+    """A real server without a check of its own gets those of its service, except the kinds that it switches off."""
+    own = [word for word in CHECKS if word in server]
+    if "checks" in own or any(habits.truth(server[word]) is not False for word in own):
+        return server
+    if own and checks.get("checks"):
+        listed = habits.as_list(checks["checks"])
+        kept = [
+            one for one in listed if not any(one == word or (isinstance(one, dict) and word in one) for word in own)
+        ]
+        checks = {**checks, "checks": kept}
+    return {**server, **{word: check for word, check in checks.items() if word not in own}}
 
 
 def _groups(description: Block) -> dict[str, Block]:

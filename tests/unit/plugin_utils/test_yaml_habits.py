@@ -67,7 +67,8 @@ def test_false_switches_off_whatever_stands_alone_or_is_a_block_or_list(item) ->
     assert {"use_vmac", "use_ipvlan", "nopreempt", "nftables", "authentication"} <= {one.word for _block, one in tried}
     for block, keyword in tried:
         value, codes = read_key(block, keyword, item)
-        assert (value or None, codes) == (None, []), keyword.word
+        wanted = ["misleading-value"] if keyword.word in ("accept", "preempt") else []
+        assert (value or None, codes) == (None, wanted), keyword.word
 
 
 @pytest.mark.parametrize("item", [True, "true", "Yes"])
@@ -106,10 +107,19 @@ def test_a_number_for_any_text_is_reported() -> None:
         ({"service": "real_servers: [192.0.2.11, '192.0.2.12:80']"}, {}),
         ({"service": "real_servers: [{address: '192.0.2.11:80'}, 'r2:80']"}, {}),
         ({"service": "TCP_CHECK: true, PING_CHECK: false, sorry_server: false"}, {}),
-        ({"service": "sorry_server: '192.0.2.9:80'"}, {"service": "sorry_server: 192.0.2.9 80"}),
+        (
+            {"service": "real_servers: r1, sorry_server: '192.0.2.12:80'"},
+            {"service": "real_servers: r1, sorry_server: 192.0.2.12 80"},
+        ),
         ({"service": "HTTP_GET: {url: {path: /}}"}, {"service": "HTTP_GET: {urls: [{path: /}]}"}),
         ({"router": "priority: {by_director: {d1: 200, others: 190}}"}, {}),
         ({"router": "priority: {by_director: {d1: null, d2: 190}}"}, {}),
+        ({"router": "preempt: false, nopreempt: true"}, {"router": "nopreempt: true"}),
+        ({"service": "real_servers: [r1, {host: r2, PING_CHECK: false}]"}, {}),
+        (
+            {"service": "checks: [PING_CHECK], real_servers: [{group: real_servers, PING_CHECK: false}]"},
+            {},
+        ),
     ],
 )
 def test_a_habit_means_the_same_as_the_plain_form(habit: dict, plain: dict) -> None:
@@ -128,6 +138,19 @@ def test_a_habit_means_the_same_as_the_plain_form(habit: dict, plain: dict) -> N
         ({"router": "nopreempt: never"}, "nopreempt: error[not-a-truth-value]"),
         ({"router": "virtual_ipaddress: [{address: 192.0.2.80, dev: }]"}, "dev: warning[empty-value]"),
         ({"router": "authentication: {auth_type: PASS, auth_pass: 01234567}"}, "help: put it in quotes"),
+        ({"router": "preempt: false"}, "help: write nopreempt: true"),
+        ({"router": "accept: 'no'"}, "help: write no_accept: true"),
+        ({"router": "use_vmac: None"}, "use_vmac: warning[misleading-value]"),
+        ({"router": "use_vmac: n"}, "use_vmac: warning[misleading-value]"),
+        ({"top": "global_defs: {nftables: disabled}"}, "nftables: warning[misleading-value]"),
+        ({"router": "track_interface: 'eth1,eth2'"}, 'help: write ["eth1", "eth2"]'),
+        ({"router": 'virtual_ipaddress: "192.0.2.80\\n192.0.2.81\\n"'}, 'help: write ["192.0.2.80", "192.0.2.81"]'),
+        ({"top": "global_defs: {notification_email: 'a@b, c@d'}"}, 'help: write ["a@b", "c@d"]'),
+        ({"router": 'notify_master: "/bin/a\\n/bin/b\\n"'}, "notify_master: error[misleading-value]"),
+        ({"router": 'notify_master: "/bin/a\\nb\\n"'}, "notify_master: warning[misleading-value]"),
+        ({"service": "TCP_CHECK: []"}, "TCP_CHECK: warning[empty-value]"),
+        ({"router": "priority: {d1: 150, d2: 100}"}, "by_director"),
+        ({"router": "priority: {by_director: {dl: 150, others: 100}}"}, "warning[unknown-director]: dl is no"),
         ({"router": "name: 1.10"}, "name: warning[read-as-number]"),
         ({"top": "global_defs: {umask: 022}"}, "umask: warning[read-as-number]"),
         ({"service": "address: '192.0.2.80:443'"}, "port: error[duplicate-keyword]"),

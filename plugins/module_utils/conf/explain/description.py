@@ -52,6 +52,23 @@ file mode each character counts, so put the value in quotes.
 +     authentication: {auth_type: PASS, auth_pass: "01234567"}
 +     virtual_ipaddress: [192.0.2.80/24]
 
+@ misleading-value
+The value is valid, but does not mean what it seems to say. false leaves a keyword out, so preempt: false still
+preempts. A word such as None or disabled is taken as a name. A text with commas or several lines is one item or one
+command, not a list.
+- vrrp_instances:
+-   - name: VI_1
+-     interface: eth0
+-     virtual_router_id: 51
+-     preempt: false
+-     virtual_ipaddress: [192.0.2.80/24]
++ vrrp_instances:
++   - name: VI_1
++     interface: eth0
++     virtual_router_id: 51
++     nopreempt: true
++     virtual_ipaddress: [192.0.2.80/24]
+
 @ no-address
 The inventory has no address of the service's family for a real server or director: neither lvs_address nor
 ansible_host is one. Set lvs_address there, or write the server with its address.

@@ -443,7 +443,8 @@ class StatusCodes(Kind):
                 first = integer(low, 100, 599)
                 last = integer(high, 100, 599) if dash else first
             except InvalidValue:
-                help_text = f"write {word.replace(',', ' ').strip()}" if "," in word else "100 to 599, 200-299"
+                listed = re.fullmatch(r"(?:[1-5]\d\d(?:-[1-5]\d\d)?(?:,|\Z))+", word)
+                help_text = f"write {word.replace(',', ' ').strip()}" if listed else "100 to 599, 200-299"
                 raise InvalidValue(f"'{word}' is no status code or range of them", help_text, word=number + 1) from None
             if first > last:
                 raise InvalidValue(f"the range {word} is backwards", f"{last}-{first}", word=number + 1)

@@ -16,7 +16,7 @@ from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
 from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Keyword, head_names
 from ..kinds.items import MemberLines
-from ..kinds.scalars import HexBytes, OnOff, OptionalWord
+from ..kinds.scalars import Flag, HexBytes, OnOff, OptionalWord
 from ..model.spec import GONE, Entry, homes, spec
 from ..syntax.words import quoted
 from . import habits
@@ -59,6 +59,8 @@ class _Keys:
             self.known[word.replace("-", "_")] = found
         for keyword in of.keywords:
             self.known[key_of(keyword.attribute)] = (keyword, None, False)
+        flags = [keyword.word for keyword in of.keywords if isinstance(keyword.kind, Flag)]
+        self.opposites = {word: other for word in flags for other in (f"no{word}", f"no_{word}") if other in flags}
         self.shown = (*self.heads, *(key_of(keyword.attribute) for keyword in of.keywords))
 
 
@@ -102,6 +104,9 @@ class MappingReader:
                 self._keyword(keys.known[name], name, part, join(path, name), values, said)
             else:
                 self._unknown(name, keys, join(path, name))
+        for word, opposite in keys.opposites.items():
+            if word in item and opposite not in item and habits.switch(keys.known[word][0].kind, item[word]) is False:
+                self._bad(habits.false_default(word, opposite), join(path, word))
         head = self._head(kind, habits.with_port_apart(heads), path)
         for keyword in spec(block).required:
             if keyword.attribute not in said:
@@ -214,6 +219,17 @@ class MappingReader:
 
     def value(self, keyword: Keyword, item: Any, path: str) -> Any:
         """The value of a keyword, which can be a single value, a block, or a tuple of them."""
+        before = len(self.findings)
+        value = self._read(keyword, item, path)
+        misleading = None if keyword.secret else habits.misleading(keyword.kind, item)
+        if misleading is not None:  # it is the cause of any other finding about this text
+            if any(finding.level == ERROR for finding in self.findings[before:]):
+                misleading.level = ERROR
+            del self.findings[before:]
+            self._bad(misleading, path)
+        return value
+
+    def _read(self, keyword: Keyword, item: Any, path: str) -> Any:
         kind = keyword.kind
         if isinstance(kind, Checks):
             found: list[Any] = []
@@ -292,6 +308,8 @@ class MappingReader:
         switch = habits.truth(item)
         if switch is False:
             return []
+        if item == []:
+            self._bad(habits.empty_checks(), path)
         if isinstance(item, list):
             made = [self.block(entry.kind, one or {}, f"{path}[{number}]") for number, one in enumerate(item)]
         else:

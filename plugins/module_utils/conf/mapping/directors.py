@@ -11,20 +11,28 @@ named, and null leaves the keyword or item out.
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from ..findings import ERROR
+from ..findings import ERROR, WARNING
 from .blocks import PathFinding, join
 from .habits import truth
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
 
 BY_DIRECTOR, OTHERS = "by_director", "others"
 HIGHEST_PRIORITY, PRIORITY_STEP = 200, 10
 _LEFT_OUT = object()
 
 
-def select(description: Any, host: str, path: str = "") -> tuple[Any, list[PathFinding], dict[str, str]]:
-    """(the description with the values of `host`, errors, the original path of each list item that moved)."""
-    selection = _Selection(host)
+def select(
+    description: Any, host: str, path: str = "", directors: Sequence[str] = ()
+) -> tuple[Any, list[PathFinding], dict[str, str]]:
+    """(the description with the values of `host`, findings, the original path of each list item that moved).
+
+    directors: all of the cluster, if they are known.
+    """
+    selection = _Selection(host, directors)
     selected = selection.value(description, path, path)
     return ({} if selected is _LEFT_OUT else selected), selection.findings, selection.places
 
@@ -40,8 +48,8 @@ def router_defaults(router: dict[str, Any], position: int) -> dict[str, Any]:
 
 
 class _Selection:
-    def __init__(self, host: str) -> None:
-        self.host = host
+    def __init__(self, host: str, directors: Sequence[str]) -> None:
+        self.host, self.directors = host, directors
         self.findings: list[PathFinding] = []
         self.places: dict[str, str] = {}
 
@@ -82,5 +90,15 @@ class _Selection:
             help_text = f"add {self.host}: VALUE, or {OTHERS}: VALUE; null leaves it out"
             self.findings.append(PathFinding(ERROR, "missing-value", message, help_text, path))
             return _LEFT_OUT
+        if name == OTHERS and self.directors:
+            self._report_unknown(list(values), path)
         self.places[new_path] = join(path, name)
         return _LEFT_OUT if values[name] is None else self.value(values[name], join(path, name), new_path)
+
+    def _report_unknown(self, names: list[str], path: str) -> None:
+        """A mistyped name would give its director the value of the others."""
+        known = {OTHERS, *self.directors, *(name.partition(".")[0] for name in self.directors)}
+        for name in (name for name in names if name not in known):
+            message = f"{name} is no director of this cluster, so its value is not used"
+            help_text = f"one of {', '.join(self.directors)}"
+            self.findings.append(PathFinding(WARNING, "unknown-director", message, help_text, join(path, name)))

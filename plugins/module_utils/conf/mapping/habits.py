@@ -7,6 +7,7 @@ list, ADDRESS:PORT, and texts that YAML has read as numbers."""
 
 from __future__ import annotations
 
+import json
 import re
 from functools import cache
 from typing import Any, Optional
@@ -23,6 +24,8 @@ FALSE = ("false", "off", "no")
 WITH_PORT = (AddressPortLine, HostPortLine, MemberLines)
 """The kinds whose words are an address and a port."""
 _TEXTS = (scalars.Word, scalars.Words, scalars.HexBytes, PeerKeyLine)
+_LIKE_TRUTH = ("y", "n", "none", "null", "enable", "enabled", "disable", "disabled")
+_SEPARATOR = re.compile(r"\s*[,\n]\s*")
 _ENDPOINT = re.compile(r"(?:\[([0-9A-Fa-f:.]+)\]|([^\s:\[\]]+))(?::([0-9]+))?|(\S+)\s+([0-9]+)")
 
 
@@ -76,7 +79,45 @@ def empty_value(kind: Optional[scalars.Kind], *, guard: bool = False) -> Invalid
 
 def blank_switch() -> InvalidValue:
     """The warning for an empty text that switches a keyword on."""
-    found = InvalidValue("an empty text switches it on", "write true or false", code="empty-value")
+    return _warning("an empty text switches it on", "write true or false", "empty-value")
+
+
+def empty_checks() -> InvalidValue:
+    """The warning for an empty list as the value of a check."""
+    return _warning("an empty list is no check", "write {} for a check without options, or false", "empty-value")
+
+
+def false_default(word: str, opposite: str) -> InvalidValue:
+    """The warning for false where another keyword switches the behaviour off."""
+    return _warning(f"false only leaves {word} out, which does not switch it off", f"write {opposite}: true")
+
+
+def misleading(kind: scalars.Kind, item: object) -> Optional[InvalidValue]:
+    """The warning for a text that does not mean what it seems to say, or None."""
+    if not isinstance(item, str):
+        return None
+    if isinstance(kind, ScriptLine):
+        if "\n" in item.strip():
+            help_text = "several commands need a shell: [/bin/sh, -c, TEXT]; for one command use a single line"
+            return _warning("all lines are one command: the later ones are its arguments", help_text)
+    elif kind.listed or kind.names or isinstance(kind, scalars.Words):
+        parts = [part for part in _SEPARATOR.split(item.strip()) if part]
+        if len(parts) > 1 and not item.startswith("["):
+            return _warning("this is one text, not a list", f"write {json.dumps(parts)}")
+    elif item.strip().lower() in _LIKE_TRUTH and stands_alone(kind) and _is_valid(kind, item.strip()):
+        return _warning(f"'{item.strip()}' is taken as a name, which switches it on", "write true or false")
+    return None
+
+
+def _is_valid(kind: scalars.Kind, word: str) -> bool:
+    try:
+        return not isinstance(kind, (scalars.Flag, scalars.OnOff, scalars.Choice)) and kind.read([word]) is not None
+    except InvalidValue:
+        return False
+
+
+def _warning(message: str, help_text: str, code: str = "misleading-value") -> InvalidValue:
+    found = InvalidValue(message, help_text, code=code)
     found.level = WARNING
     return found
 
@@ -95,9 +136,7 @@ def has_number_for_text(kind: scalars.Kind, item: object) -> bool:
 def number_for_text() -> InvalidValue:
     """The warning for such a number. It does not show the number, which may be a password."""
     message = "YAML has read this as a number and may have changed it: it reads 051 as 41, and 1.10 as 1.1"
-    found = InvalidValue(message, "put it in quotes", code="read-as-number")
-    found.level = WARNING
-    return found
+    return _warning(message, "put it in quotes", "read-as-number")
 
 
 def split_endpoint(text: str) -> tuple[str, Optional[str]]:

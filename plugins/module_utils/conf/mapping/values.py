@@ -11,6 +11,7 @@ in the file is an error.
 
 from __future__ import annotations
 
+import json
 import math
 from dataclasses import MISSING
 from functools import cache
@@ -63,7 +64,8 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
         raise InvalidValue(f"{shape_of(item)} is neither true nor false", "true or false", code="not-a-truth-value")
     if isinstance(item, dict):
         if made is None:
-            raise InvalidValue("a mapping does not belong here", _wanted(kind))
+            each = "values for each director stand under by_director"
+            raise InvalidValue("a mapping does not belong here", "; ".join(filter(None, [_wanted(kind), each])))
         return _of_parts(kind, made, item)
     if isinstance(item, made or ()):
         return item
@@ -115,7 +117,7 @@ def unknown_key(key: str, known: Any) -> InvalidValue:
 
 
 def _wanted(kind: scalars.Kind) -> str:
-    return f"write {kind.shape}" if kind.shape and not kind.shape.startswith("{") else ""
+    return f"the form is {kind.shape}" if kind.shape and not kind.shape.startswith("{") else ""
 
 
 def _words(kind: scalars.Kind, item: Any) -> list[str]:
@@ -170,12 +172,28 @@ def _script(kind: ScriptLine, item: Any) -> Any:
     if isinstance(item, (list, tuple)):
         return _checked_script(model.Script(tuple(text_of(one) for one in item)))
     text = text_of(item).strip()
-    if kind.owner or text.startswith(('"', "'")):
+    if text.startswith(('"', "'")) or (kind.owner and len(text.split()) < 2):
         return kind.read([text])
     try:
-        return _checked_script(model.Script(tuple(split_command(text))))
+        argv = split_command(text)
     except ValueError as wrong:
         raise InvalidValue(f"{wrong}", code="open-quote") from None
+    return _owned_script(kind, text, argv) if kind.owner else _checked_script(model.Script(tuple(argv)))
+
+
+def _owned_script(kind: ScriptLine, text: str, argv: list[str]) -> Any:
+    """A script whose second word is its user, as in the file. YAML removes quotes, so the help proposes a list."""
+    help_text = f"write {json.dumps(argv)}; for a user: {{argv: [COMMAND], user: NAME}}"
+    try:
+        script = kind.read([text])
+    except SuspectValue as odd:
+        script = odd.value
+    except InvalidValue as bad:
+        raise InvalidValue(bad.message, help_text, code=bad.code) from None
+    if script.user in (None, "root") and len(argv) <= 3:
+        return script
+    message = f"'{script.user}' is taken as the user the script runs as"
+    raise SuspectValue(script, message, help_text, code="unquoted-arguments")
 
 
 def _checked_script(script: model.Script) -> model.Script:
