@@ -1,0 +1,40 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+release_summary: >-
+  The first release. One description and one playbook give a Linux Virtual Server cluster or a floating address, run by
+  ``lvs-agent`` or by keepalived.
+major_changes:
+  - >-
+    The roles ``director`` and ``real_server`` set up NAT, DR and TUN for IPv4 and IPv6, with their firewall rules, and remove
+    them again.
+  - >-
+    A play checks all hosts before it changes one, reverts a change that makes service worse, and ends with a verdict.
+    ``lvs.cluster.verify`` gives the verdict alone.
+  - The playbooks ``adopt``, ``upgrade``, ``rollback``, ``drain``, ``drill``, ``segment`` and ``incident`` operate a cluster.
+  - >-
+    ``lvs-agent`` reads keepalived.conf, speaks VRRP 2 and 3 and BFD, runs keepalived's checks and those of ldirectord, and
+    reports by Prometheus, SNMP, D-Bus and keepalived's dumps. It is also a Python package.
+  - >-
+    Linked directors keep connections when one returns, and can serve one address together. Any number can serve behind
+    BGP routers.
+  - An instance can track a check, a systemd unit or a quorum without a script. Weights can follow the real servers' load.
+  - >-
+    ``lvs-agent convert`` reads the files of ldirectord, heartbeat, piranha and ipvsadm, and turns keepalived.conf into the
+    description.
+breaking_changes:
+  - >-
+    For users of an earlier commit - ``lvs-agent check`` exits with 2 for whatever a reload refuses. ``--as-start`` gives the
+    verdict of a start.
+  - >-
+    For users of an earlier commit - ``site`` and ``upgrade`` stop if a host lacks an interface, a source address or ip_vs, or if
+    another host has a new virtual address. ``lvs_ignore_findings`` overrides that.
+  - >-
+    For users of an earlier commit - where the agent is the engine, ``keepalived.service`` is an alias of it. Change the engine
+    with ``lvs.cluster.upgrade``, not by starting that unit.
+  - >-
+    For users of an earlier commit - a director with virtual servers and without ip_vs yields to one that can forward.
+    ``@lvs_agent ipvs_optional`` keeps its priority.
+  - >-
+    For users of an earlier commit - with ``enable_script_security``, a script needs a user (its own, ``script_user``, or the
+    account ``keepalived_script``), as in keepalived.
+  - For users of an earlier commit - copy ``extensions/monitoring/lvs-agent.rules.yml`` again; it has new and corrected alerts.
