@@ -1,31 +1,73 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Restores the last confirmed configuration and engine of each director. If that is already the current one, it restores the
-# one that was confirmed before it. Directors that hold no virtual address are changed first. Each director watches the change
-# and reverts it if service gets worse.
+# Returns all directors of each cluster, and its real servers, to one revision that all of them have confirmed: the last one if
+# they differ, otherwise the one before. It is a change like any other: watched, and reverted if service gets worse.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
 
-- name: Find the directors that hold virtual addresses
+- name: Look at the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
   gather_facts: false
   max_fail_percentage: 0
+  tags: always
   tasks:
-    - name: Look at the directors
+    - name: Read the revisions of the director
       lvs.cluster.director_info:
-      register: rollback_director
+      register: director_looked
 
-    - name: Put the directors in order
-      ansible.builtin.group_by:
-        key: "lvs_now_{{ 'masters' if rollback_director.director.holds else 'backups' }}"
-      changed_when: false
-
-- name: Roll the directors back, backups first
-  hosts: lvs_now_backups:lvs_now_masters
+- name: End the change of an interrupted play
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'pending') }}"
   gather_facts: false
   max_fail_percentage: 0
   serial: 1
+  tags: always
   tasks:
-    - name: Restore the confirmed configuration
+    - name: Finish or revert what is pending
       lvs.cluster.director_commit:
-        state: previous
+        state: settled
+        change:
+          token: "{{ director_looked.token }}"
+          release: "{{ hostvars | lvs.cluster.change_plan(groups, 'release', inventory_hostname) }}"
+
+    - name: Read the revisions of the director
+      lvs.cluster.director_info:
+      register: director_looked
+
+- name: Begin the change
+  ansible.builtin.import_playbook: plays/begin.yml
+
+- name: Roll the directors back, those that hold no address first
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'turns') }}"
+  gather_facts: false
+  max_fail_percentage: 0
+  serial: 1
+  tags: directors
+  tasks:
+    - name: Change the director
+      block:
+        - name: Restore the confirmed revision
+          lvs.cluster.director_commit:
+            state: previous
+            change: "{{ hostvars | lvs.cluster.change_plan(groups, 'turn', inventory_hostname) }}"
+            watch: "{{ director_watch | default(omit) }}"
+            confirm_within: "{{ director_confirm_within | default(omit) }}"
+          register: director_committed
+
+        - name: Record the result
+          ansible.builtin.set_fact:
+            lvs_turn:
+              token: "{{ director_looked.token }}"
+              standing: "{{ director_committed.standing | default(none) }}"
+      rescue:
+        - name: Record the rejection
+          ansible.builtin.set_fact:
+            lvs_turn:
+              token: "{{ director_looked.token }}"
+              standing: "{{ director_committed.standing | default(none) }}"
+              rejection: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
+
+        - name: Change no further director
+          ansible.builtin.meta: end_play
+
+- name: Finish the change
+  ansible.builtin.import_playbook: plays/finish.yml

@@ -9,9 +9,11 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.module_utils.change import adverts, standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, inventory, render
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 
@@ -45,7 +47,11 @@ class ActionModule(ActionBase):
                 out.errors.extend(unknown)
                 try:
                     directors = _directors(out, known)
-                except archive.ArchiveError as error:
+                    for hosts in known.clusters().values():
+                        digests = {host: directors[host]["digest"] for host in hosts if host in directors}
+                        revision = naming.name_revision(self, task_vars or {}, digests)
+                        directors.update({host: {**directors[host], "revision": revision} for host in digests})
+                except (archive.ArchiveError, AnsibleError, OSError) as error:
                     out.errors.append(str(error))
         else:
             made = {
@@ -79,6 +85,7 @@ def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, t.An
         host: {
             "digest": digest(octets(out.texts[host])),
             "needs": director_needs.wanted(document, host, known),
+            "routers": standing.dump_routers(adverts.list_routers(document)),
             "version": version if engines[host] == "agent" else "",
         }
         for host, document in out.documents.items()

@@ -8,95 +8,152 @@ from __future__ import annotations
 
 import json
 import os
+import secrets
 import typing as t
+from dataclasses import replace
 
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH, without_texts
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
+from ansible_collections.lvs.cluster.plugins.plugin_utils import guard, old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
+
+Values = dict[str, t.Any]
 
 
 class ActionModule(KeepalivedConfig):
     """Reads the state of the director, applies the change and confirms it. In check mode, or without a change, it only
     reads."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: t.Any = None, task_vars: Values | None = None) -> Values:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: Values = super(KeepalivedConfig, self).run(tmp, task_vars)
         self._play = os.getppid()
+        self._variables = task_vars or {}
         self._warned: list[str] = []
         args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
-        variables = task_vars or {}
+        change = args["change"] = dict(args.get("change") or {})
         state = args.get("state", "present")
-        if state == "absent":
-            result.update(self._execute_module(module_args=without_texts(args), task_vars=variables))
-            return result
-        if state == "previous":
-            good = self._step("look", without_texts(args), variables)
-            if good.get("failed"):
-                result.update(good, warnings=self._warned)
-                return result
-            made = render.Described(from_octets(bytes.fromhex(good["_good"])), [], [])
-            args = {**args, "state": "present", "engine": good["_good_engine"], "_digest": good["_good_digest"]}
-        else:
-            made = self._described(args, variables)
-            if made.text is None:
-                result.update(failed=True, msg="\n".join([*made.errors, *made.notes]))
-                return result
-        result.update(self._commit(made, args, variables))
+        try:
+            if state == "present":
+                answer = self._install(args)
+            elif state == "previous":
+                answer = self._commit(without_texts(args), None)
+            else:
+                answer = self._step(None, without_texts(args))
+        except AnsibleConnectionFailure as error:
+            if "token" not in change:
+                raise
+            # An unreachable host would end the playbook here, and the other directors would not be reverted.
+            answer = {"failed": state != "settled", "lost": True, "msg": f"the connection was lost: {error}"}
+            answer["rejection"] = answer["msg"] if change.get("release") else ""
+        result.update({key: one for key, one in answer.items() if key[0] != "_" or key.startswith("_ansible")})
+        result["warnings"] = self._warned
+        if "token" in change:
+            result["token"] = change["token"]
         return result
 
-    def _commit(self, made: render.Described, args: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
-        text, path, engine = made.text or "", str(args.get("path") or PATH), str(args.get("engine", "agent"))
-        known, passed = self._check(made, path, engine, variables)
+    def _install(self, args: Values) -> Values:
+        """Check the description, and add to the options what follows from it."""
+        made, engine = self._described(args, self._variables), str(args.get("engine", "agent"))
+        if made.text is None:
+            return {"failed": True, "msg": "\n".join([*made.errors, *made.notes])}
+        known, passed = self._check(made, str(args.get("path") or PATH), engine, self._variables)
         if not passed:
             return known
-        known_there = "_digest" in args  # the text comes from the director and is masked here
-        args.setdefault("_digest", digest(octets(text)))
-        args = without_texts(args)
-        found = self._step("look", args, variables)
+        self._warned += known["warnings"]
+        args = {**without_texts(args), "_digest": digest(octets(made.text))}
+        if args.get("host") is not None:
+            try:
+                scripts = with_content(self, args["host"].get("scripts"), self._variables)
+                args["_version"] = archive.build().digest if engine == "agent" else ""
+            except (AnsibleError, OSError, archive.ArchiveError) as error:
+                return {"failed": True, "msg": str(error)}
+            args.update(host={**args["host"], "scripts": scripts}, _needs=known["needs"])
+            args["change"]["revision"] = args["change"].get("revision") or self._name_revision(made.text)
+        return {"findings": [*made.notes, *known["findings"]], **self._commit(args, made.text)}
+
+    def _name_revision(self, text: str) -> str:
+        """The id that the playbook `site` would give the revision. '' if the inventory describes another one."""
+        known, own = inventory.of_task(self._variables), str(self._variables["inventory_hostname"])
+        try:
+            hosts = known.clusters().get(known.cluster_name(own), ())
+            texts = {one: render.of_host(known.description(one) or "", one, known, "lvs_cluster").text for one in hosts}
+            digests = {host: digest(octets(one or "")) for host, one in texts.items()}
+            return naming.name_revision(self, self._variables, digests) if texts.get(own) == text else ""
+        except (AnsibleError, OSError):  # the variables of another director cannot be read in this play
+            return ""
+
+    def _commit(self, args: Values, text: str | None) -> Values:
+        """Show and make the change. text: the new file, or None for a revision that the director has stored."""
+        found = self._step("look", args)
         if found.get("failed") or not found.get("changed"):
-            return self._answer(known, found, engine)
-        config_id = str(variables.get("inventory_hostname", "")).split(".", 1)[0]
-        before = from_octets(bytes.fromhex(found["_before"]))
-        old = guard.document(before, path, config_id)
-        wanted = guard.document(text, path, config_id)
-        if wanted is None:
+            return {**found, "engine": found.get("_engine")}
+        path = str(args.get("path") or PATH)
+        config_id = str(self._variables.get("inventory_hostname", "")).split(".", 1)[0]
+        before, stored = (from_octets(bytes.fromhex(found[name])) for name in ("_before", "_wanted"))
+        after = stored if text is None else text
+        # Both are masked, so that the secrets do not count as a difference.
+        old, wanted = (guard.document(one, path, config_id) for one in (before, output.masked(after, output.READS)))
+        if wanted is None and text is not None:
             return {"failed": True, "msg": f"{path} is empty: there is nothing to serve"}
-        limit = int(args.get("watch", 20))
-        seconds, odd = guard.watch_time(old, wanted, anew=bool(found["_anew"]), limit=limit)
-        known["warnings"] = [*known["warnings"], *([odd] if odd else [])]
-        known["diff"] = [
-            *self._texts(path, (before, text), (old, wanted), found),
-            {"prepared": "".join(f"systemctl {order}\n" for order in found["orders"])},
-            *self._kernel(old, wanted, found),
-        ]
-        if self._task.check_mode:
-            return self._answer(known, found, engine)
+        found["engine"] = found["_engine"]
+        found["diff"] = [*self._texts(path, (before, after), (old, wanted), found), *found["_diffs"]]
+        found["diff"].append({"prepared": "".join(f"systemctl {order}\n" for order in found["orders"])})
+        found["diff"] += self._kernel(old, wanted, found) if wanted and found["orders"] else []
+        if found["orders"] or found["_diffs"] or args["change"].get("hold"):
+            args = {**args, **self._plan_watch(args, old, wanted, found)}
+            found["watched"] = float(args["watch"])
+        answer = {} if self._task.check_mode else self._apply(args, text, found)
+        return {**found, **answer, **({"revision": ""} if answer.get("failed") else {})}
+
+    def _plan_watch(self, args: Values, old: t.Any, wanted: t.Any, found: Values) -> Values:
+        """The options that say what to watch, and for how long."""
+        engine, limit = found["_engine"] or "", int(args.get("watch", 20))
+        if wanted is None:
+            return {"watch": 1, "_expected": {**Expected(engine).as_json(), "listen": []}}
+        others = bool(found["_diffs"]) or old == wanted or bool(args["change"].get("hold"))
+        seconds, warning = guard.watch_time(old, wanted, anew=bool(found["_anew"]), limit=limit, others=others)
+        self._warned += [warning] if warning else []
         expected = guard.expected(wanted, engine)
+        if not found["_anew"] and not others and guard.changes_only_services(old, wanted):
+            expected = replace(expected, routers=())
         listen = guard.expected(old, engine).interfaces if old else ()
-        args["_expected"] = {**expected.as_json(), "listen": list(listen)}
-        args["watch"] = int(seconds + 0.999)
-        known["watched"] = float(args["watch"])
-        if not known_there:
-            args["_source"] = self._bring(text)
-        answer = self._step("apply", args, variables)
-        if not answer.get("failed"):
-            answer = {**answer, **self._confirmed()}
-        return self._answer(known, answer, engine)
+        return {"watch": int(seconds + 0.999), "_expected": {**expected.as_json(), "listen": list(listen)}}
+
+    def _apply(self, args: Values, text: str | None, found: Values) -> Values:
+        """Send what the director lacks, start the change, and confirm it unless the director is held."""
+        args = {**args, "_token": secrets.token_hex(8), "_digest": found["_wanted_digest"]}
+        if found["_wants_archive"]:
+            args["_archive"] = self._send(archive.build().data, "lvs-agent.zip")
+        if text is not None:
+            # Scripts can be keys. Without pipelining, options would lie in a temporary file during the watch.
+            scripts = args["host"]["scripts"] if args.get("host") else []
+            args["host"] = {**args["host"], "scripts": []} if args.get("host") else None
+            args["_source"] = self._send(json.dumps({"data": octets(text).hex(), "scripts": scripts}).encode(), "sent")
+        answer = self._step("apply", args)
+        if answer.get("failed") or "_expected" not in args or args["change"].get("hold"):
+            return answer
+        confirmed = self._confirm(args["_token"])
+        return confirmed if confirmed.get("failed") else answer
 
     @staticmethod
     def _texts(path: str, texts: tuple[str, str], documents: tuple[t.Any, t.Any], found: t.Any) -> list[dict[str, str]]:
         """The differences of the file and of its meaning."""
         if not found["_differ"]:
             return []
-        return [output.diff(path, *texts, differ=True), guard.model_diff(*documents)]
+        meaning = [guard.model_diff(*documents)] if all(documents) else []  # all of a first file is new
+        return [output.diff(path, *texts, differ=True), *meaning]
 
-    def _confirmed(self) -> dict[str, t.Any]:
+    def _confirm(self, token: str) -> dict[str, t.Any]:
         """Confirm the change to the guard, and return the final state. This runs no module, because that could take too
         long.
 
@@ -105,12 +162,14 @@ class ActionModule(KeepalivedConfig):
         """
         if os.getppid() != self._play:
             return {"failed": True, "msg": "the play is gone: nothing is confirmed, the director takes it back"}
-        command = self._low_level_execute_command(director_io.CONFIRMATION)
+        command = self._low_level_execute_command(state_io.format_confirmation(token))
         try:
             said = json.loads(command["stdout"].strip())
         except ValueError:
             return {"failed": True, "msg": f"the guard does not answer: {command['stdout']}{command['stderr']}"}
-        return director_io.outcome(said)
+        if said.get("state") != "back" and (said.get("state"), said.get("token")) != ("confirmed", token):
+            return {"failed": True, "msg": "the change was not confirmed: its guard hangs, or another play took over"}
+        return state_io.format_result(said)
 
     def _kernel(self, old: t.Any, wanted: t.Any, found: dict[str, t.Any]) -> list[dict[str, str]]:
         """The changes in the kernel's IPVS table, as a diff."""
@@ -123,15 +182,9 @@ class ActionModule(KeepalivedConfig):
         shown = "".join(f"{line}\n" for line in lines)
         return [{"prepared": f"the kernel's IPVS table:\n{shown}"}] if lines else []
 
-    def _step(self, step: str, args: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
-        answer: dict[str, t.Any] = self._execute_module(module_args={**args, "_step": step}, task_vars=variables)
+    def _step(self, step: str | None, args: Values) -> Values:
+        options = {**args, "_step": step} if step else args
+        answer: Values = self._execute_module(module_args=options, task_vars=self._variables)
         answer.pop("invocation", None)
         self._warned += answer.pop("warnings", ())
-        return answer
-
-    def _answer(self, known: dict[str, t.Any], found: dict[str, t.Any], engine: str) -> dict[str, t.Any]:
-        """The result of the task: the module's result without the values that only this plugin needs."""
-        said = {key: value for key, value in found.items() if not key.startswith("_") or key.startswith("_ansible")}
-        said["warnings"] = [*known.pop("warnings", ()), *self._warned]
-        known.pop("needs", None)
-        return {**known, **said, "engine": engine}
+        return old_python.explained(answer)

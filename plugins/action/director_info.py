@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import secrets
 import typing as t
 
 from ansible.plugins.action import ActionBase
@@ -18,4 +19,5 @@ class ActionModule(ActionBase):
         """See the documentation of the module."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         result.update(old_python.explained(self._execute_module(task_vars=task_vars)))
+        result["token"] = secrets.token_hex(8)  # tells the results of this play from those of an earlier one
         return result

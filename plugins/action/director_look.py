@@ -6,16 +6,17 @@ agent."""
 
 from __future__ import annotations
 
+import secrets
 import typing as t
 
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.action import director_scripts
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
 
 class ActionModule(KeepalivedConfig):
@@ -45,19 +46,24 @@ class ActionModule(KeepalivedConfig):
             args.update(digest=digest(octets(made.text)), needs=known["needs"], version=version)
         args.pop("description", None)
         try:
-            args["scripts"] = director_scripts.with_content(self, args.get("scripts"), variables)
+            args["scripts"] = with_content(self, args.get("scripts"), variables)
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
         result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
         result.pop("invocation", None)
-        if "file" in result.get("differs", ()):
-            # The host has another file, so the module reads that to find out which virtual addresses the host holds.
-            there: dict[str, t.Any] = self._execute_module(
+        if "differs" not in result:
+            return result
+        if result["standing"] is None:
+            info: dict[str, t.Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",
                 module_args={"path": args.get("path", PATH)},
                 task_vars=task_vars,
             )
-            if "director" in there:
-                result["director"] = {**result["director"], "holds": there["director"]["holds"]}
+            if "standing" not in info:
+                return info
+            result["standing"] = info["standing"]
+        if "file" in result["differs"]:  # the addresses that count are those of the file that the host has
+            result["director"] = {**result["director"], "holds": result["standing"]["holds"]}
+        result["token"] = secrets.token_hex(8)
         return result

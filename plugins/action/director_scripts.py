@@ -5,14 +5,11 @@
 
 from __future__ import annotations
 
-import pathlib
 import typing as t
 
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
-
-if t.TYPE_CHECKING:
-    from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
 
 class ActionModule(KeepalivedConfig):
@@ -35,29 +32,3 @@ class ActionModule(KeepalivedConfig):
         result.update(self._execute_module(module_args=args, task_vars=task_vars))
         result.pop("invocation", None)
         return result
-
-
-def with_content(action: ActionBase, scripts: t.Any, variables: t.Mapping[str, t.Any]) -> list[t.Any]:
-    """The scripts with the content of their `src`, and with their `dest`. Raises AnsibleError and OSError."""
-    found = []
-    for said in scripts or ():
-        if isinstance(said, dict) and said.get("src"):
-            path = _find(action, str(said["src"]), variables.get("inventory_dir"))
-            text = path.read_bytes().decode("utf-8", "surrogateescape")
-            found.append({"dest": f"/etc/keepalived/{path.name}", **said, "content": text})
-        else:
-            found.append(said)
-    return found
-
-
-def _find(action: ActionBase, src: str, inventory_dir: str | None) -> pathlib.Path:
-    """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
-    try:
-        return pathlib.Path(action._find_needle("files", src))  # type: ignore[no-untyped-call]  # noqa: SLF001
-    except AnsibleError as error:
-        if not inventory_dir:
-            raise
-        path = pathlib.Path(str(inventory_dir), "files", src)
-        if not path.is_file():
-            raise AnsibleError(f"{path} does not exist. {error}") from None
-        return path

@@ -62,11 +62,15 @@ class ActionModule(ActionBase):
 
         The text is not passed as an argument, because Ansible logs arguments.
         """
+        return self._send(octets(text), "keepalived.conf")
+
+    def _send(self, data: bytes, name: str) -> str:
+        """Write a file in the host's temporary directory for this task, and return its path."""
         shell = self._connection._shell  # noqa: SLF001 - as Ansible's own copy does it
         if not shell.tmpdir:
             self._make_tmp_path()
-        path: str = shell.join_path(shell.tmpdir, "keepalived.conf")
-        self._transfer_data(path, octets(text))
+        path: str = shell.join_path(shell.tmpdir, name)
+        self._transfer_data(path, data)
         self._fixup_perms2((shell.tmpdir, path))  # type: ignore[no-untyped-call]
         return path
 

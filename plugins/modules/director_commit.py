@@ -1,6 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# Long because half of it is the documentation of its options.
 
 from __future__ import annotations
 
@@ -10,9 +11,12 @@ short_description: Change a director's keepalived.conf or engine, and revert the
 version_added: 0.1.0
 description:
   - Does what M(lvs.cluster.keepalived_config) and M(lvs.cluster.director_engine) do, as one change that is watched.
+    With O(host), scripts, kernel settings, firewall rules and the version of the agent are part of that change.
+  - A change that an earlier play left unconfirmed is reverted first.
   - A process on the director, which needs no connection to the controller, records the state, makes the change and
     watches the result. It reverts the change at once if the engine ends or refuses the file, a C(vrrp_instance)
-    enters FAULT, a virtual address has two holders or none, a virtual router has two masters or none, a virtual
+    enters FAULT, a tracked script begins to fail,
+    a virtual address has two holders or none, a virtual router has two masters or none, a virtual
     service loses servers that were up, or a virtual service that answered this director no longer does.
   - Only what gets worse counts. A server that was down before may stay down.
   - The module then confirms a good change from the controller. If the controller or the network to it fails, the
@@ -66,8 +70,8 @@ options:
   watch:
     description:
       - The longest time in seconds to watch a change.
-      - The actual time is what new or changed checks need to run once, but at least three VRRP intervals and 4 seconds.
-        If O(watch) is shorter than that, the task warns.
+      - The actual time is what new or changed checks and scripts need to fail. It is at least three VRRP intervals and
+        4 seconds, or 1 second if only virtual servers change. If O(watch) is shorter than that, the task warns.
     type: int
     default: 20
   confirm_within:
@@ -83,9 +87,48 @@ options:
         confirmed before them.
       - V(absent) deletes the record of confirmed changes, and of servers that M(lvs.cluster.real_server_state)
         keeps out with keepalived. It changes neither the file nor the engine.
+      - V(settled) only ends a pending change, and announces the virtual addresses that the director has.
     type: str
-    choices: [present, previous, absent]
+    choices: [present, previous, absent, settled]
     default: present
+  host:
+    description: What else belongs to the revision. With this option the module also installs the agent.
+    type: dict
+    suboptions:
+      scripts:
+        description: Scripts and key files, like O(lvs.cluster.director_scripts#module:scripts).
+        type: list
+        elements: dict
+        default: []
+      modules:
+        description: Kernel modules to load instead of those that the file needs.
+        type: list
+        elements: str
+      sysctls:
+        description: Sysctls to set in addition to those that the file needs.
+        type: dict
+        default: {}
+      firewall:
+        description: The firewall, like O(lvs.cluster.director_firewall#module:backend).
+        type: str
+        choices: [auto, nftables, firewalld, ufw, none]
+        default: auto
+  change:
+    description: This director's part in a change of the whole cluster. Only the playbooks of this collection set it.
+    type: dict
+    default: {}
+  _needs:
+    description: The kernel modules, sysctls and firewall rules that the file needs. The action plugin sets it.
+    type: dict
+  _version:
+    description: The version of the agent. The action plugin sets it.
+    type: str
+  _archive:
+    description: The path of the agent's archive on the host. The action plugin sets it.
+    type: path
+  _token:
+    description: The name under which the change is confirmed. The action plugin sets it.
+    type: str
   _step:
     description: The current step of the action plugin.
     type: str
@@ -138,139 +181,188 @@ findings:
   type: list
   elements: str
   returned: O(state=present) or O(state=previous)
+revision:
+  description: The id of the revision that the director runs afterwards. Empty if the change failed.
+  type: str
+  returned: O(state=present) or O(state=previous)
+  sample: 5c0f1b8b2a9d
 engine:
   description: The engine that runs on the director.
   type: str
   returned: O(state=present) or O(state=previous)
 """
 
-import os
-from typing import Any, Dict
+import json
+import sys
+from dataclasses import replace
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, observer, undo, watch
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
+from ansible_collections.lvs.cluster.plugins.module_utils.change import (
+    addresses_io,
+    director_io,
+    history_io,
+    install_io,
+    observer,
+    present_io,
+    request_io,
+    state_io,
+    undo,
+    watch,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import FAULT, Expected
 from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import DirectorState
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io as configuration
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, output, validate
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io, output, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_io
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, service_options
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_io as service
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, layout, service_options
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package
+from ansible_collections.lvs.cluster.plugins.module_utils.host import firewall
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
-GUARD_TIMEOUT = 110.0
+GUARD_TIMEOUT = 200.0
 """Seconds over its times that the guard may take to end: looks, and orders to systemd, which waits 90 s for a stop."""
 
 
-def tidy(module: AnsibleModule) -> None:
-    """Revert an earlier change that was never confirmed and whose guard is gone."""
-    if not undo.armed() or director_io.under_way():
-        return
+def end_pending(module: AnsibleModule) -> list[str]:
+    """End an earlier change that was never confirmed. Returns what got worse if that released a held director."""
+    if not state_io.is_pending():
+        return []
     if module.check_mode:
-        module.warn("a change is there that nobody confirmed, its guard is gone: the next run takes it back first")
-        return
-    undo.take_back()
-    module.warn("a change was there that nobody confirmed, its guard was gone: it was taken back first")
+        module.warn("a change is there that nobody confirmed: the next run finishes or reverts it first")
+        return []
+    release = bool(module.params["change"].get("release"))
+    message = state_io.settle(release=release)
+    if message:
+        module.warn(message)
+    return list(state_io.read_state().get("reasons", ())) if release else []
 
 
-def shown(data: bytes) -> str:
+def mask(data: bytes | None) -> str:
     """A configuration for the action plugin, with its secrets masked so that it can still be parsed without errors."""
-    return octets(output.masked(from_octets(data), output.READS)).hex()
-
-
-def wanted(module: AnsibleModule, present: DirectorState) -> bytes:
-    """The new file: the one from the action plugin, or one that was confirmed earlier and is saved on this director."""
-    source = module.params["_source"]
-    found = (configuration.consume(source), "") if source else director_io.last_good(present.before, present.engine)
-    if found is None or found[0] is None or configuration.digest(found[0]) != module.params["_digest"]:
-        module.fail_json(msg="the configuration to go back to was changed meanwhile; run it again")
-    return found[0]
+    return octets(output.masked(from_octets(data or b""), output.READS)).hex()
 
 
 def look_step(module: AnsibleModule) -> None:
-    """Return the current state of the director, so that the action plugin can decide what to do."""
+    """Return what the change would do, so that the action plugin can show it and decide how to watch it."""
     options = module.params
-    tidy(module)
-    present = DirectorState(module.run_command, options["path"])
-    answer: Dict[str, Any] = {"_before": shown(present.before or b""), "_engine": present.engine}
+    end_pending(module)
+    director = DirectorState(install_io.run_tool, options["path"])
     if options["state"] == "previous":
-        found = director_io.last_good(present.before, present.engine)
-        if found is None:
-            module.fail_json(msg="nothing else than the present configuration was ever confirmed on this director")
-        digest = configuration.digest(found[0])
-        module.exit_json(changed=False, _good=shown(found[0]), _good_digest=digest, _good_engine=found[1], **answer)
-    if options["engine"] == "keepalived":
+        wanted = request_io.find_previous(options, director)
+        digest = request_io.digest_of(wanted)
+    else:
+        digest = options["_digest"]
+        # The new text is not here yet. A comment stands for it.
+        data = f"# {digest}\n".encode() if director.differs(digest) else director.before or b""
+        wanted = request_io.describe(options, data, module.warn)
+    if wanted.engine == "keepalived":
         texts = {path: records_io.text(path) or "" for path in service_options.FILES}
-        other = service_options.other_file(texts, options["path"])
-        if other is not None:
+        for other in filter(None, [service_options.other_file(texts, options["path"])]):
             module.warn(other)
-    answer["_differ"] = present.differs(options["_digest"])
-    orders = present.orders(
-        options["engine"], options["_digest"], restart=options["restart"], check_mode=module.check_mode
+    change = request_io.make_change(options, director, wanted, digest)
+    files, diffs = install_io.list_differing(wanted.files), request_io.list_diffs(change)
+    orders = install_io.plan_commands(change.wanted, director, files, restart=options["restart"])
+    is_recorded = not install_io.list_differing(change.wanted.own_files) and bool(history_io.read_history())
+    module.exit_json(
+        changed=bool(orders or files or diffs or change.hold or install_io.plan_settings(wanted)[1]) or not is_recorded,
+        orders=[" ".join(order) for order in orders],
+        revision=change.wanted.id,
+        _before=mask(director.before),
+        _wanted=mask(wanted.data),
+        _wanted_digest=digest,
+        _engine=wanted.engine,
+        _differ=director.differs(digest),
+        _diffs=diffs,
+        _anew=any(order[0] in ("start", "restart") for order in orders),
+        _wants_archive=bool(options["_version"]) and options["_version"] != package.installed(),
+        _table=observer.saved_table() if orders else "",
+        _connections=observer.connections(),
     )
-    answer["_anew"] = any(order[0] in ("start", "restart") for order in orders)
-    answer["_table"], answer["_connections"] = observer.saved_table(), observer.connections()
-    changed = bool(orders) or answer["_differ"] or not present.private
-    module.exit_json(changed=changed, orders=[" ".join(order) for order in orders], **answer)
+
+
+def read_change(module: AnsibleModule) -> director_io.Change:
+    """The change that the action plugin has sent, or the one to a stored revision."""
+    options = module.params
+    sent = json.loads(file_io.consume(options["_source"])) if options["_source"] else None
+    director = DirectorState(install_io.run_tool, options["path"])
+    if sent is None:
+        wanted = request_io.find_previous(options, director)
+    else:
+        host = options["host"] and {**options["host"], "scripts": sent["scripts"]}
+        wanted = request_io.describe({**options, "host": host}, bytes.fromhex(sent["data"]), lambda _text: None)
+    if request_io.digest_of(wanted) != options["_digest"]:
+        raise state_io.ChangeError("the configuration to go back to was changed meanwhile; run it again")
+    if options["_archive"]:
+        package.unpack(options["_archive"], options["_version"])
+    return request_io.make_change(options, director, wanted, options["_digest"])
 
 
 def apply_step(module: AnsibleModule) -> None:
     """Start the guard, which makes the change, and wait for its result."""
-    options = module.params
-    present = DirectorState(module.run_command, options["path"])
-    data = wanted(module, present)
-    text = from_octets(data)
-    was = original_state.read_file_state(
-        options["path"]
-    )  # read before the temporary file is written, which may create the directory
-    staged = configuration.stage(options["path"], data)
-    try:
-        refused, warnings = validate.refusals(module.run_command, staged, options["path"], text, options["engine"])
-    finally:
-        os.unlink(staged)
-    for warning in warnings:
-        module.warn(warning)
-    if refused:
-        module.fail_json(msg="\n".join(refused), reasons=refused)
-    orders = present.orders(options["engine"], options["_digest"], restart=options["restart"], check_mode=False)
-    expected = Expected.of(options["_expected"])
-    change = director_io.Change(
-        options["path"],
-        data,
-        present.before,
-        orders,
-        options["engine"],
-        present.engine,
-        present.program,
-        was,
-        original_state.Service.of(present.units["keepalived"]),
-    )
-    times = watch.Times(float(options["watch"]), max(8.0, float(options["confirm_within"] - options["watch"])))
-    interfaces = tuple({**dict.fromkeys(expected.interfaces), **dict.fromkeys(options["_expected"]["listen"])})
-    director_io.begin(change, expected, interfaces, times)
-    said = director_io.follow(times.watch + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
-    told = [" ".join(order) for order in orders]
-    answer = director_io.outcome(said)
-    if answer.get("failed"):
-        module.fail_json(orders=told, **answer)
-    module.exit_json(orders=told, **answer)
+    options, change = module.params, read_change(module)
+    answer: dict[str, Any] = {"changed": True, "revision": change.wanted.id}
+    if options["state"] == "previous":
+        undo.log_revert("another director rejected it" if change.discard else "a rollback was requested")
+    if options["_expected"] is None:  # only the id is new
+        install_io.install(change.wanted)
+        change.save()
+    else:
+        expected = Expected.of(options["_expected"])
+        confirm = change.hold.seconds if change.hold else max(8.0, float(options["confirm_within"] - options["watch"]))
+        interfaces = tuple(dict.fromkeys((*expected.interfaces, *options["_expected"]["listen"])))
+        director_io.begin(change, expected, interfaces, watch.Times(float(options["watch"]), confirm))
+        state = state_io.follow(options["watch"] + 6 * expected.advert_int + GUARD_TIMEOUT, (watch.GOOD, watch.BACK))
+        for warning in state.get("warnings", ()):
+            module.warn(warning)
+        answer.update(state_io.format_result(state))
+        if answer.get("failed"):
+            module.fail_json(**answer)
+        if not change.before.engine and not change.hold:
+            warn_of_faults(module)
+    standing = state_io.make_standing(change.wanted, change.next_history, observer.own_addresses())
+    if not change.hold:
+        standing = replace(standing, pending=False)  # the action plugin fails if it cannot confirm
+    module.exit_json(standing=standing.dump(), **answer)
+
+
+def warn_of_faults(module: AnsibleModule) -> None:
+    """A FAULT at the first start is no reason to revert, but the operator must know of it."""
+    for name, state in observer.read_engine(ask_keepalived=True).instances.items():
+        if state.startswith(FAULT):
+            module.warn(f"vrrp_instance {name} is in {state}: this director takes no address until that ends")
+
+
+def settle(module: AnsibleModule) -> None:
+    """End a pending change, announce the addresses, and return where the director stands."""
+    was_pending, reasons = state_io.is_pending(), end_pending(module)
+    path = module.params["path"]
+    standing = present_io.read_standing(DirectorState(install_io.run_tool, path), path)
+    if not module.check_mode:
+        addresses_io.announce_own(standing.holds)
+    module.exit_json(changed=was_pending, standing=standing.dump(), rejection="; ".join(reasons))
 
 
 def forget(module: AnsibleModule) -> None:
-    """Delete the saved configurations."""
-    there = [*([director_io.STORE] if os.path.isdir(director_io.STORE) else []), *undo.left(), *records_io.left()]
+    """Delete the saved revisions."""
+    there = [*history_io.list_paths(), *undo.left(), *records_io.left()]
     if there and not module.check_mode:
         records_io.forget()
-        director_io.forget()
         undo.disarm()
+        history_io.remove()
     diff = {"before": "".join(f"{path}\n" for path in there), "after": ""}
     module.exit_json(changed=bool(there), diff=diff)
 
 
-STEPS = {"look": look_step, "apply": apply_step}
+STEPS = {"look": look_step, "apply": apply_step, "absent": forget, "settled": settle}
 
 
 def main() -> None:
+    host = {
+        "scripts": {"type": "list", "elements": "dict", "default": []},
+        "modules": {"type": "list", "elements": "str"},
+        "sysctls": {"type": "dict", "default": {}},
+        "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
+    }
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
             # The same options as in keepalived_config.
@@ -282,7 +374,13 @@ def main() -> None:
             "restart": {"type": "bool", "default": False},
             "watch": {"type": "int", "default": 20},
             "confirm_within": {"type": "int", "default": 28},
-            "state": {"type": "str", "choices": ["present", "previous", "absent"], "default": "present"},
+            "state": {"type": "str", "choices": ["present", "previous", "absent", "settled"], "default": "present"},
+            "host": {"type": "dict", "options": host},
+            "change": {"type": "dict", "default": {}},
+            "_needs": {"type": "dict"},
+            "_version": {"type": "str"},
+            "_archive": {"type": "path"},
+            "_token": {"type": "str", "no_log": False},
             "_step": {"type": "str", "choices": ["look", "apply"]},
             "_expected": {"type": "dict"},
             "_digest": {"type": "str"},
@@ -290,12 +388,13 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    if module.params["_version"] and sys.version_info < layout.OLDEST_PYTHON:
+        module.fail_json(
+            msg=f"lvs-agent needs Python 3.9 or newer: set ansible_python_interpreter, not {sys.executable}"
+        )
     try:
-        if module.params["state"] == "absent":
-            forget(module)
-        else:
-            STEPS[module.params["_step"]](module)
-    except (OSError, service.ServiceError, commands.UnitError, director_io.ChangeError, undo.UndoError) as error:
+        STEPS[module.params["_step"] or module.params["state"]](module)
+    except (*install_io.ERRORS, state_io.ChangeError, undo.UndoError) as error:
         module.fail_json(msg=validate.without_secrets(str(error), module.params["path"]))
 
 

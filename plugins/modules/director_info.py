@@ -49,6 +49,14 @@ director:
     engine:
       description: The running engine, C(agent) or C(keepalived). Empty if none is running.
       type: str
+    revision:
+      description:
+        - The id of the revision that the director runs, which is the same on all directors of a cluster.
+        - It begins with C(file) if no play of this version installed the files, and is empty if no engine runs.
+      type: str
+    pending:
+      description: Whether a change is neither confirmed nor reverted yet.
+      type: bool
     problems:
       description: The problems that the engine reports about itself.
       type: list
@@ -81,6 +89,8 @@ director:
       type: dict
   sample:
     engine: agent
+    revision: 5c0f1b8b2a9d
+    pending: false
     problems: []
     instances: {VI_1: MASTER}
     holds: [192.0.2.80]
@@ -92,13 +102,16 @@ director:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, observer
+from ansible_collections.lvs.cluster.plugins.module_utils.change import observer, present_io, state_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
-from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ServiceError, ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError, has_systemd
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import owners
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import RecordError
 
 
 def main() -> None:
@@ -117,13 +130,22 @@ def main() -> None:
         for instance in (document.vrrp_instances if document else ())
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
     ]
-    change = director_io.state()
+    change = state_io.read_state()
+    try:
+        director = observer.DirectorState(observer.run, module.params["path"], systemd=has_systemd())
+        standing = present_io.read_standing(director, module.params["path"])
+    except (OSError, ServiceError, HostError, RecordError) as error:
+        module.warn(f"the revision is not known: {error}")
+        standing = Standing()
     told = ask_agent("status") if engine == "agent" else None
     module.exit_json(
         changed=False,
+        standing=standing.dump(),
         director=readable(
             {
                 "engine": engine,
+                "revision": standing.revision if standing.engine else "",
+                "pending": standing.pending,
                 "problems": list(ill),
                 "instances": instances,
                 "holds": [address for address in dict.fromkeys(virtual) if address in own],

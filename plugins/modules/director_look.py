@@ -72,6 +72,15 @@ options:
     description: The version of the agent that should be installed.
     type: str
     default: ""
+  revision:
+    description: The id of the revision that the director should run.
+    type: str
+    default: ""
+  state:
+    description: V(absent) if the director is to be removed.
+    type: str
+    choices: [present, absent]
+    default: present
 """
 
 EXAMPLES = r"""
@@ -89,7 +98,7 @@ settled:
 differs:
   description:
     - The parts that differ. Possible values are V(file), V(scripts), V(kernel), V(firewall), V(agent), V(service),
-      V(announce) and V(change).
+      V(announce), V(revision) and V(change).
   type: list
   elements: str
   returned: success
@@ -106,8 +115,10 @@ import sys
 from typing import Iterator, Set
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import undo
+from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import DirectorState
+from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import MARKER, format_marker
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package
@@ -117,8 +128,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.module import dif
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS, owners
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import ConflictError, Record, RecordError
 
-DEFAULTS = {"owner": "root", "group": "root", "mode": "0755"}
-"""Those of director_scripts."""
 PROGRAMS = ("/usr/sbin/keepalived", "/usr/sbin/ipvsadm")
 """What the engine keepalived needs."""
 
@@ -127,11 +136,16 @@ def differing(module: AnsibleModule, record: Record, present: DirectorState) -> 
     """The parts of the director that need a change."""
     options, run = module.params, runner(module)
     engine, digest = options["engine"], options["digest"]
-    if undo.armed():
+    if state_io.is_pending():
         yield "change"
+    marker = format_marker(options["revision"], digest)
+    if options["revision"] and options["service_manager"] == "systemd" and package.content(MARKER) != marker:
+        yield "revision"
     if present.differs(digest) or not present.private:
         yield "file"
-    if not all(scripts.Script.of({**DEFAULTS, **one}, one["content"].encode()).settled for one in options["scripts"]):
+    if not all(
+        scripts.Script.of(one, one["content"].encode("utf-8", "surrogateescape")).settled for one in options["scripts"]
+    ):
         yield "scripts"
     needs = options["needs"]
     modules = options["modules"] if options["modules"] is not None else needs["modules"]
@@ -164,6 +178,16 @@ def own_addresses(module: AnsibleModule) -> Set[str]:
     return {one.split("/")[0] for link, each in networks.items() if link not in LINKS for one in each}
 
 
+def read_standing(present: DirectorState | None, own: Set[str]) -> Standing | None:
+    """Where the director stands, without its history. None if that takes parsing its file, as director_info does."""
+    if present is None or not present.units or (present.before is None and not state_io.is_pending()):
+        return Standing("none")
+    history = history_io.read_history()
+    if history and history_io.is_in_place(history[0], present.engine):
+        return state_io.make_standing(history[0], (), own)
+    return None
+
+
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
@@ -179,6 +203,8 @@ def main() -> None:
             "needs": {"type": "dict", "default": {}},
             "digest": {"type": "str", "default": ""},
             "version": {"type": "str", "default": ""},
+            "revision": {"type": "str", "default": ""},
+            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
     )
@@ -205,7 +231,16 @@ def main() -> None:
         "holds": [address for address in module.params["needs"].get("addresses", ()) if address in own],
         "real_server_of": owners(record),
     }
-    module.exit_json(changed=False, settled=not found, differs=found, director=told)
+    standing = read_standing(present, own)
+    module.exit_json(
+        changed=False,
+        settled=not found,
+        differs=found,
+        director=told,
+        standing=standing and standing.dump(),
+        revision=module.params["revision"],
+        leaves=module.params["state"] == "absent",
+    )
 
 
 if __name__ == "__main__":

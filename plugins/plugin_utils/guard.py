@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import socket
 import typing as t
+from dataclasses import replace
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
@@ -23,6 +24,8 @@ MOST_SERVED = 50
 segment."""
 SHORTEST = 4.0
 """The shortest time in seconds to watch a change."""
+SHORTEST_FOR_SERVICES = 1.0
+"""The same for a change that concerns only virtual servers."""
 
 
 def document(text: str, file: str, config_id: str) -> model.Document | None:
@@ -89,18 +92,36 @@ def _endpoint(address: str, port: int) -> str:
     return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
 
 
-def watch_time(old: model.Document | None, wanted: model.Document, *, anew: bool, limit: float) -> tuple[float, str]:
+def changes_only_services(old: model.Document | None, wanted: model.Document) -> bool:
+    """Whether the files differ in nothing that can disturb VRRP: only inside of virtual servers that both have."""
+    if old is None or replace(old, virtual_servers=wanted.virtual_servers) != wanted:
+        return False
+    return {one.address for one in old.virtual_servers} == {one.address for one in wanted.virtual_servers}
+
+
+def watch_time(
+    old: model.Document | None, wanted: model.Document, *, anew: bool, limit: float, others: bool = False
+) -> tuple[float, str]:
     """The time in seconds to watch the change, and a warning or ''.
 
     The time is long enough for every new check to run once, but at most `limit`. anew: the engine is restarted, so
-    every check is new. Checks of a new service do not count, because no client uses that service yet.
+    every check is new. Checks of a new service do not count, because no client uses that service yet. others:
+    scripts or settings of the host change too, so tracked scripts get the time to fail.
     """
     before = None if old is None else agent("plan.checks").plan(old)
     known = {} if before is None or anew else before.checks
     needs = [3 * expected(wanted, "").advert_int + 2 if wanted.vrrp_instances else 0.0, SHORTEST]
+    if not anew and not others and changes_only_services(old, wanted):
+        needs = [SHORTEST_FOR_SERVICES]
+    for script in wanted.vrrp_scripts if old is not None else ():
+        if anew or others or (old is not None and script not in old.vrrp_scripts):
+            needs.append((script.interval or 1.0) * (script.fall or 1) + effective.script_timeout(script) + 1.0)
     longest = 0.0
     for key, (schedule, check) in agent("plan.checks").plan(wanted).checks.items():
-        if before is not None and key.service in before.services and known.get(key, (None,))[0] != schedule:
+        is_new = known.get(key) != (schedule, check) or (
+            others and isinstance(check, agent("checks.protocols.misc").MiscCheck)
+        )
+        if before is not None and key.service in before.services and is_new:
             longest = max(longest, schedule.warmup + _attempt_time(check) + 1.0)
     needed = max(*needs, longest)
     if needed <= limit:

@@ -97,8 +97,9 @@ DEAD = {
 def test_a_host_that_cannot_be_reached_stops_nobody(tmp_path, name, dead):
     """The playbooks' plays with another task; the dead host's ssh has a proxy that ends at once."""
     plays = [{"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": {"msg": "before"}}]}]
-    for play in yaml.safe_load((FOLDER / f"{name}.yml").read_text()):
-        if "lvs_directors_group" in str(play.get("hosts")):
+    files = [f"{name}.yml", *(["plays/begin.yml"] if name == "site" else [])]
+    for play in (play for file in files for play in yaml.safe_load((FOLDER / file).read_text())):
+        if "lvs_directors_group" in str(play.get("hosts")) or "'real_servers')" in str(play.get("hosts")):
             kept = {key: value for key, value in play.items() if key not in ("tasks", "roles", "tags", "vars", "name")}
             plays.append({**kept, "tasks": [{"ansible.builtin.ping": {}}] * 2})
     said = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
@@ -118,5 +119,7 @@ def test_a_host_that_cannot_be_reached_stops_nobody(tmp_path, name, dead):
         check=False,
     )
     recap = {line.split()[0]: line for line in done.stdout.split("PLAY RECAP")[1].splitlines() if " ok=" in line}
-    assert f"ok={1 + 2 * len(plays[1:])} " in recap["d1"], done.stdout
+    for_directors = [play for play in plays[1:] if "lvs_directors_group" in play["hosts"]]
+    assert f"ok={1 + 2 * len(for_directors)} " in recap["d1"], done.stdout
+    assert name != "site" or "ok=3 " in recap["r2"], done.stdout
     assert "unreachable=1" in recap[dead]

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 
 ROOT = Path(__file__).parents[2]
@@ -69,13 +70,22 @@ def known():
     return {"masters": masters, "clusters": {name: list(of) for name, of in CLUSTERS.items()}}
 
 
+def looked(words, host=""):
+    """The result of director_look."""
+    standing = Standing("old", "agent", ("192.0.2.80",) if "holds" in words else ()).dump()
+    return {**told(words, host), "standing": standing, "token": "t", "leaves": host in LEAVING}
+
+
 def test_site_changes_last_who_holds_addresses_and_else_who_will(tmp_path):
-    order = next(task for one in SITE for task in one.get("tasks", ()) if "ansible.builtin.group_by" in task)
-    turns = next(one for one in SITE if one.get("roles") == [{"role": "lvs.cluster.director"}])
+    turns = next(one for one in SITE if "'turns'" in one.get("hosts", ""))
     say = {"ansible.builtin.debug": {"msg": "turn of {{ inventory_hostname }}"}}
-    plays = [{"hosts": "directors", "tasks": [order]}, {"hosts": turns["hosts"], "serial": 1, "tasks": [say]}]
-    output = play(tmp_path, asked("director_looked", {"site_check": known()}), plays)
-    found = re.findall(r"turn of (\w+)", output)
+    hosts = {
+        host: {"director_looked": looked(words, host), "site_check": known(), "lvs_cluster_name": name}
+        for name, of in {**CLUSTERS, "leaving": LEAVING}.items()
+        for host, words in of.items()
+    }
+    plays = [ANYBODY, {"hosts": turns["hosts"], "serial": turns["serial"], "tasks": [say]}]
+    found = re.findall(r"turn of (\w+)", play(tmp_path, {"directors": {"hosts": hosts}}, plays))
     assert not set(found) & set(SETTLED.values())
     for first, last in FIRST_AND_LAST:
         turn = [host for host in found if host in first + last]
@@ -84,16 +94,18 @@ def test_site_changes_last_who_holds_addresses_and_else_who_will(tmp_path):
 
 @pytest.mark.parametrize(("played", "expected"), [({"d1", "d2"}, ["r1", "r2"]), ({"d2"}, ["r2"]), ({}, ["r2"])])
 def test_site_takes_from_real_servers_what_no_director_can_send(tmp_path, played, expected):
-    """played: the directors that are as they are to be, or were changed; a --limit or a tag leaves others out."""
+    """played: the directors that were changed; a --limit or a tag leaves others out."""
     kept = {"real_server_settled": {"kept": ["address 192.0.2.80/32 lo"]}}
     real = {"r1": kept, "r2": {**kept, "real_server_state": "absent"}, "r3": {"real_server_settled": {"kept": []}}}
-    groups = {"real_servers": {"hosts": real}, "directors": {"hosts": {"d1": {}, "d2": {}}}}
-    groups["lvs_settled"] = {"hosts": {host: {} for host in played}}
-    last = next(one for one in SITE if one["name"].startswith("Remove settings"))
-    (task,) = last["tasks"]
-    say = {"ansible.builtin.debug": {"msg": "taken from {{ inventory_hostname }}"}, "when": task["when"]}
-    output = play(tmp_path, groups, [ANYBODY, {"hosts": last["hosts"], "vars": last["vars"], "tasks": [say]}])
-    assert task["vars"]["real_server_phase"] == "remove"
+    directors = {
+        host: {"director_looked": looked(""), "lvs_turn": {"token": "t" if host in played else "of an earlier play"}}
+        for host in ("d1", "d2")
+    }
+    finish = yaml.safe_load((ROOT / "playbooks/plays/finish.yml").read_text())
+    removal = next(one for one in finish if one["tasks"][0].get("vars", {}).get("real_server_phase") == "remove")
+    say = {"ansible.builtin.debug": {"msg": "taken from {{ inventory_hostname }}"}}
+    groups = {"real_servers": {"hosts": real}, "directors": {"hosts": directors}}
+    output = play(tmp_path, groups, [ANYBODY, {"hosts": removal["hosts"], "tasks": [say]}])
     assert re.findall(r"taken from (\w+)", output) == expected
 
 

@@ -55,7 +55,8 @@ def offered(root: Path) -> dict[str, dict[str, list[str]]]:
 def _variables(root: Path) -> list[str]:
     """What plays take when somebody sets it."""
     plays = [*root.glob("playbooks/**/*.yml"), *root.glob("roles/*/*/*.yml")]
-    return sorted({name for path in plays for name in _VARIABLE.findall(path.read_text())})
+    defaults = {name for path in root.glob("roles/*/defaults/main.yml") for name in yaml.safe_load(path.read_text())}
+    return sorted(defaults | {name for path in plays for name in _VARIABLE.findall(path.read_text())})
 
 
 def _python(root: Path, *arguments: str) -> str:

@@ -1,11 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes the file and engine of this director, reverts a change, and saves the confirmed configurations.
+"""The guard: a background process that makes a change of this director, watches it, and confirms or reverts it.
 
-The guard is a separate background process, so that it continues when the ssh connection ends. It writes the state of
-the change to STATE, and no other process does while it runs. A confirmation is a file that the guard removes. undo.py
-reverts the change if the guard itself is gone.
+It continues when the ssh connection ends. watch.py decides its steps, and undo.py reverts the change if the guard
+itself is gone.
 """
 
 from __future__ import annotations
@@ -15,42 +14,33 @@ import json
 import os
 import signal
 import time
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, Tuple
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Callable
 
-from ..director_files import file_io as configuration
-from ..director_files import original_state, output
-from ..engine import commands, layout
-from ..engine import install_io as package
-from ..engine import systemd_io as service
+from ..conf import masking  # imported now: the files of the module are gone while the guard still runs
+from ..director_files import file_io, validate
+from ..engine import layout
 from ..host.detach import DetachError, detach
-from ..text import from_octets
-from . import undo, watch
-from .observer import Observer, run
+from ..text import from_octets, octets
+from . import addresses_io, adverts, history_io, install_io, present_io, state_io, undo, watch
+from .history_io import STORE
+from .judge import SELF, holders
+from .observer import Observer
+from .revision import push
+from .standing import compare_routers
+from .state_io import STATE, ChangeError
+from .state_io import is_guarded as under_way
+from .state_io import read_state as state
 
 if TYPE_CHECKING:
     from .judge import Expected, View
+    from .revision import Revision
+    from .standing import Hold
 
-RUN = "/run/lvs-cluster"
-STATE = f"{RUN}/change.json"
-LOCK = f"{RUN}/change.lock"
-CONFIRM = f"{RUN}/confirm"
-CONFIRMATION = f"""umask 077; : >{CONFIRM}; n=0
-while [ $n -lt 100 ]; do
-  case $(cat {STATE}) in *'"confirmed"'*|*'"back"'*) break ;; esac
-  n=$((n + 1)); sleep 0.3
-done
-cat {STATE}"""
-"""Shell commands that confirm a change, wait for the guard, and print the final state."""
-STORE = "/var/lib/lvs-cluster/confirmed"
-SETTLE = 1.0
-"""The time in seconds that a restarted engine gets to fill the kernel's table."""
 HANG = 120
 """If the guard takes this many seconds longer than planned, the kernel's alarm makes it revert the change."""
-
-
-class ChangeError(Exception):
-    """The change could not be started or observed. The message says why."""
+BRIDGE_MARGIN = 15.0
+"""The time in seconds beyond the master down interval in which an engine must add the addresses again."""
 
 
 class OverdueError(Exception):
@@ -59,29 +49,48 @@ class OverdueError(Exception):
 
 @dataclass(frozen=True)
 class Change:
-    """A change of this director. before: the content of the old file, or None. engine_was: the previous engine, or
-    None. was, keepalived_was: the original state. It is saved for `state: absent` if this is the first change of the
-    director.
+    """A change of this director from one revision to another.
+
+    token: names the change in orders. restart: restart the engine in any case. discard: forget `before` afterwards.
     """
 
-    path: str
-    data: bytes
-    before: Optional[bytes]
-    orders: Tuple[commands.Command, ...]
-    engine: str
-    engine_was: Optional[str]
-    program_was: Optional[str]
-    was: original_state.File
-    keepalived_was: original_state.Service
+    before: Revision
+    wanted: Revision
+    history: tuple[Revision, ...] = ()
+    token: str = ""
+    hold: Hold | None = None
+    restart: bool = False
+    discard: bool = False
+
+    @property
+    def next_history(self) -> tuple[Revision, ...]:
+        """The history once the change is confirmed."""
+        return push(self.history, None if self.discard else self.before, self.wanted)
+
+    def save(self) -> None:
+        """Record the change as confirmed."""
+        history = self.next_history
+        if history[0].entry.runs:
+            history_io.write_history(history)
+            install_io.prune_programs(history)
+        else:
+            history_io.remove()
 
 
 class Director:
     """This director, as an implementation of watch.World."""
 
-    def __init__(self, change: Change, expected: Expected, interfaces: Tuple[str, ...]) -> None:
+    def __init__(self, change: Change, expected: Expected, interfaces: tuple[str, ...]) -> None:
         self.change = change
         self.observer = Observer(expected, interfaces)
-        self._first_file = self._first_service = False
+        self.warnings: list[str] = []
+        self._is_armed = False
+        old, new = change.before.routers, change.wanted.routers
+        changed = compare_routers(old, new)
+        kept = {address for one in new if one.name in changed for address in one.addresses}
+        kept &= {address for one in old for address in one.addresses}
+        self._bridge = addresses_io.Bridge(() if change.hold else kept)
+        self._has_held: set[str] = set()
 
     def now(self) -> float:
         """CLOCK_MONOTONIC."""
@@ -89,180 +98,201 @@ class Director:
 
     def look(self, seconds: float) -> View:
         """Observe the director, see Observer.look."""
-        return self.observer.look(seconds)
+        view = self.observer.look(seconds)
+        self._has_held.update(place.split()[0] for place, who in view.holders.items() if SELF in who)
+        return view
 
     def apply(self) -> None:
-        """Write the new file, then reload, start or stop the engines."""
-        self._first_file = original_state.remember(self.change.path, self.change.was)
-        self._first_service = original_state.remember_service(self.change.keepalived_was)
-        replace(self.change.path, self.change.data)
+        """Install the new revision. With a hold, its instances stay in FAULT."""
+        change = self.change
         try:
-            service.carry_out(run_list, self.change.orders)
-        except service.ServiceError as error:
+            if change.hold is None:
+                self._install(change.wanted, restart=change.restart, check=self._check)
+                return
+            state_io.write_private(adverts.HOLD_FILE, b"1\n")
+            if self._has_held and change.before.entry.runs:
+                # It gives up its addresses with the old adverts, which the next holder understands.
+                install_io.install(self._hold(change.before, change.hold))
+                time.sleep(self.observer.expected.advert_int + 1.0)
+            install_io.install(self._hold(change.wanted, change.hold), restart=change.restart, check=self._check)
+        except install_io.ERRORS as error:
             raise watch.ApplyError(str(error)) from error
-        if any(order[0] in ("start", "restart") for order in self.change.orders):
-            time.sleep(SETTLE)
 
-    def take_back(self) -> List[str]:
-        """Restore the old file, the old version of the agent, and the old engine. Returns the errors."""
-        alarm(0)
-        change, wrong = self.change, []
+    def release(self) -> None:
+        """End the hold. The revision counts as confirmed from here on, because the holder already runs it."""
         try:
-            if self._first_file:
-                original_state.put_back(change.path)
-            elif change.before is None:
-                os.unlink(change.path)
-            else:
-                replace(change.path, change.before)
-            digest = os.path.basename(change.program_was or "")
-            anew = bool(digest) and package.installed() != digest
-            if anew:
-                package.switch(digest)
-            run(["systemctl", "reset-failed", *commands.ENGINES.values()])
-            restart = anew and change.engine_was == "agent"
-            units = service.read_units(run_list)
-            service.carry_out(run_list, commands.plan_commands(units, change.engine_was, reload=True, restart=restart))
-            if self._first_service:
-                keepalived = service.read_units(run_list)["keepalived"]
-                service.carry_out(run_list, commands.restored(keepalived, *change.keepalived_was))
-                original_state.forget(original_state.KEEPALIVED)
+            install_io.install(self.change.wanted)
+            self._commit()
+        except install_io.ERRORS as error:
+            raise watch.ApplyError(str(error)) from error
+
+    def _hold(self, revision: Revision, hold: Hold) -> Revision:
+        document = present_io.parse(revision.path, revision.data)
+        held = [router for router in self.change.wanted.routers if router.name in hold.instances]
+        return revision if document is None else revision.with_data(octets(adverts.write_held(document, held)))
+
+    def _check(self) -> None:
+        """Test the new file on this host, where its scripts and key files are. Raises ApplyError."""
+        wanted = self.change.wanted
+        if not wanted.entry.runs:
+            return
+        data = wanted.data or b""
+        new_scripts = [
+            path
+            for path, file in wanted.files.items()
+            if path != wanted.path and file != self.change.before.files[path]
+        ]
+        is_new_folder = not os.path.isdir(os.path.dirname(wanted.path))
+        staged = file_io.stage(wanted.path, data)
+        try:
+            text, engine = from_octets(data), wanted.engine or ""
+            refused, self.warnings = validate.refusals(install_io.run_tool, staged, wanted.path, text, engine)
+            refused += validate.scripts_refused(staged, new_scripts) if new_scripts else []
+        finally:
+            os.unlink(staged)
+            if is_new_folder:
+                os.rmdir(os.path.dirname(wanted.path))
+        if refused:
+            raise watch.ApplyError("\n".join(refused))
+
+    def _install(self, revision: Revision, *, restart: bool = False, check: Callable[[], None] | None = None) -> None:
+        """Install a revision, and keep the addresses of changed routers until an engine has them again."""
+        if not self._bridge.places:
+            install_io.install(revision, restart=restart, check=check)
+            return
+        interval = 3 * self.observer.expected.advert_int + 1.0
+        self._bridge.open(interval + BRIDGE_MARGIN + HANG)
+        install_io.install(revision, restart=restart, check=check)
+        began = self.now()
+        while self.now() < began + interval + BRIDGE_MARGIN:
+            view = self.look(watch.LOOK)
+            # keepalived reloads a moment after the signal, so addresses that it has at once prove nothing.
+            if all(holders(view, one) for one in self._bridge.places) and self.now() > began + min(interval, 4.0):
+                self._bridge.close()
+                self.announce()
+                return
+            if not any(holders(view, one) - {SELF} for one in self._bridge.places):
+                self._bridge.announce_missing()
+        states = ", ".join(f"{name} is {state}" for name, state in self.look(watch.LOOK).instances.items())
+        raise watch.ApplyError(f"the engine did not take {', '.join(self._bridge.places)} again ({states})")
+
+    def take_back(self, reasons: tuple[str, ...]) -> list[str]:
+        """Install the old revision again. Returns the errors."""
+        alarm(0)
+        undo.log_revert(self._mask("; ".join(reasons)))
+        try:
+            self._install(self.change.before)
             # After an error this is not called, so that undo.py tries again when the guard has ended.
-            self._remove_recovery()
-        except (OSError, service.ServiceError, commands.UnitError) as error:
-            wrong.append(str(error))
-        return wrong
+            self._disarm()
+        except (*install_io.ERRORS, watch.ApplyError) as error:
+            return [str(error)]
+        finally:
+            if self._bridge.places:
+                self._bridge.close()
+        return []
+
+    def announce(self) -> None:
+        """Announce each address that this director has or had, for its only holder.
+
+        Clients remember the last announcement. If that came from this director as a second holder, the other one has
+        not noticed it and would stay silent.
+        """
+        if not self._has_held:
+            return
+        view = self.look(2 * watch.LOOK)
+        own = addresses_io.locate()
+        addresses_io.announce_own(self._has_held)
+        for place, who in view.holders.items():
+            address, interface = place.split()
+            if address in self._has_held and address not in own and len(who - {SELF}) == 1:
+                addresses_io.announce(interface, address, *(who - {SELF}))
 
     def confirmed(self) -> bool:
         """Whether the controller has confirmed the change."""
-        return os.path.exists(CONFIRM)
+        return file_io.content(state_io.CONFIRM) == self.change.token.encode()
 
-    def publish_state(self, state: str, reasons: Tuple[str, ...]) -> None:
-        """Write the state of the change. If it is confirmed, also save the configuration."""
-        if state == watch.CONFIRMED:
-            alarm(0)
-            remember(self.change)
-            self._remove_recovery()
-        texts = "\n".join(from_octets(data) for data in (self.change.data, self.change.before) if data)
-        write_state(state, tuple(output.masked_as_in(reason, texts) for reason in reasons))
+    def cancelled(self) -> bool:
+        """Whether a play has ordered to revert the change."""
+        return file_io.content(state_io.REVERT) == self.change.token.encode()
+
+    def publish_state(self, state: str, reasons: tuple[str, ...]) -> None:
+        """Write the state of the change. If it is confirmed, also save the revision."""
+        change = self.change
+        if state == watch.CONFIRMED and change.hold is None:
+            self._commit()
+        document = {
+            "state": state,
+            "reasons": [self._mask(reason) for reason in reasons],
+            "at": time.time(),
+            "token": change.token,
+            "hold": change.hold.dump() if change.hold and state == watch.GOOD else None,
+            "warnings": self.warnings,
+        }
+        state_io.write_private(STATE, json.dumps(document).encode())
+
+    def _mask(self, message: str) -> str:
+        texts = (from_octets(one.data or b"") for one in (self.change.wanted, self.change.before))
+        return masking.without(message, masking.secrets("\n".join(texts)))
+
+    def _commit(self) -> None:
+        alarm(0)
+        self.change.save()
+        self._disarm()
 
     def arm(self) -> None:
         """Prepare the recovery for the case that the guard is killed, see undo.arm. Raises ChangeError."""
-        change, here = self.change, self.change.before is not None
-        lines = undo.script(change.path, here, change.engine, change.engine_was, change.program_was, STATE)
+        before, wanted = self.change.before, self.change.wanted
+        old, new = {**before.files, **before.own_files}, {**wanted.files, **wanted.own_files}
+        others = {path: old[path] for path, file in new.items() if path != before.path and file != old[path]}
+        here = before.data is not None
+        lines = undo.script(before.path, here, wanted.engine, before.engine, before.program, STATE, others)
         try:
-            undo.arm(lines, change.before, LOCK)
+            undo.arm(lines, before.data, state_io.LOCK, others)
         except BaseException as error:
             undo.disarm()
             raise ChangeError(f"nothing would take the change back after a power cut: {error}") from error
+        self._is_armed = True
 
-    def _remove_recovery(self) -> None:
-        undo.disarm(os.path.dirname(self.change.path), layout.TOP, "/etc/systemd/system/multi-user.target.wants")
+    def _disarm(self) -> None:
+        wanted = self.change.wanted
+        folders = {os.path.dirname(path) for path in (*wanted.files, *wanted.own_files)}
+        if self._is_armed:
+            undo.disarm(*folders, layout.TOP, STORE, "/etc/systemd/system/multi-user.target.wants")
+        self._is_armed = False
 
 
 def alarm(seconds: float) -> None:
     """Raise OverdueError after this many seconds. 0 cancels the alarm."""
 
-    def overdue(_number: int, _frame: Any) -> None:
+    def overdue(_number: int, _frame: object) -> None:
         raise OverdueError("it does not come to an end")
 
     signal.signal(signal.SIGALRM, overdue)
     signal.setitimer(signal.ITIMER_REAL, seconds)
 
 
-def run_list(words: List[str]) -> Tuple[int, str, str]:
-    """Run a program, with the signature that systemd_io needs."""
-    return run(words)
-
-
-def replace(path: str, data: bytes) -> None:
-    """Replace a file atomically. Only root can read it, as it may contain secrets."""
-    os.replace(configuration.stage(path, data), path)
-
-
-def write_state(state: str, reasons: Tuple[str, ...]) -> None:
-    """Replace STATE atomically."""
-    text = json.dumps({"state": state, "reasons": list(reasons), "at": time.time()})
-    replace(STATE, text.encode())
-
-
-def state() -> Dict[str, Any]:
-    """The last state that the guard wrote. {} if there is none."""
-    try:
-        with open(STATE, encoding="utf-8") as file:
-            found = json.load(file)
-    except (OSError, ValueError):
-        return {}
-    return found if isinstance(found, dict) else {}
-
-
-def remember(change: Change) -> None:
-    """Save the confirmed file and the one before it, each with its engine, for `state: previous`."""
-    os.makedirs(STORE, mode=0o700, exist_ok=True)
-    was = change.engine_was or change.engine
-    if change.before is not None and (change.before, was) != (change.data, change.engine):
-        replace(f"{STORE}/previous.conf", change.before)
-        replace(f"{STORE}/previous.json", json.dumps({"engine": was}).encode())
-    replace(f"{STORE}/current.conf", change.data)
-    replace(f"{STORE}/current.json", json.dumps({"engine": change.engine}).encode())
-
-
-def last_good(present: Optional[bytes], engine: Optional[str]) -> Optional[Tuple[bytes, str]]:
-    """The file and engine to restore: the last confirmed ones, or the ones before them if those are already in use."""
-    for name in ("current", "previous"):
-        data, about = configuration.content(f"{STORE}/{name}.conf"), configuration.content(f"{STORE}/{name}.json")
-        good = None if data is None or about is None else (data, str(json.loads(about)["engine"]))
-        if good is not None and good != (present, engine):
-            return good
-    return None
-
-
-def forget() -> bool:
-    """Delete all saved configurations. Returns whether there were any."""
-    if not os.path.isdir(STORE):
-        return False
-    for name in os.listdir(STORE):
-        os.unlink(f"{STORE}/{name}")
-    os.rmdir(STORE)
-    if not os.listdir(os.path.dirname(STORE)):
-        os.rmdir(os.path.dirname(STORE))
-    return True
-
-
-def under_way() -> bool:
-    """Whether a guard is running."""
-    try:
-        handle = os.open(LOCK, os.O_RDONLY | os.O_CLOEXEC)
-    except FileNotFoundError:
-        return False
-    try:
-        fcntl.flock(handle, fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return True
-    finally:
-        os.close(handle)
-    return False
-
-
-def begin(change: Change, expected: Expected, interfaces: Tuple[str, ...], times: watch.Times) -> None:
+def begin(change: Change, expected: Expected, interfaces: tuple[str, ...], times: watch.Times) -> None:
     """Start the guard, which first records the current state. Returns as soon as it is working. Raises ChangeError."""
 
     def work(tell: Callable[[str], None]) -> None:
-        os.makedirs(RUN, mode=0o700, exist_ok=True)
-        lock = os.open(LOCK, os.O_WRONLY | os.O_CREAT | os.O_CLOEXEC, 0o600)
+        os.makedirs(state_io.RUN, mode=0o700, exist_ok=True)
+        lock = os.open(state_io.LOCK, os.O_WRONLY | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError as error:
             raise ChangeError("another change of this director is being watched") from error
-        if os.path.exists(CONFIRM):
-            os.unlink(CONFIRM)
         signal.signal(signal.SIGHUP, signal.SIG_IGN)
-        alarm(times.watch + times.confirm + HANG)
-        director = Director(change, expected, interfaces)
-        before = baseline(director)
+        alarm(times.watch + times.confirm + 6 * expected.advert_int + HANG)
+        director = Director(change, replace(expected, held=change.hold.instances if change.hold else ()), interfaces)
+        # The state before the change is observed long enough to receive an advert, if adverts are compared.
+        before = director.look(expected.advert_int + 0.8 if expected.routers else watch.LOOK)
         director.arm()
         director.publish_state(watch.WATCHING, ())  # replaces the state of an earlier change
         tell("")
-        watch.guard(director, before, expected, times)
+        if change.hold:
+            watch.guard_held(director, before, expected, change.hold.instances, times)
+        else:
+            watch.guard(director, before, expected, times)
 
     try:
         detach(work)
@@ -270,34 +300,4 @@ def begin(change: Change, expected: Expected, interfaces: Tuple[str, ...], times
         raise ChangeError(str(error)) from error
 
 
-def baseline(director: Director) -> View:
-    """The state before the change. It is observed long enough to receive a VRRP advert."""
-    director.look(max(2 * watch.LOOK, director.observer.expected.advert_int + 0.3))
-    return director.look(watch.LOOK)
-
-
-def follow(patience: float, until: Tuple[str, ...]) -> Mapping[str, Any]:
-    """Wait for one of these states. Raises ChangeError if the guard is gone or takes too long."""
-    ends = time.monotonic() + patience
-    while time.monotonic() < ends:
-        found = state()
-        if found.get("state") in until:
-            return found
-        # If undo is armed, its service is about to revert the change of a guard that was killed.
-        if not under_way() and not undo.armed() and state().get("state") not in until:
-            raise ChangeError(f"the guard ended in the middle, its last word was {found}")
-        time.sleep(0.1)
-    raise ChangeError(f"the guard does not come to an end, its last word was {state()}")
-
-
-def outcome(said: Mapping[str, Any]) -> Dict[str, Any]:
-    """The result of the module for the final state of a change."""
-    if said.get("state") != watch.BACK:
-        return {"changed": True}
-    reasons = [str(reason) for reason in said.get("reasons", ())]
-    listed = "".join(f"\n  - {reason}" for reason in reasons)
-    message = f"The change was taken back by the director itself:{listed}"
-    return {"failed": True, "changed": False, "msg": message, "reasons": reasons}
-
-
-__all__ = ["Change", "ChangeError", "begin", "follow", "forget", "last_good", "outcome", "state", "under_way"]
+__all__ = ["STATE", "STORE", "Change", "begin", "state", "under_way"]

@@ -17,6 +17,10 @@ from ..segment.frames import SHARED_MAC
 NOBODY: FrozenSet[str] = frozenset()
 SELF = "this host"
 FAULT = "FAULT"
+HOLD_NAME = "lvs_cluster_hold"
+"""The name of the track_file that keeps an instance in FAULT during a hold."""
+RIVALS, ABANDONED = "holders", "abandoned"
+"""The first words in the codes of the complaints about an address with two holders, and with none."""
 FOREVER = float("inf")
 """The patience for complaints that only count at the end of the watch."""
 
@@ -41,7 +45,7 @@ class View:
     holders: the MAC addresses that answer for a virtual address, and SELF for this host, by `address interface`.
     adverts: the source addresses that send adverts for a virtual router. up: the real
     servers that accept connections, by virtual service. local: the services for which this host is a real server.
-    reached: whether `address port` answers.
+    reached: whether `address port` answers. scripts: whether each tracked script succeeds, once that is known.
     """
 
     engine: str = ""
@@ -53,6 +57,7 @@ class View:
     up: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
     local: FrozenSet[str] = NOBODY
     reached: Mapping[str, bool] = field(default_factory=dict)
+    scripts: Mapping[str, bool] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -60,7 +65,7 @@ class Expected:
     """The parts of a View that the new configuration is responsible for. View describes the format of the keys.
 
     direct: the probes of services whose real servers use DR or TUN and therefore answer the client without the
-    director.
+    director. held: the instances that are kept in FAULT on purpose; their sync groups follow them.
     """
 
     engine: str = ""
@@ -71,6 +76,7 @@ class Expected:
     probes: Tuple[str, ...] = ()
     advert_int: float = 1.0
     direct: Tuple[str, ...] = ()
+    held: Tuple[str, ...] = ()
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Expected:
@@ -102,7 +108,7 @@ class Complaint(NamedTuple):
 
 def complaints(before: View, started: View, after: View, expected: Expected) -> Tuple[Complaint, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
-    found = [*_engine(started, after, expected), *_routers(before, after, expected)]
+    found = [*_engine(started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
     return (*found, *_services(before, after, expected))
 
 
@@ -118,7 +124,9 @@ def _engine(started: View, after: View, expected: Expected) -> Iterator[Complain
 def _routers(before: View, after: View, expected: Expected) -> Iterator[Complaint]:
     # A director without an engine served nothing, so a FAULT of its first start is no regression.
     for name, state in after.instances.items() if before.engine else ():
-        if state.startswith(FAULT) and not before.instances.get(name, "").startswith(FAULT):
+        was_faulty = before.instances.get(name, "").startswith(FAULT)
+        # During a hold, only a FAULT with a reason of its own counts.
+        if state.startswith(f"{FAULT} " if expected.held else FAULT) and not was_faulty:
             why = state[len(FAULT) :]
             yield Complaint(f"fault {name}", f"vrrp_instance {name} is in FAULT state{why}", 1.5)
     handover = 3 * expected.advert_int + 1.0
@@ -129,16 +137,23 @@ def _routers(before: View, after: View, expected: Expected) -> Iterator[Complain
             if place.split()[0] == address and _rivals(now) and not _rivals(before.holders.get(place, NOBODY)):
                 who = " and ".join(sorted(now))
                 # A planned takeover ends sooner than that, so this is a second holder.
-                yield Complaint(f"holders {place}", f"{place} has two holders: {who}", min(handover, 2.0))
+                yield Complaint(f"{RIVALS} {place}", f"{place} has two holders: {who}", min(handover, 2.0))
         if holders(before, address) and not holders(after, address):
-            yield Complaint(f"holders {address}", f"nobody holds {address} any more", handover)
-    for router in expected.routers:
+            yield Complaint(f"{ABANDONED} {address}", f"nobody holds {address} any more", handover)
+    for router in () if expected.held else expected.routers:
         was, now = before.adverts.get(router, NOBODY), after.adverts.get(router, NOBODY)
         if len(now) > 1 and len(was) <= 1:
             text = f"virtual router {router} has two masters: {' and '.join(sorted(now))}"
             yield Complaint(f"adverts {router}", text, handover)
         elif was and not now:
             yield Complaint(f"adverts {router}", f"nobody advertises virtual router {router} any more", handover)
+
+
+def _scripts(before: View, after: View) -> Iterator[Complaint]:
+    """A script with a weight causes no FAULT, so scripts are compared by themselves."""
+    for name, succeeds in after.scripts.items():
+        if not succeeds and before.scripts.get(name):
+            yield Complaint(f"script {name}", f"vrrp_script {name} fails, it succeeded before", 1.5)
 
 
 def _rivals(who: FrozenSet[str]) -> bool:

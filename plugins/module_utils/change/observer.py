@@ -25,7 +25,8 @@ from ..host import ipvs_table
 from ..host.real_server import LINKS
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
-from .judge import NOBODY, SELF, Expected, RouterKey, View
+from . import keepalived_io
+from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View
 
 IP_VS = "/proc/net/ip_vs"
 ASK = 0.4
@@ -34,11 +35,11 @@ PROBE_TIMEOUT = 0.8
 _PROPERTIES = "Id,ActiveState,SubState,MainPID,NRestarts"
 
 
-def run(words: Sequence[str]) -> Tuple[int, str, str]:
-    """Run a program and wait for its end. AnsibleModule.run_command would end the guard if the program is missing."""
+def run(words: Sequence[str], text: Optional[str] = None) -> Tuple[int, str, str]:
+    """Run a program with a text as its input. AnsibleModule.run_command would end the guard if it is missing."""
     try:
         done = subprocess.run(  # pylint: disable=ansible-bad-function
-            list(words), stdin=subprocess.DEVNULL, capture_output=True, check=False, timeout=60
+            list(words), input=(text or "").encode(), capture_output=True, check=False, timeout=60
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return 127, "", str(error)
@@ -71,7 +72,8 @@ class Observer:
 
     def _log(self, interface: str) -> Any:
         def log(kind: str, when: float, **seen: Any) -> None:
-            if kind == "arp" and seen["how"] == "reply":
+            # During a joint change, the holder cannot answer for an IPv6 address for some seconds, and announces it.
+            if kind == "arp" and (seen["how"] == "reply" or (self.expected.held and seen["how"] == "announce")):
                 self._seen[seen["ip"], interface, seen["mac"]] = when
             elif kind == "adv" and seen["prio"]:
                 family = 6 if ":" in seen["src"] else 4
@@ -88,7 +90,7 @@ class Observer:
         now = time.monotonic()
         recent = max(2 * ASK, seconds) + 0.3
         window = 3 * self.expected.advert_int + 1.0
-        engine, deaths, ill, instances = engine_view()
+        engine = read_engine(ask_keepalived=bool(self.expected.interfaces))
         own, table = own_addresses(), text_of(IP_VS)
         holders = {
             f"{address} {listener.segment.interface}": self._holders(address, listener.segment.interface, now - recent)
@@ -97,15 +99,16 @@ class Observer:
             for listener in self._listeners
         }
         return View(
-            engine,
-            deaths,
-            ill,
-            instances,
+            engine.engine,
+            engine.deaths,
+            engine.ill,
+            engine.instances,
             holders,
             {router: self._masters(router, now, window) for router in self.expected.routers},
             ipvs_table.servers_up(table),
             ipvs_table.local_servers(table, own),
             {probe.name: probe.answered(now) for probe in probes},
+            engine.scripts,
         )
 
     def _holders(self, address: str, interface: str, since: float) -> FrozenSet[str]:
@@ -172,12 +175,19 @@ def own_addresses() -> Set[str]:
 
 def engine_view() -> Tuple[str, int, Tuple[str, ...], Dict[str, str]]:
     """(the running engine, how often it has died, the problems that it reports, the states of its VRRP instances)."""
-    engine, deaths = _unit()
+    view = read_engine(ask_keepalived=False)
+    return view.engine, view.deaths, view.ill, dict(view.instances)
+
+
+def read_engine(*, ask_keepalived: bool) -> View:
+    """The part of a View that the engine reports. ask_keepalived: have it write a dump, which it notes in its log."""
+    engine, deaths, pid = _unit()
     if engine != "agent":
-        return engine, deaths, (), {}
+        states, scripts = keepalived_io.read_states(pid) if ask_keepalived and pid else ({}, {})
+        return View(engine, deaths, instances=states, scripts=scripts)
     answer = ask_agent("status")
     if not answer or not answer.get("ok"):
-        return engine, deaths, ("lvs-agent does not answer on its socket",), {}
+        return View(engine, deaths, ("lvs-agent does not answer on its socket",))
     status = answer["status"]
     ill = []
     for name, process in status.get("processes", {}).items():
@@ -191,25 +201,30 @@ def engine_view() -> Tuple[str, int, Tuple[str, ...], Dict[str, str]]:
     for address, share in ((status.get("peers") or {}).get("shares") or {}).items():
         if share.get("trouble", "").startswith("nft"):
             ill.append(f"active_active does not work for {address}: {share['trouble']}")
-    return engine, deaths, tuple(ill), {name: _state(each) for name, each in instances.items()}
+    scripts = {
+        name.partition(" ")[2]: each["verdict"] == "up"
+        for name, each in ((status.get("vrrp") or {}).get("tracking") or {}).items()
+        if name.startswith("script ") and each["verdict"] in ("up", "down")
+    }
+    return View(engine, deaths, tuple(ill), {name: _state(each) for name, each in instances.items()}, scripts=scripts)
 
 
 def _state(instance: Dict[str, Any]) -> str:
     state = str(instance.get("state", ""))
-    faults = ", ".join(str(fault) for fault in instance.get("faults", ()))
+    faults = ", ".join(str(fault) for fault in instance.get("faults", ()) if HOLD_NAME not in str(fault))
     return f"{state} on {instance.get('interface')} ({faults})" if faults else state
 
 
-def _unit() -> Tuple[str, int]:
-    """The engine whose unit is active, and how often systemd has restarted it."""
+def _unit() -> Tuple[str, int, int]:
+    """The engine whose unit is active, how often systemd has restarted it, and its main process."""
     _status, out, _error = run(["systemctl", "show", f"--property={_PROPERTIES}", *ENGINES.values()])
     names = {service: engine for engine, service in ENGINES.items()}
     for block in out.strip().split("\n\n"):
         of = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
         # A unit in the state "activating" is not ready yet, or waits for a restart.
         if of.get("ActiveState") in ("active", "reloading") and of.get("Id") in names:
-            return names[of["Id"]], int(of.get("NRestarts") or 0)
-    return "", 0
+            return names[of["Id"]], int(of.get("NRestarts") or 0), int(of.get("MainPID") or 0)
+    return "", 0, 0
 
 
 def saved_table() -> Optional[str]:

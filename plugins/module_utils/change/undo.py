@@ -14,12 +14,15 @@ import json
 import os
 import shlex
 import time
-from typing import List, Optional
+from typing import TYPE_CHECKING, List, Mapping, Optional
 
 from ..director_files import file_io as configuration
 from ..engine import layout
 from ..engine.commands import ENGINES, switch_back_script
 from .observer import run
+
+if TYPE_CHECKING:
+    from ..director_files.original_state import File
 
 FOLDER = "/var/lib/lvs-cluster/unconfirmed"
 SCRIPT = f"{FOLDER}/take-back"
@@ -30,6 +33,8 @@ WAITER = "lvs-guard.service"
 TIMEOUT = 60.0
 """The time in seconds to wait until the old engine runs again."""
 REASON = "its guard, or the director, ended before it was confirmed"
+LOG_NAME, LOG_PREFIX = "lvs-guard", "reverting the change: "
+"""The identifier and the beginning of the line in the journal from which `incident` learns of a revert."""
 _UNIT = f"""\
 # Written by the Ansible collection lvs.cluster; here only while a change of this director is not confirmed.
 [Unit]
@@ -50,21 +55,36 @@ class UndoError(Exception):
     """A systemd command failed. The message has its error output."""
 
 
-def script(path: str, old: bool, engine: str, engine_was: Optional[str], program_was: Optional[str], state: str) -> str:
+def script(
+    path: str,
+    old: bool,
+    engine: Optional[str],
+    engine_was: Optional[str],
+    program_was: Optional[str],
+    state: str,
+    others: Optional[Mapping[str, File]] = None,
+) -> str:
     """The shell script that restores the file, the version of the agent, and the engine; pure.
 
-    old: whether there was a file before. The script does not wait for an engine to start, because the engines start
-    only after the unit that runs this script.
+    old: whether there was a file before. others: scripts and other files that the change replaces, as they were. The
+    script does not wait for an engine to start, because the engines start only after
+    the unit that runs this script.
     """
     quoted, fresh = shlex.quote(path), shlex.quote(f"{os.path.dirname(path)}/.{os.path.basename(path)}-back")
-    lines = ["set -e", "umask 077", "order=reload-or-restart"]
+    lines = [
+        "set -e",
+        "umask 077",
+        "order=reload-or-restart",
+        f"logger -t {LOG_NAME} {shlex.quote(LOG_PREFIX + REASON)} 2>/dev/null || :",
+    ]
     lines += [f"cp {OLD} {fresh}", f"chmod 640 {fresh}", f"mv {fresh} {quoted}"] if old else [f"rm -f {quoted}"]
+    lines += _restore_lines(others or {})
     digest = shlex.quote(os.path.basename(program_was or ""))
     if program_was and engine_was == "agent":
         other = f'[ "$(readlink {layout.CURRENT})" = {digest} ]'
         switch = f"ln -sfn {digest} {layout.TOP}/.current; mv -T {layout.TOP}/.current {layout.CURRENT}"
         lines.append(f"{other} || {{ {switch}; order=restart; }}")
-    if engine != engine_was:
+    if engine and engine != engine_was:
         lines += switch_back_script(engine, engine_was)
     if engine_was:
         lines.append(f"systemctl reset-failed {ENGINES[engine_was]} 2>/dev/null || :")
@@ -77,13 +97,30 @@ def script(path: str, old: bool, engine: str, engine_was: Optional[str], program
     return "\n".join([*lines, f"  printf '%s' {shlex.quote(said)} >{state}", ""])
 
 
-def arm(text: str, old: Optional[bytes], lock: str) -> None:
-    """Save the script and the old file, and start the unit that waits for the lock of the guard. Raises UndoError."""
+def _restore_lines(files: Mapping[str, File]) -> List[str]:
+    """The lines that restore these files from their copies. A new unit stays, because it has to be stopped."""
+    lines = []
+    for number, (path, file) in enumerate(files.items()):
+        quoted, fresh = shlex.quote(path), shlex.quote(f"{path}.lvs-back")
+        if file.link is not None:
+            lines.append(f"ln -sfn {shlex.quote(file.link)} {quoted}")
+        elif file.content is not None:
+            lines.append(f"install -m {file.mode:o} -o {file.uid} -g {file.gid} {FOLDER}/{number} {fresh}")
+            lines.append(f"mv {fresh} {quoted}")
+        elif not path.startswith(UNITS) and path not in layout.PROGRAMS:
+            lines.append(f"rm -f {quoted}")
+    return [*lines, "systemctl daemon-reload || :"] if any(path.startswith(UNITS) for path in files) else lines
+
+
+def arm(text: str, old: Optional[bytes], lock: str, others: Optional[Mapping[str, File]] = None) -> None:
+    """Save the script and the old files, and start the unit that waits for the lock of the guard. Raises UndoError."""
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
     wants = f"{UNITS}/multi-user.target.wants"
     os.makedirs(wants, exist_ok=True)
     if old is not None:
         _write(OLD, old, 0o600)
+    for number, file in enumerate((others or {}).values()):
+        _write(f"{FOLDER}/{number}", file.data or b"", 0o600)
     _write(f"{UNITS}/{UNIT}", _UNIT.encode(), 0o644)
     if not os.path.lexists(f"{wants}/{UNIT}"):
         os.symlink(f"{UNITS}/{UNIT}", f"{wants}/{UNIT}")
@@ -94,6 +131,11 @@ def arm(text: str, old: Optional[bytes], lock: str) -> None:
     status, _out, error = run(words)
     if status:
         raise UndoError(f"{' '.join(words)}: exit {status}: {error.strip()}")
+
+
+def log_revert(reason: str) -> None:
+    """Note a revert in the journal."""
+    run(["logger", "-t", LOG_NAME, "-p", "warning"], LOG_PREFIX + " ".join(reason.split()))
 
 
 def armed() -> bool:

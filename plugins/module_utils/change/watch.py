@@ -8,18 +8,17 @@ All access to the director goes through `World`, so that the tests can run with 
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Dict, List, Protocol, Tuple
 
-from .judge import FOREVER, Complaint, Expected, View, complaints
+from .judge import ABANDONED, FOREVER, RIVALS, SELF, Complaint, Expected, View, complaints
 
 LOOK = 0.5
 """The length of one observation in seconds."""
 WATCHING, GOOD, CONFIRMED, BACK = "watching", "good", "confirmed", "back"
 LATE = 20.0
 """The additional time in seconds after the watch in which intermittent complaints must end."""
-AFTER = 10.0
-"""The time in seconds after which everything should be as before when a change was reverted."""
+CANCELLED = "a play has ordered to revert it"
 
 
 class ApplyError(Exception):
@@ -38,11 +37,20 @@ class World(Protocol):
     def apply(self) -> None:
         """Make the change. Raises ApplyError."""
 
-    def take_back(self) -> List[str]:
+    def take_back(self, reasons: Tuple[str, ...]) -> List[str]:
         """Revert the change. Returns the errors."""
 
     def confirmed(self) -> bool:
         """Whether the controller has confirmed the change."""
+
+    def cancelled(self) -> bool:
+        """Whether a play has ordered to revert the change."""
+
+    def release(self) -> None:
+        """End a hold, and save the change as confirmed. Raises ApplyError."""
+
+    def announce(self) -> None:
+        """Make sure that the clients know who holds the addresses that this director has or had."""
 
     def publish_state(self, state: str, reasons: Tuple[str, ...]) -> None:
         """Publish the state of the change."""
@@ -58,11 +66,14 @@ class Times:
 
 
 class Regression(Exception):  # noqa: N818 - not an error of the program
-    """The director serves worse than before, so the change has to be reverted. It has the reasons."""
+    """The director serves worse than before, so the change has to be reverted. It has the reasons.
 
-    def __init__(self, *reasons: str) -> None:
+    was_good: the change had passed its watch, and only lacked the confirmation.
+    """
+
+    def __init__(self, *reasons: str, was_good: bool = False) -> None:
         super().__init__("; ".join(reasons))
-        self.reasons = reasons
+        self.reasons, self.was_good = reasons, was_good
 
 
 def guard(world: World, before: View, expected: Expected, times: Times) -> str:
@@ -70,45 +81,108 @@ def guard(world: World, before: View, expected: Expected, times: Times) -> str:
 
     Returns the final state, CONFIRMED or BACK.
     """
+    reasons, _was_good = _try(world, before, expected, times)
+    if reasons:
+        return _end(world, BACK, (*reasons, *_revert(world, reasons)))
+    world.publish_state(CONFIRMED, ())
+    return CONFIRMED
+
+
+def guard_held(world: World, before: View, expected: Expected, held: Tuple[str, ...], times: Times) -> str:
+    """Like `guard`, for a director that is held while the holder of the addresses gets a joint change.
+
+    The confirmation releases it. Without one it follows the holder: it returns to the old revision, and takes the new
+    one after all if the old one makes it a second holder. CONFIRMED has reasons if the release made things worse;
+    the director then keeps the revision, because only a play can revert the holder too.
+    """
+    reasons, was_good = _try(world, before, replace(expected, held=held), times)
+    election = replace(times, watch=3 * expected.advert_int + 2.0)
+    if reasons:
+        errors = _revert(world, reasons)
+        if errors or not was_good or not _is_second_holder(world, before, expected, election.watch + 2.0):
+            return _end(world, BACK, (*reasons, *errors))
+    try:
+        world.release()
+        # Adverts are not compared: this director may have seen those of the old routers only.
+        _watch(world, before, replace(expected, routers=()), election, confirms=False)
+    except (ApplyError, Regression) as error:
+        return _end(world, CONFIRMED, getattr(error, "reasons", (str(error),)))
+    if reasons:
+        return _end(world, CONFIRMED, ())
+    world.publish_state(CONFIRMED, ())
+    return CONFIRMED
+
+
+def _try(world: World, before: View, expected: Expected, times: Times) -> Tuple[Tuple[str, ...], bool]:
+    """Apply and watch the change. Returns the reasons to revert it, and whether it had passed the watch."""
     try:
         world.publish_state(WATCHING, ())
-        try:
-            world.apply()
-        except ApplyError as error:
-            raise Regression(str(error)) from error
-        _watch(world, before, expected, times)
+        world.apply()
+        _watch(world, before, expected, times, confirms=True)
+    except ApplyError as error:
+        return (str(error),), False
     except Regression as worse:
-        reasons = worse.reasons
+        return worse.reasons, worse.was_good
     except Exception as error:  # noqa: BLE001
         # An error of the guard itself. The change is no longer watched, so it must be reverted.
-        reasons = (f"the guard failed: {type(error).__name__}: {error}",)
-    else:
-        world.publish_state(CONFIRMED, ())
-        return CONFIRMED
-    wrong = world.take_back()
-    world.publish_state(BACK, (*reasons, *(f"taking it back: {text}" for text in wrong)))
-    return BACK
+        return (f"the guard failed: {type(error).__name__}: {error}",), False
+    return (), True
 
 
-def _watch(world: World, before: View, expected: Expected, times: Times) -> None:
-    """Watch the change until it is confirmed. Raises Worse."""
-    ends, good = world.now() + times.watch, 0.0
+def _revert(world: World, reasons: Tuple[str, ...]) -> Tuple[str, ...]:
+    return tuple(f"taking it back: {text}" for text in world.take_back(reasons))
+
+
+def _end(world: World, state: str, reasons: Tuple[str, ...]) -> str:
+    """End a change in which there may have been two holders."""
+    try:
+        world.announce()
+    finally:
+        world.publish_state(state, reasons)
+    return state
+
+
+def _is_second_holder(world: World, before: View, expected: Expected, seconds: float) -> bool:
+    """Whether this director and another one answer for an address in two observations in a row, within this time."""
+    ends, count = world.now() + seconds, 0
+    while count < 2 and world.now() < ends:
+        view = world.look(LOOK)
+        codes = {one.code for one in complaints(before, view, view, expected)}
+        is_rival = any(SELF in who and f"{RIVALS} {place}" in codes for place, who in view.holders.items())
+        count = count + 1 if is_rival else 0
+    return count >= 2
+
+
+def _watch(world: World, before: View, expected: Expected, times: Times, *, confirms: bool) -> None:
+    """Watch the change until it is confirmed, or until it is good if it needs no confirmation. Raises Regression."""
+    ends, good, had_rivals = world.now() + times.watch, 0.0, False
     since: Dict[str, float] = {}
     started = after = world.look(LOOK)
     while True:
         now = world.now()
         found = complaints(before, started, after, expected)
-        since = _complaint_starts(since, found, now)
+        if good and expected.held:
+            # The holder is being changed now, and has a guard of its own. This director steps in if it is gone.
+            found = tuple(one for one in found if one.code.startswith(ABANDONED))
+        has_rivals = any(one.code.startswith(RIVALS) for one in found)
+        if had_rivals and not has_rivals:
+            world.announce()
+        since, had_rivals = _complaint_starts(since, found, now), has_rivals
         _check_patience(found, since, now, over=now >= ends)
         if found and not good and now >= ends + LATE:
             raise Regression(*(f"{complaint.text}, on and off" for complaint in found))
         if not found and now >= ends and not good:
+            if not confirms:
+                return
             good = now
             world.publish_state(GOOD, ())
         if good and world.confirmed():
             return
+        if confirms and world.cancelled():
+            raise Regression(CANCELLED, was_good=bool(good))
         if good and now >= good + times.confirm:
-            raise Regression(f"the change was not confirmed within {times.confirm:g} s: whoever made it is gone")
+            text = f"the change was not confirmed within {times.confirm:g} s: whoever made it is gone"
+            raise Regression(text, was_good=True)
         after = world.look(LOOK)
 
 
@@ -118,7 +192,7 @@ def _complaint_starts(since: Dict[str, float], found: Tuple[Complaint, ...], now
 
 
 def _check_patience(found: Tuple[Complaint, ...], since: Dict[str, float], now: float, *, over: bool) -> None:
-    """Raises Worse with all complaints that have lasted longer than their patience."""
+    """Raises Regression with all complaints that have lasted longer than their patience."""
     lost = [
         complaint.text
         for complaint in found

@@ -67,23 +67,28 @@ def put_back(path: str) -> None:
     was = file(path)
     if was is None:
         return
+    write_file_state(path, was)
+    forget(path)
+
+
+def write_file_state(path: str, state: File) -> None:
+    """Give a file this content, mode and owner in one step, or remove it."""
     folder = os.path.dirname(path)
-    if was.link is not None:
+    if state.link is not None:
         os.makedirs(folder, exist_ok=True)
         if os.path.lexists(path):
             os.unlink(path)
-        os.symlink(was.link, path)
-    elif was.data is None:
+        os.symlink(state.link, path)
+    elif state.data is None:
         if os.path.lexists(path):
             os.unlink(path)
-        if not was.folder and os.path.isdir(folder) and not os.listdir(folder):
+        if not state.folder and os.path.isdir(folder) and not os.listdir(folder):
             os.rmdir(folder)
     else:
-        staged = file_io.stage(path, was.data)
-        os.chown(staged, was.uid, was.gid)
-        os.chmod(staged, was.mode)
+        staged = file_io.stage(path, state.data)
+        os.chown(staged, state.uid, state.gid)
+        os.chmod(staged, state.mode)
         os.replace(staged, path)
-    forget(path)
 
 
 class Service(NamedTuple):

@@ -15,6 +15,7 @@ from . import file_io, original_state
 
 LIST = "/var/lib/lvs-cluster/scripts.json"
 """The file with the paths of all scripts that were written and not yet restored."""
+DEFAULTS = {"owner": "root", "group": "root", "mode": "0755"}
 
 
 class Script(NamedTuple):
@@ -30,10 +31,16 @@ class Script(NamedTuple):
     def of(cls, said: Mapping[str, Any], data: bytes) -> Script:
         """The script from the options of the module. Raises KeyError for an unknown user or group, ValueError for a
         mode."""
+        said = {**DEFAULTS, **{key: value for key, value in said.items() if value is not None}}
         owner, group = str(said["owner"]), str(said["group"])
         uid = int(owner) if owner.isdigit() else pwd.getpwnam(owner).pw_uid
         gid = int(group) if group.isdigit() else grp.getgrnam(group).gr_gid
         return cls(str(said["dest"]), data, int(str(said["mode"]), 8), uid, gid)
+
+    @property
+    def file(self) -> original_state.File:
+        """The state that its file should have."""
+        return original_state.File(self.data.decode("latin-1"), True, self.mode, self.uid, self.gid)
 
     @property
     def settled(self) -> bool:
@@ -44,16 +51,15 @@ class Script(NamedTuple):
 
 def write(scripts: Sequence[Script]) -> None:
     """Write the scripts, each in one atomic step. Files that were there before the first run are saved."""
-    paths = sorted({*written(), *(script.path for script in scripts)})
-    os.makedirs(os.path.dirname(LIST), mode=0o755, exist_ok=True)
-    staged = file_io.stage(LIST, json.dumps(paths).encode())
-    os.replace(staged, LIST)
+    note_written([script.path for script in scripts])
     for script in scripts:
         original_state.remember(script.path, original_state.read_file_state(script.path))
-        staged = file_io.stage(script.path, script.data)
-        os.chown(staged, script.uid, script.gid)
-        os.chmod(staged, script.mode)
-        os.replace(staged, script.path)
+        original_state.write_file_state(script.path, script.file)
+
+
+def note_written(paths: Sequence[str]) -> None:
+    """Add these paths to LIST."""
+    os.replace(file_io.stage(LIST, json.dumps(sorted({*written(), *paths})).encode()), LIST)
 
 
 def written() -> List[str]:

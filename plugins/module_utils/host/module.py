@@ -71,7 +71,7 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], *
             linux_io.carry_out(run, planned)
             if _touches_units(planned.steps) and linux_io.has_systemd():
                 linux_io.reload_units(run)
-                linux_io.forget_units(run, _removed_units(planned.steps))
+                linux_io.forget_units(run, list_removed_units(planned.steps))
     except (linux_io.HostError, RecordError, ConflictError) as error:
         module.fail_json(msg=str(error), **results)
     module.exit_json(changed=differs, diff=settings.diffs(planned), **results)
@@ -84,7 +84,8 @@ def differs(run: linux_io.Run, record: Record, wants: Wants) -> bool:
     return bool(planned.steps) or planned.after != record
 
 
-def _removed_units(steps: Sequence[settings.Step]) -> list[str]:
+def list_removed_units(steps: Sequence[settings.Step]) -> list[str]:
+    """The names of the units whose files the steps remove."""
     files = [setting.name for setting, _now, value in steps if setting.kind is Kind.FILE and value is None]
     return [name for folder, _slash, name in (one.rpartition("/") for one in files) if folder == settings.UNITS]
 

@@ -7,4 +7,5 @@ director_service_manager: systemd
 director_state: present
 director_watch: 20
 director_confirm_within: 28
+director_force: false
 director_scripts: []

@@ -102,7 +102,8 @@ argument_specs:
       director_watch:
         description:
           - How many seconds a change is watched at most before it is confirmed. The actual time is what new checks
-            need to run once, but at least three VRRP intervals and 4 seconds.
+            and scripts need to fail, but at least three VRRP intervals and 4 seconds, or 1 second if only virtual
+            servers change.
           - If the director gets worse by the change, it reverts the change by itself.
         type: int
         default: 20
@@ -113,6 +114,12 @@ argument_specs:
             O(director_watch).
         type: int
         default: 28
+      director_force:
+        description:
+          - Lets the playbooks C(site) and C(rollback) change a keyword that all directors must change together, such
+            as C(virtual_router_id), although a director cannot be reached. That director returns as a second master.
+        type: bool
+        default: false
       director_state:
         description:
           - V(absent) stops and removes the agent, and removes the configuration, modules and sysctls. The packages

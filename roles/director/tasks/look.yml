@@ -5,10 +5,12 @@
 # once; without it, the description is read here.
 - name: Check whether the director needs a change
   lvs.cluster.director_look:
-    description: "{{ omit if director_known is defined or director_state != 'present' else director_config | default(lvs_cluster) }}"
+    description: "{{ omit if director_known is defined or director_state != 'present' else director_description }}"
     digest: "{{ director_known.digest | default(omit) }}"
     needs: "{{ director_known.needs | default(omit) }}"
     version: "{{ director_known.version | default(omit) }}"
+    revision: "{{ director_known.revision | default(omit) }}"
+    state: "{{ director_state }}"
     engine: "{{ director_engine }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
     sysctls: "{{ director_sysctls }}"

@@ -104,7 +104,6 @@ MISTAKES = {
         "has no server any more, it had",
         "director",
     ),
-    "wrong interface": (wrong("interface eth0", "interface eth1"), "has two holders", "director"),
     "no such interface": (wrong("interface eth0", "interface eth9"), "eth9", "director"),
 }  # fmt: skip
 

@@ -50,6 +50,13 @@ AILING = replace(
         (HEALTHY, replace(HEALTHY, deaths=1), "the engine agent died and was started again", 0),
         (HEALTHY, replace(HEALTHY, ill=("it is silent",)), "it is silent", 2),
         (HEALTHY, replace(HEALTHY, instances={"V": "BACKUP"}), None, 0),
+        (
+            replace(HEALTHY, scripts={"check": True}),
+            replace(HEALTHY, scripts={"check": False}),
+            "vrrp_script check fails, it succeeded before",
+            1.5,
+        ),
+        (HEALTHY, replace(HEALTHY, scripts={"check": False}), None, 0),
         (View(), replace(HEALTHY, instances={"V": "FAULT on eth0 (script)"}), None, 0),  # a first install
         (HEALTHY, replace(HEALTHY, instances={"V": "FAULT"}), "vrrp_instance V is in FAULT state", 1.5),
         (

@@ -1,34 +1,74 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a director goes back to: the file and the engine that were confirmed before."""
+"""What directors store of their confirmed revisions, and which one a rollback goes to."""
 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, install_io, present_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision, push
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Standing
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, choose_rollback
 
-A, B = b"a", b"b"
+PATH = "keepalived.conf"
+
+
+def make(name, engine="agent"):
+    wants = {"director": {Setting(Kind.SYSCTL, "net.ipv4.ip_forward"): "1"}, "director firewall": {}}
+    files = {PATH: install_io.make_file(b"# \xff" + name.encode()), "check.sh": install_io.make_file(b"exit", 0o755)}
+    return Revision(name, PATH, engine, files, program="5c0f", wants=wants, real_servers={"r1": []})
+
+
+@pytest.fixture
+def store(tmp_path, monkeypatch):
+    monkeypatch.setattr(history_io, "STORE", str(tmp_path))
+    return tmp_path
+
+
+def test_the_history_is_read_as_it_was_written(store):
+    history = (make("a"),)
+    for name in "bbcdefc":
+        history = push(history, history[0], make(name))
+        history_io.write_history(history)
+    assert history_io.read_history() == history
+    assert "".join(one.id for one in history) == "cfedb"
+    assert "".join(one.id for one in push(history, None, history[1])) == "fedb", "a rejected revision is forgotten"
+    assert {path.stat().st_mode & 0o007 for path in store.iterdir()} == {0}
+
+
+@pytest.mark.parametrize(("name", "content"), [("revisions.json", b"[{"), ("current.conf", b"# of an earlier version")])
+def test_a_damaged_or_outdated_list_gives_way_to_the_last_two_files(store, name, content):
+    history_io.write_history((make("b", "keepalived"), make("a")))
+    (store / name).write_bytes(content)
+    history = present_io.read_history(PATH)
+    assert [one.engine for one in history] == ["keepalived", "agent"]
+    assert [one.data for one in history] == [(store / "current.conf").read_bytes(), make("a").data]
+    assert len({one.id for one in history}) == 2
 
 
 @pytest.mark.parametrize(
-    ("confirmed", "present", "back"),
+    ("directors", "revision"),
     [
-        ([], (A, "agent"), None),
-        ([(A, "agent")], (A, "agent"), None),
-        ([(A, "agent")], (B, "agent"), (A, "agent")),
-        ([(A, "agent")], (A, "keepalived"), (A, "agent")),
-        ([(A, "agent")], (A, None), (A, "agent")),
-        ([(A, "agent"), (B, "agent")], (B, "agent"), (A, "agent")),
-        ([(A, "agent"), (B, "agent"), (B, "agent")], (B, "agent"), (A, "agent")),
-        ([(A, "agent"), (B, "agent"), (B, "keepalived")], (B, "keepalived"), (B, "agent")),
-        ([(A, "agent"), (A, "keepalived")], (A, "keepalived"), (A, "agent")),
-        ([(A, "agent"), (B, "keepalived")], (B, "keepalived"), (A, "agent")),
+        (["a a"], None),
+        (["x a"], "a"),  # changed by hand
+        (["b ba"], "a"),
+        (["a ab", "a ab"], "b"),  # a second rollback undoes the first
+        (["b ba", "a a"], "a"),  # a change that reached one director
+        (["b ba", "a ab"], "a"),  # a rollback that reached one director
+        (["c cba", "c ca"], "a"),  # one was away during b
+        (["x ba", "b ba"], "b"),
+        (["c cb", "c ca"], None),
     ],
 )
-def test_what_is_gone_back_to(tmp_path, monkeypatch, confirmed, present, back) -> None:
-    monkeypatch.setattr(director_io, "STORE", str(tmp_path))
-    before, was = None, None
-    for data, engine in confirmed:
-        director_io.remember(director_io.Change("keepalived.conf", data, before, (), engine, was, None, None, None))
-        before, was = data, engine
-    assert director_io.last_good(*present) == back
+def test_where_a_rollback_goes(directors, revision):
+    """A director is the revision that it runs, and its history."""
+    standings = {
+        f"d{number}": Standing(text[0], "agent", history=tuple(Entry(name, ord(name)) for name in text[2:]))
+        for number, text in enumerate(directors)
+    }
+    if revision is None:
+        with pytest.raises(RefusalError, match="no other confirmed revision in common"):
+            choose_rollback(standings)
+    else:
+        assert choose_rollback(standings) == revision

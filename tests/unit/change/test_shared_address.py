@@ -22,6 +22,6 @@ def test_only_a_stranger_is_a_second_holder(others, count):
 @pytest.mark.parametrize(("trouble", "count"), [("nft: not supported", 1), ("", 0), ("the switch does not send", 0)])
 def test_rules_that_the_kernel_refuses_revert_the_change(monkeypatch, trouble, count):
     status = {"peers": {"shares": {"192.0.2.80": {"trouble": trouble}}}}
-    monkeypatch.setattr(observer, "_unit", lambda: ("agent", 0))
+    monkeypatch.setattr(observer, "_unit", lambda: ("agent", 0, 0))
     monkeypatch.setattr(observer, "ask_agent", lambda _command: {"ok": True, "status": status})
     assert len(observer.engine_view()[2]) == count

@@ -9,7 +9,9 @@ import os
 import subprocess
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, undo, watch
+from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, install_io, undo, watch
+from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import Revision
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.original_state import File
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, layout
 
 OLD = b"old \xff\n"
@@ -38,6 +40,7 @@ def place(tmp_path, monkeypatch):
         program = tmp_path / "bin" / name
         program.write_text(f'#!/bin/sh\necho "{name} $*" >>{tmp_path}/told\n')
         program.chmod(0o755)
+    (tmp_path / "bin" / "logger").symlink_to("/bin/true")
     monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
     return tmp_path
 
@@ -101,6 +104,17 @@ def test_the_script_brings_back_file_program_and_engine_and_goes(place, engine, 
     assert os.listdir(place / "lib") == []
 
 
+def test_the_script_brings_back_the_other_files_of_the_revision(place):
+    changed, new = place / "check's.sh", place / "new.sh"
+    for path in (changed, new):
+        path.write_text("new")
+    others = {str(changed): install_io.make_file(OLD, 0o750), str(new): File(None, True)}
+    text = undo.script(str(place / "a.conf"), False, "agent", "agent", None, str(place / "state"), others)
+    undo.arm(text, None, "/lock", others)
+    subprocess.run(["sh", undo.SCRIPT], check=True)
+    assert (changed.read_bytes(), changed.stat().st_mode & 0o777, new.exists()) == (OLD, 0o750, False)
+
+
 def test_what_the_guard_said_of_a_change_that_it_took_back_itself_stays(place):
     state = place / "change.json"
     state.write_text('{"state": "back", "reasons": ["worse"]}')
@@ -146,7 +160,8 @@ def test_disarmed_nothing_is_left_but_what_is_not_ours(place):
 def test_a_change_is_not_begun_when_nothing_would_wait_for_its_guard(place, monkeypatch):
     (place / "bin" / "systemd-run").write_text("#!/bin/sh\necho no flock >&2; exit 1\n")
     director = object.__new__(director_io.Director)
-    director.change = director_io.Change(str(place / "a.conf"), b"new", OLD, (), "agent", "agent", None, None, None)
+    revision = Revision("a", "a.conf", "agent", {"a.conf": install_io.make_file(OLD)})
+    director.change = director_io.Change(revision, revision.with_data(b"new"))
     with pytest.raises(director_io.ChangeError, match="no flock"):
         director.arm()
     assert files(place) == []

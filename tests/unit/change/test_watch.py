@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, View
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import SELF, Expected, View
 from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
     BACK,
     CONFIRMED,
@@ -18,6 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
     ApplyError,
     Times,
     guard,
+    guard_held,
 )
 
 WEB = "TCP 192.0.2.80:80"
@@ -36,6 +37,9 @@ class Fake:
     confirms: float = 0.0
     refuses: str = ""
     wrong: tuple[str, ...] = ()
+    cancels: float = NEVER
+    released: float = -1.0
+    announced: float = -1.0
     time: float = 0.0
     back: float = -1.0
     said: list[tuple[str, tuple[str, ...]]] = field(default_factory=list)
@@ -51,12 +55,21 @@ class Fake:
         if self.refuses:
             raise ApplyError(self.refuses)
 
-    def take_back(self) -> list[str]:
+    def take_back(self, reasons) -> list[str]:
         self.back = self.time
         return list(self.wrong)
 
     def confirmed(self) -> bool:
         return self.time >= self.confirms
+
+    def cancelled(self) -> bool:
+        return self.time >= self.cancels
+
+    def release(self) -> None:
+        self.released = self.time
+
+    def announce(self) -> None:
+        self.announced = self.time
 
     def publish_state(self, state: str, reasons: tuple[str, ...]) -> None:
         self.said.append((state, reasons))
@@ -79,6 +92,7 @@ GONE = "the change was not confirmed within 5 s: whoever made it is gone"
         (Fake(), CONFIRMED, -1, ""),
         (Fake(confirms=13), CONFIRMED, -1, ""),
         (Fake(confirms=NEVER), BACK, 15, GONE),
+        (Fake(cancels=2), BACK, 2, "a play has ordered to revert it"),
         (Fake(refuses="no such word"), BACK, 0, "no such word"),
         (Fake({3: EMPTY}), BACK, 3.5, f"{WEB} has no server any more, it had a:80, b:80"),
         (Fake({3: FEWER}), BACK, 10, f"{WEB} lost b:80"),
@@ -95,9 +109,43 @@ GONE = "the change was not confirmed within 5 s: whoever made it is gone"
 )  # fmt: skip
 def test_a_change_ends(world: Fake, state: str, back: float, reason: str) -> None:
     assert guard(world, GOOD_VIEW, WANTED, TIMES) == state
-    assert world.back == back
+    assert world.back == world.announced == back
     assert world.said[0] == (WATCHING, ())
     assert world.said[-1] == (state, (reason,) if reason else ())
+
+
+PLACE = "192.0.2.80 eth0"
+SERVED, RIVALS, NOBODY = (
+    replace(GOOD_VIEW, holders={PLACE: frozenset(who)}, instances={"V": "BACKUP"})
+    for who in (["mac"], ["mac", SELF], [])
+)
+HELD = replace(SERVED, instances={"V": "FAULT"})
+WITH_ADDRESS = replace(WANTED, addresses=("192.0.2.80",))
+
+
+@pytest.mark.parametrize(
+    ("world", "state", "back", "released", "reason"),
+    [
+        (Fake({0: HELD, 12.5: SERVED}, confirms=12), CONFIRMED, -1, 12, ""),
+        (Fake({0: replace(HELD, instances={"V": "FAULT on eth0 (script)"})}), BACK, 2, -1, "is in FAULT state"),
+        (Fake({0: replace(HELD, up={})}), BACK, 1, -1, "has no server any more"),
+        # The controller is gone. The holder has the old adverts, or the new ones.
+        (Fake({0: HELD, 15.5: SERVED}, confirms=NEVER), BACK, 15, -1, "was not confirmed"),
+        (Fake({0: HELD, 19: RIVALS, 20: SERVED}, confirms=NEVER), CONFIRMED, 15, 19.5, ""),
+        (Fake({0: HELD, 10.5: NOBODY}, confirms=NEVER), BACK, 14.5, -1, "nobody holds"),
+        (Fake({0: HELD, 14: RIVALS}, confirms=12), CONFIRMED, -1, 12, "has two holders"),
+    ],
+)
+def test_a_held_director_follows_the_holder(world: Fake, state: str, back: float, released: float, reason: str) -> None:
+    assert guard_held(world, SERVED, WITH_ADDRESS, ("V",), TIMES) == state
+    assert (world.back, world.released) == (back, released)
+    assert [reason in text for text in world.said[-1][1]] == ([True] if reason else [])
+
+
+def test_the_holder_is_announced_after_a_moment_with_two() -> None:
+    world = Fake({0: SERVED, 3: RIVALS, 4: SERVED})
+    assert guard(world, SERVED, WITH_ADDRESS, TIMES) == CONFIRMED
+    assert world.announced == 4
 
 
 def test_good_is_said_once_and_before_the_confirmation() -> None:

@@ -11,7 +11,7 @@ import stat
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, present_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state
 from ansible_collections.lvs.cluster.plugins.module_utils.host import linux_io, real_server, units
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting, plan, with_owners
@@ -87,10 +87,12 @@ def test_a_director_s_own_file_and_service_are_put_back(kept, tmp_path, monkeypa
 
 def test_what_was_confirmed_is_gone_back_to(kept, monkeypatch):
     folder = kept / "d1/var/lib/lvs-cluster/confirmed"
-    monkeypatch.setattr(director_io, "STORE", str(folder))
+    monkeypatch.setattr(history_io, "STORE", str(folder))
     present = (folder / "current.conf").read_bytes()
-    assert director_io.last_good(b"another", "agent") == (present, "agent")
-    assert director_io.last_good(present, "agent") == (OLD, "keepalived")
+    history = present_io.read_history(PATH)
+    assert [(one.data, one.engine) for one in history] == [(present, "agent"), (OLD, "keepalived")]
+    monkeypatch.setattr(history_io, "STORE", str(kept / "d2/var/lib/lvs-cluster/confirmed"))
+    assert present_io.read_history(PATH)[0].id == history[0].id, "both directors give it the same name"
 
 
 def test_drains_go_on(kept):

@@ -114,12 +114,15 @@ def test_a_file_that_is_not_there_or_wrong_has_no_document():
 @pytest.mark.parametrize(
     ("old", "new", "anew", "limit", "seconds", "odd"),
     [
-        (TEXT, TEXT, False, 20, 8, ""),  # three adverts and a bit
-        (TEXT, TEXT.replace("wrr", "rr"), False, 20, 8, ""),
+        (TEXT, TEXT.replace("advert_int", "priority 9\nadvert_int"), False, 20, 8, ""),  # three adverts and a bit
+        (TEXT, TEXT.replace("wrr", "rr"), False, 20, 1, ""),  # a scheduler cannot disturb VRRP
+        (TEXT, TEXT.replace("weight 0", "weight 3"), False, 20, 1, ""),
+        (TEXT, TEXT.replace("connect_timeout 3", "connect_timeout 3\nconnect_port 81"), False, 20, 10, ""),
+        (TEXT, TEXT + "vrrp_script S {\nscript /bin/true\ninterval 4\nfall 2\n}\n", False, 20, 13, ""),
         (TEXT, TEXT.replace("connect_timeout 3", "connect_timeout 5"), False, 20, 12, ""),
         (TEXT, TEXT, True, 20, 10, ""),
         (None, TEXT, True, 20, 8, ""),
-        (TEXT, TEXT.replace("0.80 80", "0.80 81"), False, 20, 8, ""),
+        (TEXT, TEXT.replace("0.80 80", "0.80 81"), False, 20, 1, ""),
         (TEXT, TEXT.replace("delay_loop 6", "delay_loop 60"), False, 20, 20, "may take 64 s to fail; the change is"),
     ],
 )

@@ -105,7 +105,8 @@ class Keyword:
     the attribute is a tuple. required: the block has no effect without it. secret: its value must not be shown. agent:
     only lvs-agent has it, so it is written with the prefix `@lvs_agent`. guard: it protects something, so a mistake in
     it is an error, although keepalived would continue without it. ignored: why lvs-agent ignores it, or what it does
-    instead. first: if its line is repeated, the first one applies.
+    instead. first: if its line is repeated, the first one applies. joint: directors with different values do not
+    understand each other, so a play changes it on all of them together.
     """
 
     word: str
@@ -122,6 +123,7 @@ class Keyword:
     guard: bool
     ignored: str
     first: bool
+    joint: bool = False
 
 
 def key(
@@ -139,6 +141,7 @@ def key(
     guard: bool = False,
     ignored: str = "",
     first: bool = False,
+    joint: bool = False,
 ) -> Any:
     """Declare a keyword as a dataclass field. If it is missing, its value is None, or an empty tuple if it can be
     repeated."""
@@ -156,6 +159,7 @@ def key(
         guard,
         ignored,
         first or kind.first,
+        joint,
     )
     # pylint does not see that the caller uses this in a dataclass.
     default_value = () if many or kind.listed else None

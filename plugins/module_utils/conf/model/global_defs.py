@@ -77,7 +77,12 @@ class GlobalDefs(Declared):
         agent=True,
     )
     peer_key: Optional[str] = key(
-        PeerKeyLine(), "key that all directors of the link have (32 to 64 bytes)", secret=True, agent=True, guard=True
+        PeerKeyLine(),
+        "key that all directors of the link have (32 to 64 bytes)",
+        secret=True,
+        agent=True,
+        guard=True,
+        joint=True,
     )
     peer_wait: Optional[float] = key(
         Seconds(1, 3600),

@@ -104,24 +104,26 @@ class VrrpInstance(Declared):
     """vrrp_instance NAME { ... }: one virtual router."""
 
     name: str
-    use_vmac: Optional[UseVmac] = key(VmacLine(), "virtual MAC on a macvlan: name, MAC, netlink_notify_msg, group")
-    use_vmac_addr: Optional[bool] = key(Flag(), "virtual MAC also for addresses on other interfaces")
+    use_vmac: Optional[UseVmac] = key(
+        VmacLine(), "virtual MAC on a macvlan: name, MAC, netlink_notify_msg, group", joint=True
+    )
+    use_vmac_addr: Optional[bool] = key(Flag(), "virtual MAC also for addresses on other interfaces", joint=True)
     vmac_xmit_base: Optional[bool] = key(Flag(), "send adverts from the interface below the VMAC")
-    use_ipvlan: Optional[UseIpvlan] = key(IpvlanLine(), "ipvlan: name, address, bridge|private|vepa, group")
-    unicast_peer: tuple[UnicastPeer, ...] = key(PeerLines(), "peers that get the adverts by unicast")
+    use_ipvlan: Optional[UseIpvlan] = key(IpvlanLine(), "ipvlan: name, address, bridge|private|vepa, group", joint=True)
+    unicast_peer: tuple[UnicastPeer, ...] = key(PeerLines(), "peers that get the adverts by unicast", joint=True)
     unicast_fault_no_peer: Optional[bool] = key(
         Flag(), "without a unicast peer, enter FAULT instead of using multicast"
     )
     check_unicast_src: Optional[bool] = key(Flag(), "adverts must come from a configured peer", guard=True)
     old_unicast_checksum: Optional[str] = key(
-        Choice(("never",), bare="always"), "checksum of unicast adverts as in very old releases"
+        Choice(("never",), bare="always"), "checksum of unicast adverts as in very old releases", joint=True
     )
-    native_ipv6: Optional[bool] = key(Flag(), "IPv6 instance (also clear from the addresses)")
+    native_ipv6: Optional[bool] = key(Flag(), "IPv6 instance (also clear from the addresses)", joint=True)
     state: Optional[str] = key(
         Choice(("MASTER", "BACKUP"), other=(("SLAVE", "BACKUP"),)), "state wanted at start", default="BACKUP"
     )
-    interface: Optional[str] = key(Word(15), "interface for VRRP")
-    vrf: Optional[str] = key(Word(15), "VRF instead of an interface (unicast only)", first=True)
+    interface: Optional[str] = key(Word(15), "interface for VRRP", joint=True)
+    vrf: Optional[str] = key(Word(15), "VRF instead of an interface (unicast only)", first=True, joint=True)
     dont_track_primary: Optional[bool] = key(Flag(), "no FAULT when the interface is down")
     track_interface: tuple[Track, ...] = key(
         TrackLines("interface"), "interfaces that must be up, or that change the priority"
@@ -137,16 +139,18 @@ class VrrpInstance(Declared):
     track_check: tuple[Track, ...] = key(
         TrackLines("check"), "vrrp_track_checks that must succeed, or that change the priority", agent=True
     )
-    mcast_src_ip: Optional[str] = key(Address(), "source address of the adverts")
-    unicast_src_ip: Optional[str] = key(Address(), "source address of the adverts, unicast")
-    mcast_dst_ip: Optional[str] = key(Address(multicast=True), "group the adverts go to")
+    mcast_src_ip: Optional[str] = key(Address(), "source address of the adverts", joint=True)
+    unicast_src_ip: Optional[str] = key(Address(), "source address of the adverts, unicast", joint=True)
+    mcast_dst_ip: Optional[str] = key(Address(multicast=True), "group the adverts go to", joint=True)
     track_src_ip: Optional[bool] = key(Flag(), "enter FAULT if the source address is missing")
-    virtual_router_id: Optional[int] = key(Int(1, 255), "VRID", required=True)
-    unicast_ttl: Optional[int] = key(Int(0, 255), "TTL of unicast adverts", default=255)
-    version: Optional[int] = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)", first=True)
+    virtual_router_id: Optional[int] = key(Int(1, 255), "VRID", required=True, joint=True)
+    unicast_ttl: Optional[int] = key(Int(0, 255), "TTL of unicast adverts", default=255, joint=True)
+    version: Optional[int] = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)", first=True, joint=True)
     priority: Optional[int] = key(Int(1, 255), "priority; 255 is the owner of the addresses", default=100)
-    advert_int: Optional[float] = key(Seconds(0.01, 255), "seconds between adverts", default=1.0)
-    virtual_ipaddress: tuple[VirtualAddress, ...] = key(AddressLines("virtual"), "virtual addresses in the adverts")
+    advert_int: Optional[float] = key(Seconds(0.01, 255), "seconds between adverts", default=1.0, joint=True)
+    virtual_ipaddress: tuple[VirtualAddress, ...] = key(
+        AddressLines("virtual"), "virtual addresses in the adverts", joint=True
+    )
     virtual_ipaddress_excluded: tuple[VirtualAddress, ...] = key(
         AddressLines("virtual"), "virtual addresses that are not in the adverts"
     )
@@ -155,7 +159,9 @@ class VrrpInstance(Declared):
     linkbeat_use_polling: Optional[bool] = key(
         Flag(), "ask the driver for the link state", ignored="the kernel's link state is used"
     )
-    v3_checksum_as_v2: Optional[bool] = key(OnOff(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8")
+    v3_checksum_as_v2: Optional[bool] = key(
+        OnOff(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8", joint=True
+    )
     virtual_routes: tuple[Route, ...] = key(RouteLines("virtual"), "routes added while MASTER")
     virtual_rules: tuple[Rule, ...] = key(RuleLines("virtual"), "routing rules added while MASTER")
     accept: Optional[bool] = key(Flag(), "accept packets to the addresses without being their owner")
@@ -214,5 +220,7 @@ class VrrpInstance(Declared):
     higher_prio_send_advert: Optional[bool] = key(OnOff(), "send one more advert before stepping down")
     owner_ignore_adverts: Optional[bool] = key(OnOff(), "an address owner ignores adverts", since="2.3.3")
     kernel_rx_buf_size: Optional[int] = key(_COUNT, "receive buffer of the socket, bytes")
-    authentication: Optional[Authentication] = key(Block(Authentication), "password of VRRPv2")
-    auth_hmac: Optional[AuthHmac] = key(Block(AuthHmac), "signature of every advert", since="2.4.0", guard=True)
+    authentication: Optional[Authentication] = key(Block(Authentication), "password of VRRPv2", joint=True)
+    auth_hmac: Optional[AuthHmac] = key(
+        Block(AuthHmac), "signature of every advert", since="2.4.0", guard=True, joint=True
+    )

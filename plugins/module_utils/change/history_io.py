@@ -1,0 +1,81 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stores the confirmed revisions of this director.
+
+The last two configuration files and their engines are also saved by themselves. Earlier versions of this collection
+wrote only those; if they are newer than the list of revisions, they are the history.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from typing import Sequence
+
+from ..director_files import file_io
+from ..director_files.original_state import File, read_file_state
+from ..host.settings import RecordError
+from .revision import MARKER, Revision
+
+STORE = "/var/lib/lvs-cluster/confirmed"
+
+
+def read_history() -> tuple[Revision, ...]:
+    """The confirmed revisions, the one that was in use last first. Empty if the list is missing or out of date."""
+    try:
+        rows = json.loads(file_io.content(f"{STORE}/revisions.json") or b"[]")
+        history = tuple(Revision.load(row) for row in rows)
+    except (ValueError, KeyError, TypeError, RecordError):
+        return ()
+    return history if history and history[0].data == file_io.content(f"{STORE}/current.conf") else ()
+
+
+def read_earlier_format(path: str) -> tuple[Revision, ...]:
+    """The last two confirmed files with their engines, as revisions without an id, the newer one first."""
+    revisions = []
+    for name, created in (("current", 2.0), ("previous", 1.0)):
+        data, about = file_io.content(f"{STORE}/{name}.conf"), file_io.content(f"{STORE}/{name}.json")
+        if data is not None and about is not None:
+            file = File(data.decode("latin-1"), True, file_io.MODE, os.geteuid(), os.getegid())
+            revisions.append(Revision("", path, str(json.loads(about)["engine"]), {path: file}, created=created))
+    return tuple(revisions)
+
+
+def write_history(history: Sequence[Revision]) -> None:
+    """Replace the history. Only root can read it, as it contains secrets."""
+    os.makedirs(STORE, mode=0o700, exist_ok=True)
+    contents: dict[str, bytes | None] = {"revisions.json": json.dumps([one.dump() for one in history]).encode()}
+    for name, revision in (("previous", next(iter(history[1:]), None)), ("current", history[0])):
+        data = revision.data if revision else None
+        contents[f"{name}.conf"] = data
+        contents[f"{name}.json"] = json.dumps({"engine": revision.engine}).encode() if revision and data else None
+    for name, data in contents.items():
+        path = f"{STORE}/{name}"
+        if data is not None:
+            os.replace(file_io.stage(path, data), path)
+        elif os.path.exists(path):
+            os.unlink(path)
+
+
+def is_in_place(revision: Revision, engine: str | None) -> bool:
+    """Whether the director runs this revision's files with its engine. engine: the one that runs."""
+    same = all(read_file_state(path).content == file.content for path, file in revision.files.items())
+    return same and engine == revision.engine
+
+
+def list_paths() -> list[str]:
+    """The paths that `remove` would remove."""
+    return [path for path in (STORE, MARKER) if os.path.exists(path)]
+
+
+def remove() -> None:
+    """Delete all revisions."""
+    if os.path.exists(MARKER):
+        os.unlink(MARKER)
+    if os.path.isdir(STORE):
+        for name in os.listdir(STORE):
+            os.unlink(f"{STORE}/{name}")
+        os.rmdir(STORE)
+    if os.path.isdir(os.path.dirname(STORE)) and not os.listdir(os.path.dirname(STORE)):
+        os.rmdir(os.path.dirname(STORE))

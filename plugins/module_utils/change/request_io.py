@@ -1,0 +1,139 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes a Change of the options of director_commit, and shows what it would do."""
+
+from __future__ import annotations
+
+import stat
+import sys
+import time
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, Callable, Mapping
+
+from ..director_files import file_io, output, scripts
+from ..engine import install_io as package
+from ..engine import layout
+from ..host import director as kernel
+from ..host import firewall_choice, linux_io, settings, sysctl_order
+from . import adverts, install_io, present_io
+from .director_io import Change
+from .revision import MARKER, Revision, format_marker, make_unique
+from .standing import Hold
+from .state_io import ChangeError
+
+if TYPE_CHECKING:
+    from ..director_files.original_state import File
+    from .observer import DirectorState
+
+Options = Mapping[str, Any]
+
+
+def describe(options: Options, data: bytes, warn: Callable[[str], None]) -> Revision:
+    """The revision with the file `data` that the options ask for, without an id. Raises ChangeError."""
+    path = options["path"]
+    revision = Revision("", path, options["engine"], {path: install_io.make_file(data)}, created=time.time())
+    host = options["host"]
+    if host is None:
+        return revision
+    needs, files = options["_needs"], dict(revision.files)
+    for script in host["scripts"]:
+        name = script.get("dest") or script.get("src")
+        if not str(script.get("dest")).startswith("/") or script.get("content") is None:
+            raise ChangeError(f"scripts: {name}: needs a src or content, and an absolute dest")
+        try:
+            files[name] = scripts.Script.of(script, script["content"].encode("utf-8", "surrogateescape")).file
+        except (KeyError, ValueError) as error:
+            raise ChangeError(f"scripts: {name}: {error}") from error
+    own: dict[str, File] = {}
+    if options["engine"] == "agent":
+        for warning in package.alias_warnings():
+            warn(warning)
+        for name, text in package.small_files(sys.executable, path, systemd=True).items():
+            own[name] = install_io.make_file(text.encode(), 0o755 if name in layout.PROGRAMS else 0o644)
+    wants = _describe_settings(host, needs, warn)
+    return replace(revision, files=files, own_files=own, wants=wants, program=options["_version"] or "")
+
+
+def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None]) -> dict[str, settings.Want]:
+    modules = needs["modules"] if host["modules"] is None else host["modules"]
+    sysctls = {str(key): str(value).strip() for key, value in {**needs["sysctls"], **host["sysctls"]}.items()}
+    mistake = kernel.mistake(modules, sysctls)
+    if mistake:
+        raise ChangeError(mistake)
+    try:
+        chosen = firewall_choice.choose(install_io.run_tool, needs["firewall"], host["firewall"])
+    except ValueError as error:
+        raise ChangeError(str(error)) from error
+    for interface in chosen.unknown:
+        warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
+    want = kernel.kernel(modules, sysctls)
+    for warning in (*chosen.warnings, *sysctl_order.warnings(want, linux_io.sysctl_files())):
+        warn(warning)
+    return {"director": want, firewall_choice.OWNER: chosen.want or {}}
+
+
+def find_previous(options: Options, director: DirectorState) -> Revision:
+    """The stored revision with the id in `change`, or else the last one that is not in place. Raises ChangeError."""
+    history, name = present_io.read_history(options["path"]), options["change"].get("revision")
+    present = present_io.read_standing(director, options["path"]).revision
+    for revision in history:
+        if revision.id == name if name else revision.id != present and revision.entry.runs:
+            return revision
+    if name:
+        raise ChangeError(f"revision {name} is not stored on this director")
+    raise ChangeError("nothing else than the present configuration was ever confirmed on this director")
+
+
+def make_change(options: Options, director: DirectorState, wanted: Revision, digest: str) -> Change:
+    """The change from what the director runs to `wanted`. digest: that of its configuration file."""
+    history, request = present_io.read_history(wanted.path), options["change"]
+    before = present_io.capture(director, history, wanted)
+    if not wanted.id:
+        document = present_io.parse(wanted.path, wanted.data)
+        is_same = not install_io.list_differing(wanted.files) and wanted.engine == before.engine
+        unnamed = make_unique(adverts.name_by_content(document, wanted.engine), (before, *history))
+        inherited = before.real_servers if wanted.data == before.data else None
+        wanted = replace(
+            wanted,
+            id=request.get("revision") or (before.id if is_same else unnamed),
+            routers=adverts.list_routers(document),
+            real_servers=request.get("real_servers", inherited),
+            program=wanted.program or package.installed() or "",
+        )
+    if wanted.entry.runs and wanted.keepalived is None:
+        marker = install_io.make_file(format_marker(wanted.id, digest).encode(), 0o644)
+        wanted = replace(wanted, own_files={**wanted.own_files, MARKER: marker})
+    hold, discard = Hold.load(request.get("hold")), bool(request.get("discard"))
+    return Change(before, wanted, history, options["_token"] or "", hold, options["restart"], discard)
+
+
+def list_diffs(change: Change) -> list[dict[str, str]]:
+    """The differences of everything but the configuration file and the engine."""
+    before, wanted = change.before, change.wanted
+    diffs = [
+        _diff_file(path, before.files[path], wanted.files[path])
+        for path in install_io.list_differing(wanted.files)
+        if path != wanted.path
+    ]
+    diffs += settings.diffs(install_io.plan_settings(wanted)[0])
+    if wanted.program and wanted.program != before.program:
+        diffs.append({"prepared": f"lvs-agent {before.program or 'not installed'} -> {wanted.program}\n"})
+    for path in install_io.list_differing(wanted.own_files):
+        old, new = before.own_files[path], wanted.own_files[path]
+        if path != MARKER:
+            diffs.append(_diff_file(path, old, new) if old.content else {"prepared": f"new file {path}\n"})
+    return diffs
+
+
+def _diff_file(path: str, old: File, new: File) -> dict[str, str]:
+    """A file that not everybody may read can be a key, so its content is not shown."""
+    if any(file.content is not None and not file.mode & stat.S_IROTH for file in (old, new)):
+        return {"prepared": f"{path} changes (not shown, as not everybody may read it)\n"}
+    before, after = ((file.data or b"").decode("utf-8", "replace") for file in (old, new))
+    return dict(output.readable({"before_header": path, "after_header": path, "before": before, "after": after}))
+
+
+def digest_of(revision: Revision) -> str:
+    """The digest of the revision's configuration file."""
+    return file_io.digest(revision.data or b"")

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a director tells the controller about its revision, as values that both sides use; pure."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from dataclasses import asdict, dataclass, field
+from typing import Any, Mapping, Sequence
+
+
+@dataclass(frozen=True)
+class Router:
+    """A vrrp_instance. values: a digest for each keyword on which its directors must agree."""
+
+    name: str
+    addresses: tuple[str, ...] = ()
+    values: Mapping[str, str] = field(default_factory=dict)
+
+    def matches(self, other: Router) -> bool:
+        """Whether both are the same instance in two files: they have the same name or share an address."""
+        return self.name == other.name or not set(self.addresses).isdisjoint(other.addresses)
+
+
+def load_routers(rows: Sequence[Mapping[str, Any]] | None) -> tuple[Router, ...]:
+    """The routers of a JSON document."""
+    return tuple(Router(str(row["name"]), tuple(row["addresses"]), dict(row["values"])) for row in rows or ())
+
+
+def dump_routers(routers: Sequence[Router]) -> list[dict[str, Any]]:
+    """The JSON document that `load_routers` reads."""
+    return [{"name": one.name, "addresses": list(one.addresses), "values": dict(one.values)} for one in routers]
+
+
+def digest_routers(routers: Sequence[Router]) -> str:
+    """A digest that is equal for two files of one director if they send the same adverts."""
+    return hashlib.sha256(json.dumps([dict(one.values) for one in routers], sort_keys=True).encode()).hexdigest()[:16]
+
+
+def compare_routers(old: Sequence[Router], new: Sequence[Router]) -> dict[str, tuple[str, ...]]:
+    """The keywords that directors must change together, by the new name of each instance in which some differ."""
+    changed = {}
+    for router in new:
+        earlier = [one for one in old if router.matches(one)]
+        words = {word for one in earlier for word, value in router.values.items() if one.values.get(word) != value}
+        if words:
+            changed[router.name] = tuple(sorted(words))
+    return changed
+
+
+@dataclass(frozen=True)
+class Hold:
+    """Keeps a director from taking over while the holder of the addresses gets a change that they must make together.
+
+    instances: those that stay in FAULT. holder: the director that serves meanwhile. expects: `digest_routers` of its
+    new file. seconds: how long the hold lasts without a word from the controller.
+    """
+
+    instances: tuple[str, ...]
+    holder: str
+    expects: str
+    seconds: float = 0.0
+
+    @classmethod
+    def load(cls, data: Mapping[str, Any] | None) -> Hold | None:
+        """The value of a JSON document, which may be empty."""
+        if not data:
+            return None
+        return cls(tuple(data["instances"]), str(data["holder"]), str(data["expects"]), float(data["seconds"]))
+
+    def dump(self) -> dict[str, Any]:
+        """The JSON document that `load` reads."""
+        return {**asdict(self), "instances": list(self.instances)}
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A confirmed revision in a director's history.
+
+    created: when a play first installed it, in seconds since 1970. runs: whether it has a file and an engine.
+    real_servers: the settings of the real servers that belong to it, by host. None if they are unknown.
+    """
+
+    id: str
+    created: float = 0.0
+    runs: bool = True
+    routers: tuple[Router, ...] = ()
+    real_servers: Mapping[str, Any] | None = None
+
+
+@dataclass(frozen=True)
+class Standing:
+    """Where a director stands.
+
+    revision: the id of what it runs. holds: its virtual addresses at the moment. pending: whether a change is neither
+    confirmed nor reverted. history: the confirmed revisions, the one that was in use last comes first.
+    """
+
+    revision: str = ""
+    engine: str = ""
+    holds: tuple[str, ...] = ()
+    routers: tuple[Router, ...] = ()
+    pending: bool = False
+    hold: Hold | None = None
+    history: tuple[Entry, ...] = ()
+
+    @classmethod
+    def load(cls, data: Mapping[str, Any]) -> Standing:
+        """The value of a JSON document."""
+        history = tuple(
+            Entry(str(row["id"]), row["created"], row["runs"], load_routers(row["routers"]), row["real_servers"])
+            for row in data["history"]
+        )
+        routers, hold = load_routers(data["routers"]), Hold.load(data["hold"])
+        holds = tuple(data["holds"])
+        return cls(str(data["revision"]), str(data["engine"]), holds, routers, bool(data["pending"]), hold, history)
+
+    def dump(self) -> dict[str, Any]:
+        """The JSON document that `load` reads."""
+        return dict(json.loads(json.dumps(asdict(self))))

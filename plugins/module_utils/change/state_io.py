@@ -1,0 +1,140 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The files through which the guard of a change, modules and the controller talk to each other.
+
+The guard writes the state of the change to STATE, and no other process does while it runs. An order is a file with the
+token of the change, so that a play that has ended cannot confirm the change of a later one.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import time
+from typing import TYPE_CHECKING, Any, Collection, Mapping, Sequence
+
+from ..director_files import file_io
+from . import undo, watch
+from .standing import Hold, Standing
+
+if TYPE_CHECKING:
+    from .revision import Revision
+
+RUN = "/run/lvs-cluster"
+STATE = f"{RUN}/change.json"
+LOCK = f"{RUN}/change.lock"
+CONFIRM = f"{RUN}/confirm"
+REVERT = f"{RUN}/revert"
+SETTLE_TIMEOUT = 300.0
+"""The time in seconds that a pending change gets to end. The guard of an earlier version takes no order to revert."""
+
+
+class ChangeError(Exception):
+    """The change could not be started or observed. The message says why."""
+
+
+def format_confirmation(token: str) -> str:
+    """Shell commands that confirm a change, wait for its guard, and print the final state. token: hexadecimal."""
+    return f"""umask 077; printf %s {token} >{CONFIRM}; n=0
+while [ $n -lt 600 ]; do
+  case $(cat {STATE}) in *'"confirmed"'*|*'"back"'*) break ;; esac
+  n=$((n + 1)); sleep 0.2
+done
+cat {STATE}"""
+
+
+def write_private(path: str, data: bytes) -> None:
+    """Replace a file atomically. Only root can read it."""
+    os.replace(file_io.stage(path, data), path)
+
+
+def read_state() -> dict[str, Any]:
+    """The last state that a guard wrote. {} if there is none."""
+    try:
+        state = json.loads(file_io.content(STATE) or b"{}")
+    except (OSError, ValueError):
+        return {}
+    return state if isinstance(state, dict) else {}
+
+
+def is_guarded() -> bool:
+    """Whether a guard is running."""
+    try:
+        handle = os.open(LOCK, os.O_RDONLY | os.O_CLOEXEC)
+    except FileNotFoundError:
+        return False
+    try:
+        fcntl.flock(handle, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    finally:
+        os.close(handle)
+    return False
+
+
+def is_pending() -> bool:
+    """Whether a change is neither confirmed nor reverted."""
+    return undo.armed() or is_guarded()
+
+
+def make_standing(present: Revision, history: Sequence[Revision], addresses: Collection[str]) -> Standing:
+    """Where the director stands. present: what it runs. addresses: all that it has."""
+    virtual = dict.fromkeys(address for router in present.routers for address in router.addresses)
+    return Standing(
+        revision=present.id,
+        engine=present.engine or "",
+        holds=tuple(address for address in virtual if address in addresses),
+        routers=present.routers,
+        pending=is_pending(),
+        hold=Hold.load(read_state().get("hold")) if is_guarded() else None,
+        history=tuple(revision.entry for revision in history),
+    )
+
+
+def follow(timeout: float, until: tuple[str, ...]) -> Mapping[str, Any]:
+    """Wait for one of these states. Raises ChangeError if the guard is gone or takes too long."""
+    ends = time.monotonic() + timeout
+    while time.monotonic() < ends:
+        state = read_state()
+        if state.get("state") in until:
+            return state
+        # If undo is armed, its service is about to revert the change of a guard that was killed.
+        if not is_pending() and read_state().get("state") not in until:
+            raise ChangeError(f"the guard ended in the middle, its last state was {state}")
+        time.sleep(0.1)
+    raise ChangeError(f"the guard does not come to an end, its last state was {read_state()}")
+
+
+def settle(*, release: bool) -> str:
+    """End a pending change, and return a message about it or ''. Raises ChangeError and undo.UndoError.
+
+    release: finish it if the director is held. Every other change is reverted.
+    """
+    message = ""
+    ends = time.monotonic() + SETTLE_TIMEOUT
+    while is_guarded():
+        if time.monotonic() > ends:
+            raise ChangeError(f"an earlier change does not come to an end, its last state was {read_state()}")
+        state = read_state()
+        order = CONFIRM if release and state.get("hold") else REVERT
+        token = str(state.get("token", "")).encode()
+        if token and file_io.content(order) != token:
+            write_private(order, token)
+        message = "" if order == CONFIRM else "an earlier change was not confirmed: it was ended first"
+        time.sleep(0.1)
+    if undo.armed():
+        undo.take_back()
+        return "a change was there that nobody confirmed, its guard was gone: it was taken back first"
+    return message
+
+
+def format_result(state: Mapping[str, Any]) -> dict[str, Any]:
+    """The result of the module for a state of a change."""
+    if state.get("state") != watch.BACK:
+        return {"changed": True}
+    reasons = [str(reason) for reason in state.get("reasons", ())]
+    listed = "".join(f"\n  - {reason}" for reason in reasons)
+    message = f"The change was taken back by the director itself:{listed}"
+    return {"failed": True, "changed": False, "msg": message, "reasons": reasons}

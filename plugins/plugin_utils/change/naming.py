@@ -1,0 +1,43 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives the revision of a cluster its id, which is the same on all of its directors."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import typing as t
+
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+
+if t.TYPE_CHECKING:
+    from ansible.plugins.action import ActionBase
+
+SETTINGS: t.Mapping[str, object] = {
+    "director_engine": "agent",
+    "director_scripts": [],
+    "director_sysctls": {},
+    "director_kernel_modules": None,
+    "director_firewall": "auto",
+}
+"""The variables that decide what a director does besides its file, with their defaults."""
+
+
+def name_revision(action: ActionBase, task_vars: t.Mapping[str, t.Any], digests: t.Mapping[str, str]) -> str:
+    """The id. digests: those of the files of the cluster's directors. Raises AnsibleError and OSError for a script.
+
+    A variable that the inventory does not have for the task's host is one of the play, and counts for all directors.
+    """
+    known = inventory.of_task(task_vars)
+    own = known.variables(str(task_vars["inventory_hostname"]))
+    defaults = {name: value if name in own else task_vars.get(name, value) for name, value in SETTINGS.items()}
+    parts = {}
+    for host, digest in digests.items():
+        values = {name: inventory.plain(known.variables(host).get(name, value)) for name, value in defaults.items()}
+        values["director_scripts"] = with_content(action, values["director_scripts"], known.variables(host))
+        parts[host] = [digest, values, values["director_engine"]]
+    version = archive.build().digest if any(part[-1] == "agent" for part in parts.values()) else ""
+    return hashlib.sha256(json.dumps([parts, version], sort_keys=True).encode()).hexdigest()[:12]

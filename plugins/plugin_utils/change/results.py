@@ -1,0 +1,171 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Converts the registered results of a play to a Progress, and its decisions to what the playbooks use; pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Director, Progress, Step
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
+
+if t.TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+
+Variables = t.Mapping[str, t.Any]
+NOBODY = ["ungrouped", "!ungrouped"]
+"""A pattern without hosts. Ansible refuses an empty list."""
+
+
+def read_director(variables: Variables, host: str, cluster: str) -> Director:
+    """A director from its variables. Results of an earlier playbook in the same run have another token."""
+    looked = variables.get("director_looked") or {}
+    if not looked.get("standing"):
+        return Director(cluster)
+    results = {name: variables.get(f"lvs_{name}") or {} for name in ("turn", "settled", "reverted", "final")}
+    results = {name: one if one.get("token") == looked["token"] else {} for name, one in results.items()}
+    turn, settled, reverted, final = (
+        Standing.load(one["standing"]) if one.get("standing") else None for one in results.values()
+    )
+    check = variables.get("site_check") or {}
+    known = check.get("directors", {}).get(host, {})
+    standing = Standing.load(looked["standing"])
+    return Director(
+        cluster,
+        looked=standing,
+        needs_change=not looked.get("settled"),
+        target=load_routers(known["routers"]) if looked.get("revision") and known else standing.routers,
+        is_master=host in check.get("masters", ()),
+        leaves=bool(looked.get("leaves")),
+        is_behind_routers=known.get("needs", {}).get("announce") is not None,
+        has_new_file="file" in looked.get("differs", ()),
+        has_finished=bool(results["turn"]) and not results["turn"].get("rejection"),
+        rejection=str(results["turn"].get("rejection") or results["settled"].get("rejection") or ""),
+        turn=turn,
+        settled=settled,
+        reverted=reverted,
+        final=final,
+        is_lost=bool((results["final"] or results["settled"]).get("lost")),
+    )
+
+
+class Plan:
+    """Answers the questions of the playbooks. Each public method is one."""
+
+    def __init__(self, known: inventory.Inventory) -> None:
+        self._known = known
+        hosts = known.every_director()
+        looks = [known.variables(host).get("director_looked") or {} for host in hosts]
+        self._progress = Progress(
+            {host: read_director(known.variables(host), host, known.cluster_name(host)) for host in hosts},
+            is_rollback=any(one.get("standing") and "settled" not in one for one in looks),
+            force=any(boolean(known.variables(host).get(FORCE, False)) for host in hosts),  # type: ignore[no-untyped-call]
+        )
+
+    def pending(self) -> list[str]:
+        """The hosts of the play that ends earlier changes."""
+        return self._progress.list_pending() or NOBODY
+
+    def release(self, host: str) -> bool:
+        """Whether the pending change of this director is finished rather than reverted."""
+        return self._progress.may_release(host)
+
+    def summary(self) -> dict[str, t.Any]:
+        """`refused`, and as `text` the reason or the order of the directors."""
+        try:
+            steps = self._progress.plan_turns()
+        except RefusalError as error:
+            return {"refused": True, "text": f"Nothing was changed: {error}"}
+        names = [
+            host + (f" to revision {step.restore.id}" if step.restore else "") + (" (held)" if step.hold else "")
+            for host, step in steps.items()
+        ]
+        return {"refused": False, "text": ", then ".join(names) or "no director needs a change"}
+
+    def turns(self) -> list[str]:
+        """The hosts of the play that changes directors."""
+        return list(self._progress.plan_turns()) or NOBODY
+
+    def turn(self, host: str) -> dict[str, t.Any]:
+        """The option `change` of director_commit for this director's turn."""
+        step, variables = self._progress.plan_turns()[host], self._known.variables(host)
+        if step.restore:
+            return self._format_step(host, step)
+        cluster = self._known.cluster_name(host)
+        servers = variables["site_check"]["real_servers"]
+        own = {name: [one for one in memberships if one["name"] == cluster] for name, memberships in servers.items()}
+        revision = variables["director_looked"].get("revision", "")
+        return {**self._format_step(host, step), "revision": revision, "real_servers": own}
+
+    def unsettled(self) -> list[str]:
+        """The hosts of the plays that follow the turns and the reverts."""
+        return self._progress.list_unsettled() or NOBODY
+
+    def reverts(self) -> list[str]:
+        """The hosts of the play that returns directors to their previous revision."""
+        return list(self._progress.plan_reverts()) or NOBODY
+
+    def revert(self, host: str) -> dict[str, t.Any]:
+        """The option `change` of director_commit for this director's revert."""
+        return self._format_step(host, self._progress.plan_reverts()[host])
+
+    def _format_step(self, host: str, step: Step) -> dict[str, t.Any]:
+        return {
+            "token": self._known.variables(host)["director_looked"]["token"],
+            "hold": step.hold.dump() if step.hold else None,
+            "revision": step.restore.id if step.restore else "",
+            "discard": step.discard,
+        }
+
+    def real_servers(self) -> list[str]:
+        """The hosts that get the settings of the new revision in addition to those that they have."""
+        known = self._known
+        if self._progress.is_rollback:
+            stored = self._progress.find_real_servers(final=False) or {}
+            return [host for host, settings in stored.items() if settings and known.hosts(host) == [host]] or NOBODY
+        local = [
+            host
+            for host in known.every_director()
+            if host in (known.variables(host).get("site_check") or {}).get("local_nodes", ())
+            or (known.variables(host).get("director_looked") or {}).get("director", {}).get("real_server_of")
+            or self._is_absent(host)
+        ]
+        return [*known.groups.get(known.real_servers_group, ()), *local] or NOBODY
+
+    def surplus(self) -> list[str]:
+        """The hosts that lose settings. A director that was left out may still send them packets, so then none does."""
+        known, progress = self._known, self._progress
+        if progress.is_rollback or progress.list_rejections():
+            stored = progress.find_real_servers(final=True)
+            if stored is None:
+                return NOBODY
+            hosts = [host for host in known.groups["all"] if known.variables(host).get("real_server_settled")]
+            hosts += [host for host in stored if host in known.groups.get(known.real_servers_group, ())]
+            return [host for host in dict.fromkeys(hosts) if not self._is_absent(host)] or NOBODY
+        is_complete = progress.is_complete()
+        return [
+            host
+            for host in known.groups["all"]
+            if (known.variables(host).get("real_server_settled") or {}).get("kept")
+            and (is_complete or self._is_absent(host))
+        ] or NOBODY
+
+    def settings(self, host: str, phase: str) -> list[t.Any]:
+        """The variable real_server_clusters of a real server, in the phase `add` or `remove`."""
+        if self._progress.is_rollback or self._progress.list_rejections():
+            return (self._progress.find_real_servers(final=phase == "remove") or {}).get(host, [])
+        return list(self._known.variables(host)["site_check"]["real_servers"].get(host, ()))
+
+    def _is_absent(self, host: str) -> bool:
+        return bool(self._known.variables(host).get("real_server_state") == "absent")
+
+    def rejecters(self) -> list[str]:
+        """The hosts of the play that reports a failure."""
+        return list(self._progress.list_rejections()) or NOBODY
+
+    def report(self) -> str:
+        """Why the change failed, and where each host stands."""
+        return self._progress.format_report()

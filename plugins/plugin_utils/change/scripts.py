@@ -1,0 +1,40 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the scripts of a play on the controller."""
+
+from __future__ import annotations
+
+import pathlib
+import typing as t
+
+from ansible.errors import AnsibleError
+
+if t.TYPE_CHECKING:
+    from ansible.plugins.action import ActionBase
+
+
+def with_content(action: ActionBase, scripts: t.Any, variables: t.Mapping[str, t.Any]) -> list[t.Any]:
+    """The scripts with the content of their `src`, and with their `dest`. Raises AnsibleError and OSError."""
+    found = []
+    for said in scripts or ():
+        if isinstance(said, dict) and said.get("src"):
+            path = _find(action, str(said["src"]), variables.get("inventory_dir"))
+            text = path.read_bytes().decode("utf-8", "surrogateescape")
+            found.append({"dest": f"/etc/keepalived/{path.name}", **said, "content": text})
+        else:
+            found.append(said)
+    return found
+
+
+def _find(action: ActionBase, src: str, inventory_dir: str | None) -> pathlib.Path:
+    """Search like `copy`, then beside the inventory: the collection's playbooks are not in the user's folder."""
+    try:
+        return pathlib.Path(action._find_needle("files", src))  # type: ignore[no-untyped-call]  # noqa: SLF001
+    except AnsibleError as error:
+        if not inventory_dir:
+            raise
+        path = pathlib.Path(str(inventory_dir), "files", src)
+        if not path.is_file():
+            raise AnsibleError(f"{path} does not exist. {error}") from None
+        return path

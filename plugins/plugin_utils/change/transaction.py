@@ -1,0 +1,151 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides how the directors of one cluster get from one revision to another, and back; pure.
+
+Directors change one at a time, those without addresses first, and each confirms by itself. If one rejects the revision,
+those that have it return to the one before.
+
+A joint change makes directors deaf to each other while only some have it. One of them, the holder, serves throughout.
+The others first get the revision with a hold, which tests all of it but keeps them from taking over. Then the holder
+gets it, and then the others are released. If the play ends in between, whoever was held follows the holder.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
+    Entry,
+    Hold,
+    Router,
+    Standing,
+    compare_routers,
+    digest_routers,
+)
+
+Standings = t.Mapping[str, t.Optional[Standing]]
+"""The directors of a cluster in the order of the inventory. None: it cannot be reached, or the play leaves it out."""
+FORCE = "director_force"
+
+
+class RefusalError(Exception):
+    """The change is not safe, and no director was changed. The message has the reason and the remedy."""
+
+
+@dataclass(frozen=True)
+class Turn:
+    """The change of one director."""
+
+    host: str
+    hold: Hold | None = None
+
+
+def plan_turns(
+    standings: Standings, targets: t.Mapping[str, t.Sequence[Router]], masters: t.Collection[str], *, force: bool
+) -> tuple[Turn, ...]:
+    """The turns of the directors that need a change. Raises RefusalError.
+
+    targets: the routers that each of those will have. masters: the directors that are master when all run.
+    """
+    known = {host: standing for host, standing in standings.items() if standing}
+    holders = [host for host, standing in known.items() if standing.holds] or masters
+    order = sorted(targets, key=lambda host: host in holders)
+    changes = {host: compare_routers(known[host].routers, targets[host]) for host in order if known[host].engine}
+    routers = [router for host, names in changes.items() for router in targets[host] if router.name in names]
+    addresses = {address for router in routers for address in router.addresses}
+    addresses |= {address for one in known.values() for old in one.routers for address in old.addresses
+                  if any(old.matches(router) for router in routers)}  # fmt: skip
+    # Of two holders, the one that needs no joint change is the one that the others catch up with.
+    holder = max(known, key=lambda host: (len(addresses & set(known[host].holds)), not changes.get(host)), default="")
+    if not changes.get(holder) or not addresses & set(known[holder].holds):
+        return tuple(Turn(host) for host in order)
+    held = {
+        host: tuple(one.name for one in targets[host] if any(one.matches(router) for router in routers))
+        for host in order
+        if host != holder
+    }
+    if not force:
+        _check_joint(standings, targets, holder, held, sorted({w for one in changes[holder].values() for w in one}))
+    expects = digest_routers(targets[holder])
+    turns = [Turn(host, Hold(names, holder, expects) if names else None) for host, names in held.items()]
+    return (*turns, Turn(holder))
+
+
+def _check_joint(
+    standings: Standings,
+    targets: t.Mapping[str, t.Sequence[Router]],
+    holder: str,
+    held: t.Mapping[str, t.Sequence[str]],
+    words: t.Sequence[str],
+) -> None:
+    missing = [host for host, standing in standings.items() if standing is None]
+    if missing:
+        raise RefusalError(
+            f"{', '.join(words)} must change on all directors together, but this play does not reach"
+            f" {', '.join(missing)}, which would become a second master. Run it when all directors can be reached, and"
+            f" without --limit; or keep {', '.join(missing)} off the network until a later play and set {FORCE}=true"
+        )
+    for host, names in held.items():
+        for router in targets[host]:
+            if router.name in names and not any(router.matches(one) for one in targets[holder]):
+                raise RefusalError(
+                    f"nobody would serve {router.name} while {holder} gets new adverts, because {holder} does not have"
+                    f" that instance. Change one instance in each play, or accept the interruption with {FORCE}=true"
+                )
+
+
+def order_pending(standings: Standings) -> tuple[str, ...]:
+    """The directors with a pending change. Held ones come last, because they follow their holder."""
+    pending = {host: standing for host, standing in standings.items() if standing and standing.pending}
+    return tuple(sorted(pending, key=lambda host: pending[host].hold is not None))
+
+
+def may_release(hold: Hold | None, standings: Standings) -> bool:
+    """Whether the holder has confirmed the adverts for which a director is held."""
+    holder = standings.get(hold.holder) if hold else None
+    return bool(hold and holder and not holder.pending and digest_routers(holder.routers) == hold.expects)
+
+
+def find_reverts(before: Standings, now: Standings, changed: t.Collection[str], rejecter: str) -> dict[str, Entry]:
+    """The directors that must return to an earlier revision after a rejection, each with that revision.
+
+    before: at the start of the play. changed: those that have confirmed a change in it. A director that got the
+    revision in an interrupted play returns too. If a holder had it already, the rejecter only failed to catch up.
+    """
+    stays = before[rejecter]
+    holders = {standing.revision for standing in before.values() if standing and standing.holds}
+    reverts = {}
+    for host, standing in now.items():
+        earlier = before[host]
+        if not standing or not earlier or len(standing.history) < 2 or standing.history[0].id != standing.revision:
+            continue
+        previous = standing.history[1]
+        is_ahead = stays is not None and previous.id == stays.revision and standing.revision not in holders
+        if (host in changed and standing.revision != earlier.revision) or (host not in changed and is_ahead):
+            reverts[host] = previous
+    return reverts
+
+
+def choose_rollback(standings: Standings) -> str:
+    """The id of the revision that a rollback goes to. Raises RefusalError.
+
+    If the directors run different revisions or files that were changed by hand, it is the last one that all have
+    confirmed. Otherwise it is the one that was in use before.
+    """
+    known = {host: standing for host, standing in standings.items() if standing and standing.history}
+    histories = [{entry.id: entry for entry in one.history if entry.runs} for one in known.values()]
+    common = [name for name in (histories[0] if histories else ()) if all(name in other for other in histories)]
+    running = {one.revision for one in known.values()}
+    if len(running) == 1:
+        common = [name for name in common if name not in running]
+    elif running & set(common):
+        return min(running & set(common), key=lambda name: (max(one[name].created for one in histories), name))
+    if not common:
+        kept = "; ".join(f"{host} has {', '.join(names)}" for host, names in zip(known, histories))
+        raise RefusalError(
+            f"the directors have no other confirmed revision in common ({kept or 'none has any'}). Restore the earlier"
+            " description and run lvs.cluster.site"
+        )
+    return common[0]

@@ -1,0 +1,18 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# BIRD announces what the agent has found to be served. Its package has another name in each family of distributions.
+- name: Check whether BIRD is installed
+  ansible.builtin.stat:
+    path: "{{ item }}"
+    get_checksum: false
+    get_mime: false
+    get_attributes: false
+  loop: [/usr/sbin/bird, /etc/debian_version]
+  register: director_bird
+
+- name: Install BIRD
+  ansible.builtin.package:
+    name: "{{ 'bird2' if director_bird.results[1].stat.exists else 'bird' }}"
+    state: present
+    update_cache: true
+  when: not director_bird.results[0].stat.exists

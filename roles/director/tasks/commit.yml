@@ -1,0 +1,15 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Apply the revision and watch the result
+  lvs.cluster.director_commit:
+    description: "{{ director_description }}"
+    engine: "{{ director_engine }}"
+    host:
+      scripts: "{{ director_scripts }}"
+      modules: "{{ director_kernel_modules | default(none) }}"
+      sysctls: "{{ director_sysctls }}"
+      firewall: "{{ director_firewall }}"
+    change: "{{ director_change | default({}) }}"
+    watch: "{{ director_watch }}"
+    confirm_within: "{{ director_confirm_within }}"
+  register: director_committed

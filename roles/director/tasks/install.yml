@@ -1,0 +1,31 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Without a service manager, everything is installed and nothing is started or watched.
+
+# The scripts must exist before the engine loads the file that names them.
+- name: Copy the scripts
+  lvs.cluster.director_scripts:
+    scripts: "{{ director_scripts }}"
+    description: "{{ director_description }}"
+  when: director_scripts | length > 0
+
+- name: Write the configuration
+  lvs.cluster.keepalived_config:
+    description: "{{ director_description }}"
+    engine: "{{ director_engine }}"
+  register: director_written
+
+- name: Load kernel modules and set sysctls
+  lvs.cluster.director_kernel:
+    modules: "{{ director_kernel_modules | default(director_written.needs.modules) }}"
+    sysctls: "{{ director_written.needs.sysctls | combine(director_sysctls) }}"
+
+- name: Allow VRRP from the other directors
+  lvs.cluster.director_firewall:
+    needs: "{{ director_written.needs.firewall }}"
+    backend: "{{ director_firewall }}"
+
+- name: Install the agent
+  lvs.cluster.agent_package:
+    service_manager: "{{ director_service_manager }}"
+  when: director_engine == 'agent'

@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The demo's cluster with a tracked script. Tests change it by the variables at the top.
+all:
+  vars:
+    instance: {}
+    globals: {}
+    servers: real_servers
+    weight: 1
+    check: exit 0
+    director_scripts:
+      - {dest: /etc/keepalived/check.sh, content: "#!/bin/sh\n{{ check }}\n"}
+    usual_instance:
+      name: V
+      interface: eth0
+      virtual_router_id: 51
+      virtual_ipaddress: [192.168.140.140/24]
+      track_script: [check]
+    lvs_cluster:
+      global_defs: "{{ {'enable_script_security': true, 'script_user': 'root'} | combine(globals) }}"
+      vrrp_scripts:
+        - {name: check, script: /etc/keepalived/check.sh, interval: 2, timeout: 8}
+      vrrp_instances: ["{{ usual_instance | combine(instance) }}"]
+      virtual_servers:
+        - address: 192.168.140.140
+          port: 80
+          protocol: TCP
+          lvs_method: DR
+          lvs_sched: wrr
+          weight: "{{ weight }}"
+          real_servers: "{{ servers }}"
+          TCP_CHECK: {connect_timeout: 10}
+  children:
+    directors:
+      hosts:
+        d1: {lvs_address: 192.168.140.141}
+        d2: {lvs_address: 192.168.140.143}
+    real_servers:
+      hosts:
+        r1: {lvs_address: 192.168.140.137}
+        r2: {lvs_address: 192.168.140.139}

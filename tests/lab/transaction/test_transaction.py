@@ -1,0 +1,62 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A change is one transaction of the cluster: on whole hosts, with a client whose ARP entries last four hours.
+
+The tests follow one another.
+"""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from cluster import Cluster
+from director_plays import serve
+from netns import SLOWER
+from topology import DEMO
+from transactions import Site
+
+pytestmark = pytest.mark.hosts
+
+JOINT = {"virtual_router_id": 52, "authentication": {"auth_type": "PASS", "auth_pass": "s3cr3t"}}
+IN_FLIGHT = 10
+"""Requests that may be lost because their real server leaves the table: those that are open at that moment."""
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    cluster = Cluster.up(tmp_path_factory.mktemp("change") / "lab", DEMO, ttl=900 * SLOWER)
+    for name in ("r1", "r2"):
+        serve(cluster, name)
+    yield Site(cluster)
+    cluster.down()
+
+
+def test_a_first_install_reports_a_fault_and_goes_on(site):
+    output = site.change(check="test -e /run/up", servers=["r1"])
+    assert "vrrp_instance V is in FAULT" in output
+    for name in ("d1", "d2"):
+        site.cluster.ssh(name, "touch /run/up")
+        status = json.loads(site.cluster.ssh(name, "lvs-agent status --json").stdout)
+        assert status["config"]["revision"] == site.revision()
+
+
+def test_a_joint_change_loses_no_request(site):
+    with site.undisturbed():
+        output = site.change(instance=JOINT, servers=["r1", "r2"])
+    assert "d2 (held), then d1" in output
+    assert "s3cr3t" not in output
+    assert all("virtual_router_id 52" in text for text in site.read("/etc/keepalived/keepalived.conf"))
+    site.revision()
+
+
+def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
+    before = site.revision()
+    assert site.prepared() == ["r1", "r2"]
+    with site.undisturbed(lost=IN_FLIGHT):
+        play = site.start("rollback")
+        assert play.good, play.output
+    site.variables.update(instance={}, servers=["r1"])
+    assert site.revision() != before
+    assert site.prepared() == ["r1"]
+    assert all("virtual_router_id 51" in text for text in site.read("/etc/keepalived/keepalived.conf"))

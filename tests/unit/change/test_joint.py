@@ -1,0 +1,128 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which changes directors must make together, in which order, and when that is refused."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.change import addresses_io, adverts, keepalived_io
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing, compare_routers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, plan_turns
+from scapy.layers.inet6 import ICMPv6ND_NA, ICMPv6NDOptDstLLAddr, IPv6
+from scapy.layers.l2 import ARP, Ether
+
+TEXT = """global_defs {
+    router_id d1
+}
+vrrp_instance V {
+    interface eth0
+    virtual_router_id 51
+    priority 100
+    virtual_ipaddress {
+        192.0.2.80/24
+    }
+}
+"""
+OWN, GLOBAL = "priority 100", "router_id d1"
+
+
+def read(text):
+    reading = conf.read(text, "keepalived.conf")
+    assert not reading.errors
+    return reading.document
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "words"),
+    [
+        ("id 51", "id 52", ["virtual_router_id"]),
+        ("eth0", "eth1", ["interface"]),
+        ("V {\n    interface eth0", "W {\n    interface eth1", ["interface"]),
+        ("80/24", "80/24\n192.0.2.81/24", ["virtual_ipaddress"]),
+        (OWN, "advert_int 2", ["advert_int"]),
+        (OWN, "version 3", ["version"]),
+        (OWN, "use_vmac", ["use_vmac"]),
+        (OWN, "unicast_peer {\n192.0.2.2\n}", ["unicast_peer"]),
+        (OWN, "authentication {\nauth_type PASS\nauth_pass x\n}", ["authentication"]),
+        (GLOBAL, "vrrp_version 3", ["version"]),
+        (GLOBAL, "vrrp_mcast_group4 224.0.0.19", ["mcast_dst_ip"]),
+        (GLOBAL, f"@lvs_agent peer 192.0.2.2\n@lvs_agent peer_key {'k' * 32}", ["peer_key"]),
+        (OWN, "priority 150", []),
+        (OWN, "version 2\nadvert_int 1", []),
+        ("80/24", "80/25", []),
+        ("instance V", "instance W", []),
+    ],
+)
+def test_joint_keywords(old, new, words):
+    before, after = (adverts.list_routers(read(text)) for text in (TEXT, TEXT.replace(old, new)))
+    assert [word for each in compare_routers(before, after).values() for word in each] == words
+
+
+def test_a_held_file_tracks_the_hold_and_sends_the_same_adverts():
+    document = read(TEXT + TEXT[TEXT.index("vrrp_inst") :].replace("V", "W").replace("51", "52").replace("80", "81"))
+    held = read(adverts.write_held(document, [Router("V")]))
+    assert [[track.weight for track in one.track_file] for one in held.vrrp_instances] == [[0], []]
+    assert [file.file for file in held.track_files] == [adverts.HOLD_FILE]
+    assert adverts.list_routers(held) == adverts.list_routers(document)
+
+
+OLD, NEW = ((Router("V", ("a",), {"virtual_router_id": vrid}),) for vrid in "12")
+OTHER = Router("W", ("b",), {"virtual_router_id": "3"})
+BACKUP, MASTER = Standing("r", "agent", (), OLD), Standing("r", "agent", ("a",), OLD)
+
+
+@pytest.mark.parametrize(
+    ("standings", "targets", "force", "order"),
+    [
+        ({"d1": MASTER, "d2": BACKUP}, {"d1": OLD, "d2": OLD}, False, "d2 d1"),
+        ({"d1": BACKUP, "d2": MASTER}, {"d1": OLD, "d2": OLD}, False, "d1 d2"),
+        ({"d1": Standing(), "d2": Standing()}, {"d1": OLD, "d2": OLD}, False, "d2 d1"),  # the future master is last
+        ({"d1": MASTER, "d2": None}, {"d1": OLD}, False, "d1"),
+        ({"d1": MASTER, "d2": BACKUP, "d3": Standing()}, {"d1": NEW, "d2": NEW, "d3": NEW}, False, "(d2) (d3) d1"),
+        ({"d1": MASTER, "d2": None}, {"d1": NEW}, True, "d1"),
+        ({"d1": MASTER}, {"d1": NEW}, False, "d1"),
+        # d1 was away during a joint change, and is a second master now.
+        ({"d1": MASTER, "d2": Standing("s", "agent", ("a",), NEW), "d3": None}, {"d1": NEW}, False, "d1"),
+    ],
+)
+def test_order(standings, targets, force, order):
+    turns = plan_turns(standings, targets, ["d1"], force=force)
+    assert " ".join(f"({turn.host})" if turn.hold else turn.host for turn in turns) == order
+
+
+def test_a_joint_change_needs_all_directors():
+    with pytest.raises(RefusalError, match=r"virtual_router_id must change on all .* reach d2.*director_force=true"):
+        plan_turns({"d1": MASTER, "d2": None}, {"d1": NEW}, [], force=False)
+
+
+def test_an_instance_is_not_held_on_all_its_directors():
+    second = Standing("r", "agent", ("b",), (*OLD, OTHER))
+    targets = {"d1": NEW, "d2": (*NEW, Router("W", ("b",), {"virtual_router_id": "4"}))}
+    with pytest.raises(RefusalError, match="nobody would serve W"):
+        plan_turns({"d1": MASTER, "d2": second}, targets, [], force=False)
+
+
+def test_announcements_are_those_of_scapy():
+    own, holder = "02:00:00:00:00:01", "02:00:00:00:00:02"
+    arp = ARP(op=1, hwsrc=holder, psrc="192.0.2.80", hwdst="00:00:00:00:00:00", pdst="192.0.2.80")
+    assert addresses_io.build_announcement(own, holder, "192.0.2.80") == bytes(
+        Ether(src=own, dst="ff:" * 5 + "ff") / arp
+    )
+    advertisement = ICMPv6ND_NA(R=1, S=0, O=1, tgt="2001:db8::80") / ICMPv6NDOptDstLLAddr(lladdr=holder)
+    frame = Ether(src=own, dst="33:33:00:00:00:01") / IPv6(src="2001:db8::80", dst="ff02::1", hlim=255) / advertisement
+    assert addresses_io.build_announcement(own, holder, "2001:db8::80") == bytes(frame)
+
+
+@pytest.mark.parametrize(
+    ("start", "status", "states", "scripts"),
+    [
+        ("unknown", "BAD", {"V": "FAULT"}, {"check": False}),
+        ("unknown", "GOOD", {"V": "FAULT"}, {"check": True}),
+        ("INIT", "BAD", {}, {}),
+    ],
+)
+def test_the_dump_of_keepalived(start, status, states, scripts):
+    text = " VRRP Instance = V\n   VRRP Version = 2\n   State = FAULT\n   Wantstate = BACKUP\n------< VRRP Scripts >------\n"
+    text += f" VRRP Script = check\n   Init state = {start}\n   Status = {status}\n   State = idle\n"
+    assert keepalived_io.parse_dump(text) == (states, scripts)
