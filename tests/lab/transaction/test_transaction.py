@@ -60,3 +60,11 @@ def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
     assert site.revision() != before
     assert site.prepared() == ["r1"]
     assert all("virtual_router_id 51" in text for text in site.read("/etc/keepalived/keepalived.conf"))
+
+
+def test_a_script_that_only_the_master_rejects_is_reverted_everywhere(site):
+    before = site.revision(), site.read("/etc/keepalived/check.sh")
+    play = site.start(check='test "$(hostname)" != d1')
+    assert not play.good, play.output
+    assert f"d2: revision {before[0]} (reverted)" in play.output, play.output
+    assert (site.revision(), site.read("/etc/keepalived/check.sh")) == before
