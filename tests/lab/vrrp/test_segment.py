@@ -22,6 +22,7 @@ pytestmark = pytest.mark.netns(limit=200)
 
 SERVERS = """global_defs {{
     @lvs_agent segment_watch 10
+    @lvs_agent ipvs_optional
 }}
 virtual_server {vip} 80 {{
     lvs_sched rr

@@ -25,7 +25,7 @@ SERVERS = (
 
 def document(*servers):
     body = "".join(f"real_server {server}\n}}\n" for server in servers)
-    return read(f"virtual_server 192.0.2.2 80 {{\nprotocol TCP\nlvs_sched rr\nlvs_method DR\n{body}}}\n", "f")
+    return read(f"virtual_server 192.0.2.2 80 {{\nprotocol TCP\nlvs_sched wrr\nlvs_method DR\n{body}}}\n", "f")
 
 
 def results(*servers):

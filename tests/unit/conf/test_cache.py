@@ -27,7 +27,7 @@ def services(count: int, each: int, *, port: int = 80) -> str:
     number = 0
     for service in range(count):
         made.append(
-            f"virtual_server 10.0.{service // 250}.{service % 250 + 1} 80 {{\n    lvs_sched rr\n    lvs_method DR\n    protocol TCP\n"
+            f"virtual_server 10.0.{service // 250}.{service % 250 + 1} 80 {{\n    lvs_sched wrr\n    lvs_method DR\n    protocol TCP\n"
         )
         for _turn in range(each):
             number += 1
