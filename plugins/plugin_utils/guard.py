@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
-from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.bridge import agent
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if t.TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -59,12 +59,12 @@ def expected(wanted: model.Document, engine: str) -> Expected:
             for name, destination in service.destinations.items()
             if destination.weight and not name.startswith("sorry ")
         )
-        for service in agent("plan.checks").plan(wanted).services.values()
+        for service in bridge.checks.plan(wanted).services.values()
         for place in service.services
     }
     probes = {
         f"{key.address} {key.port}": any(one.forward for one in service.destinations.values())  # 0 is NAT
-        for service in agent("plan.checks").plan(wanted).services.values()
+        for service in bridge.checks.plan(wanted).services.values()
         for key in (place.key for place in service.services)
         if key.protocol == socket.IPPROTO_TCP and key.port
     }
@@ -108,7 +108,7 @@ def watch_time(
     every check is new. Checks of a new service do not count, because no client uses that service yet. others:
     scripts or settings of the host change too, so tracked scripts get the time to fail.
     """
-    before = None if old is None else agent("plan.checks").plan(old)
+    before = None if old is None else bridge.checks.plan(old)
     known = {} if before is None or anew else before.checks
     needs = [3 * expected(wanted, "").advert_int + 2 if wanted.vrrp_instances else 0.0, SHORTEST]
     if not anew and not others and changes_only_services(old, wanted):
@@ -117,10 +117,8 @@ def watch_time(
         if anew or others or (old is not None and script not in old.vrrp_scripts):
             needs.append((script.interval or 1.0) * (script.fall or 1) + effective.script_timeout(script) + 1.0)
     longest = 0.0
-    for key, (schedule, check) in agent("plan.checks").plan(wanted).checks.items():
-        is_new = known.get(key) != (schedule, check) or (
-            others and isinstance(check, agent("checks.protocols.misc").MiscCheck)
-        )
+    for key, (schedule, check) in bridge.checks.plan(wanted).checks.items():
+        is_new = known.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
         if before is not None and key.service in before.services and is_new:
             longest = max(longest, schedule.warmup + _attempt_time(check) + 1.0)
     needed = max(*needs, longest)
@@ -178,7 +176,7 @@ def kernel_diff(
 
     saved: the table as `ipvsadm -Sn` prints it. counts: active and inactive connections by `service -> destination`.
     """
-    preview, restore = agent("plan.table_diff"), agent("ipvs.restore")
+    preview, restore = bridge.table_diff, bridge.restore
     running = preview.Running() if old is None else preview.Running.of(preview.places(old))
     return [_with_connections(line, counts) for line in preview.changes(wanted, restore.read(saved), running)]
 

@@ -13,7 +13,6 @@ import importlib
 import importlib.util
 import pathlib
 import sys
-import typing as t
 
 PACKAGE = "lvs_agent"
 FOLDER = pathlib.Path(__file__).absolute().parents[3] / "agent" / PACKAGE
@@ -35,14 +34,10 @@ def _register_package() -> None:
 
 _register_package()
 
+from lvs_agent.checks.protocols.misc import MiscCheck
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
 from lvs_agent.ipvs import restore
 from lvs_agent.plan import checks, devices, table_diff, vrrp
 
-__all__ = ["checks", "conversion", "devices", "names", "restore", "table_diff", "unsupported", "vrrp"]
-
-
-def agent(module: str) -> t.Any:
-    """Import a module of the agent, by its name in the package."""
-    return importlib.import_module(f"{PACKAGE}.{module}")
+__all__ = ["MiscCheck", "checks", "conversion", "devices", "names", "restore", "table_diff", "unsupported", "vrrp"]

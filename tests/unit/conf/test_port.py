@@ -97,7 +97,7 @@ def test_huge_files_are_refused(folder: Path) -> None:
 
 
 def test_nested_braces() -> None:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import _alternatives
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import expand_braces
 
-    assert list(_alternatives("a{b,c{d,e}}f")) == ["abf", "acdf", "acef"]
-    assert list(_alternatives("a{b")) == ["a{b"]
+    assert list(expand_braces("a{b,c{d,e}}f")) == ["abf", "acdf", "acef"]
+    assert list(expand_braces("a{b")) == ["a{b"]

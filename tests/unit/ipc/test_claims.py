@@ -45,7 +45,7 @@ def orphan(path: str, monkeypatch) -> Clock:
     """A child whose parent is gone, after the time that it waits for another."""
     loop = Clock()
     gone = handover_file.outliving(loop, path)
-    monkeypatch.setattr(os, "getppid", lambda: 1)
+    monkeypatch.setattr(os, "getppid", lambda: -1)
     gone()
     return loop
 
