@@ -68,3 +68,15 @@ def test_a_script_that_only_the_master_rejects_is_reverted_everywhere(site):
     assert not play.good, play.output
     assert f"d2: revision {before[0]} (reverted)" in play.output, play.output
     assert (site.revision(), site.read("/etc/keepalived/check.sh")) == before
+
+
+def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
+    with site.undisturbed(lost=2 * IN_FLIGHT):
+        play = site.start(servers=["r2"])
+        site.wait_for_state("d1", "watching")
+        play.kill()
+        assert site.cluster.ssh("d1", "find .ansible/tmp -type f -name sent").stdout == ""
+        assert "an earlier change was not confirmed" in site.change(servers=["r2"])
+    site.revision()
+    assert site.prepared() == ["r2"]
+    assert not any("192.168.140.137" in text for text in site.read("/etc/keepalived/keepalived.conf"))
