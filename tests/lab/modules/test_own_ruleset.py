@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 
 import pytest
@@ -56,6 +57,12 @@ def load(host):
     host.run("sh", "-c", f"echo '{RULESET}' | nft -f -")
 
 
+def chains(host):
+    """Each chain with its table and its rules in order. The order of the chains depends on when a flush came."""
+    tables = re.findall(r"^(table [^\n]*)(.*?)^}", host.run("nft", "-s", "list", "ruleset"), re.MULTILINE | re.DOTALL)
+    return {(table, chain) for table, body in tables for chain in re.findall(r"chain .*?\n\t}", body, re.DOTALL)}
+
+
 def is_heard(director, sender, protocol, port=0):
     kind = socket.SOCK_DGRAM if port else socket.SOCK_RAW
     with director:
@@ -89,11 +96,12 @@ def test_a_director(hosts, tmp_path):
     assert reach(director, peer) == [True, True, True, False]
     assert reach(director, blocked) == [False, False, False, False]
 
-    rules = director.run("nft", "-s", "list", "ruleset")
+    rules = chains(director)
+    assert len(rules) == 6
     director.start("bash", "/etc/lvs-cluster/firewall-director", "watch", log=str(tmp_path / "log"))
     for _ in range(2):
         load(director)
-        assert wait(lambda: director.run("nft", "-s", "list", "ruleset") == rules, 5) is not None
+        assert wait(lambda: chains(director) == rules, 5) is not None
     director.stop(director.programs[-1], 9)
     assert not play(director, "director_firewall", needs=opened)[0]["changed"]
 
