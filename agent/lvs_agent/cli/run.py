@@ -61,8 +61,14 @@ def run(arguments: List[str]) -> int:
 
 def _serve(options: SimpleNamespace) -> int:
     """Run the agent."""
-    from ..control import logs, unix  # noqa: PLC0415 - not needed above
+    from ..control import unix  # noqa: PLC0415 - not needed above
     from ..ipc import handover_file  # noqa: PLC0415
+
+    # First: on a busy host the imports below take longer than the children of a killed agent wait for a new one.
+    handover_path = handover_file.path_of(os.path.abspath(options.socket or unix.PATH))
+    handover_file.claim(handover_path)
+
+    from ..control import logs  # noqa: PLC0415
     from ..parent.start import REFUSED, UNREADABLE, serve  # noqa: PLC0415
 
     if options.umask is not None:
@@ -77,7 +83,7 @@ def _serve(options: SimpleNamespace) -> int:
     if status in (REFUSED, UNREADABLE):
         from ..config import prepared_table_io  # noqa: PLC0415
 
-        prepared_table_io.take_back(handover_file.path_of(options.socket or unix.PATH))
+        prepared_table_io.take_back(handover_path)
     return status
 
 

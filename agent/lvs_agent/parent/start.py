@@ -19,7 +19,6 @@ from ..checker_process import notices as checker_notices
 from ..config import prepared_table, prepared_table_io
 from ..config import trial_plans as planning
 from ..config.load import Config, Unreadable, load
-from ..control import unix
 from ..ipc import handover_file
 from ..monitoring import traffic, traffic_io
 from ..plan import parent as life
@@ -57,9 +56,6 @@ def serve(options: SimpleNamespace) -> int:
         path = getattr(options, name)
         if path:
             setattr(options, name, os.path.abspath(path))
-    handover_file.claim(
-        handover_file.path_of(options.socket or unix.PATH)
-    )  # first: reading may take longer than orphans wait
     cache, planner = Cache(), _Planner()
     show = _dump if options.dump_conf else _dump_nothing
     gc.disable()  # until the parent serves: objects made now are kept, and collecting would double the time
