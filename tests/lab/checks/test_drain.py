@@ -51,8 +51,8 @@ def test_drain(pair) -> None:
     assert {name for each in held for name in each.names} == {"rs1", "rs2"}
     load = Load(pair.cluster.client, port=8080)
     time.sleep(1)
+    begin = time.monotonic()  # a deadline runs from the request, and the answers can be slow
     answers = {name: pair.ask(name, command="drain", server=RS1, deadline=DEADLINE) for name in BOTH}
-    begin = time.monotonic()
     assert all(answer["ok"] for answer in answers.values()), answers
     assert answers["d1"]["drains"][0]["connections"] > 0
     assert answers["d1"]["drains"][0]["clients"] == 1
