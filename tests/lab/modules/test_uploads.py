@@ -107,7 +107,8 @@ def test_every_encapsulation_takes_a_large_upload_and_is_removed_again(client):
     before, guest = shell(STATE), contextlib.nullcontext()
     answer, shown = play(guest, clusters=[{"services": SERVICES}])
     assert answer["changed"], answer
-    assert "[WARNING]" not in shown, shown
+    warnings = [line for line in shown.splitlines() if "[WARNING]" in line]
+    assert [line for line in warnings if "Deprecation warnings" not in line] == []  # Ansible's own, about --tree
     assert {vip: upload(client, vip, SIZE) for vip, *_ in CASES} == {vip: SIZE for vip, *_ in CASES}
     assert not play(guest, clusters=[{"services": SERVICES}])[0]["changed"]
 
