@@ -22,6 +22,6 @@ def list_problems(context: Context, checks: int) -> Iterator[Problem]:
         )
         yield Problem("open-files-limit", WARNING, "", text)
     if context.failing:
-        reason = next(iter(context.failing.values()))
+        reason = next(iter(context.failing.values()), "")
         text = f"{len(context.failing)} checks cannot be made on this host, and keep their last results: {reason}"
         yield Problem("checks-not-made", CRITICAL, "", text)

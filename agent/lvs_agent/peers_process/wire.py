@@ -91,7 +91,7 @@ GREETING = b"{}"
 
 def _integer(lowest: int, highest: int) -> Callable[[object], int]:
     def validate(value: object) -> int:
-        if type(value) is not int or not lowest <= value <= highest:
+        if isinstance(value, bool) or not isinstance(value, int) or not lowest <= value <= highest:
             raise vol.Invalid(f"expected an integer from {lowest} to {highest}")
         return value
 

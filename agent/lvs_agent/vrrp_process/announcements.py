@@ -38,7 +38,8 @@ class Announcements:
         sender = link.named(links, plan.own.hears[0])
         if plan.peers and sender is not None and source in sender.packed:
             places.append((source, sender.name, source))
-        self._router_flags = {name: is_router(name) for name in {name for _, name, packed in places if len(packed) > 4}}
+        with_ipv6 = {name for _key, name, packed in places if len(packed) > 4}
+        self._router_flags = {name: is_router(name) for name in with_ipv6}
         bases = {device.name: device.base for device in plan.devices if device.mac}
         for key, name, packed in places:
             # what a macvlan sends leaves by the interface below, which is up already
