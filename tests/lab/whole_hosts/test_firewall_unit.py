@@ -29,6 +29,7 @@ case "$*" in
 "list table inet lvs_director") cat /run/table ;;
 "delete table inet lvs_director") rm /run/table ;;
 "-f /etc/lvs-cluster/director.nft") cp /etc/lvs-cluster/director.nft /run/table ;;
+"list chains") ;; # no ruleset of the operator
 *) rm -f /run/table ;; # nftables.service: flush ruleset
 esac
 """
