@@ -34,9 +34,14 @@ class Site:
     def change(self, **changes):
         """Play the site with these variables, which must succeed. Returns the output."""
         play = self.start(**changes)
-        assert play.good, play.output
+        assert play.good, play.output + self.journals()
         self.variables.update(changes)
         return play.output
+
+    def journals(self):
+        """What the directors have logged last, without the lines of ssh and Ansible."""
+        command = "journalctl -n 400 --no-pager | grep -vE 'sshd|ansible-|[sS]ession' | tail -n 60"
+        return "".join(f"\n--- {name}\n{self.cluster.ssh(name, command, check=False).stdout}" for name in ("d1", "d2"))
 
     def read(self, path):
         """The content of a file on both directors."""

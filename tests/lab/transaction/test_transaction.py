@@ -55,7 +55,7 @@ def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
     assert site.prepared() == ["r1", "r2"]
     with site.undisturbed(lost=IN_FLIGHT):
         play = site.start("rollback")
-        assert play.good, play.output
+        assert play.good, play.output + site.journals()
     site.variables.update(instance={}, servers=["r1"])
     assert site.revision() != before
     assert site.prepared() == ["r1"]
