@@ -16,14 +16,15 @@ import select
 import signal
 import socket
 import time
+from collections.abc import Hashable
 from heapq import heappop, heappush
 from operator import itemgetter
-from typing import Callable, Dict, Hashable, List, Optional, Set, Tuple
+from typing import Callable
 
 Due = Callable[[float], None]
 Ready = Callable[[int], None]
-Slot = Dict[Hashable, Tuple[float, Due, Hashable]]
-_when: Callable[[Tuple[float, Due, Hashable]], float] = itemgetter(0)
+Slot = dict[Hashable, tuple[float, Due, Hashable]]
+_when: Callable[[tuple[float, Due, Hashable]], float] = itemgetter(0)
 
 SLOTS_PER_SECOND = 128
 """The resolution of the wheel. It limits the size of a slot, not the precision: the timerfd is set to the exact
@@ -60,13 +61,13 @@ class _Wheel:
     """
 
     def __init__(self) -> None:
-        self._slot_of: Dict[Hashable, Slot] = {}
-        self._slots: Dict[int, Slot] = {}
-        self._order: List[int] = []
-        self._next: Optional[float] = None
+        self._slot_of: dict[Hashable, Slot] = {}
+        self._slots: dict[int, Slot] = {}
+        self._order: list[int] = []
+        self._next: float | None = None
         """The earliest deadline, cached; None if it has to be computed."""
 
-    def set(self, key: Hashable, when: Optional[float], due: Due) -> None:
+    def set(self, key: Hashable, when: float | None, due: Due) -> None:
         old = self._slot_of.pop(key, None)
         if old is not None and old.pop(key)[0] == self._next:
             self._next = None
@@ -121,20 +122,20 @@ class Loop:
         self._stall_ended = 0.0
         self.now = time.monotonic
         self._epoll = select.epoll()
-        self._ready: Dict[int, Ready] = {}
-        self._forgotten: Set[int] = set()
+        self._ready: dict[int, Ready] = {}
+        self._forgotten: set[int] = set()
         self._wheel = _Wheel()
         self.wake = self._wheel.set
         """wake(key, when, due): set, replace or (when None) clear the one deadline of `key`; `due(now)` is called once
         when it is reached."""
-        self._afterwards: List[Callable[[], None]] = []
+        self._afterwards: list[Callable[[], None]] = []
         self.afterwards = self._afterwards.append
         """afterwards(work): call `work()` once at the end of this iteration, for work that is cheaper in batches."""
         self._timer = _timerfd_create()
         self._armed = _NEVER
         self._running = False
-        self._handlers: Dict[int, Callable[[], None]] = {}
-        self._signals: Optional[Tuple[socket.socket, socket.socket]] = None
+        self._handlers: dict[int, Callable[[], None]] = {}
+        self._signals: tuple[socket.socket, socket.socket] | None = None
         self._epoll.register(self._timer, select.EPOLLIN)
 
     def watch(self, fd: int, events: int, ready: Ready) -> None:
@@ -179,7 +180,7 @@ class Loop:
         """Let `run` return after the present iteration."""
         self._running = False
 
-    def turn(self, timeout: Optional[float] = None) -> None:
+    def turn(self, timeout: float | None = None) -> None:
         """Run one iteration, waiting at most `timeout` seconds (None: until an event)."""
         earliest = self._wheel.earliest()
         if earliest <= self.now() or self._afterwards:

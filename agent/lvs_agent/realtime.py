@@ -13,7 +13,7 @@ import logging
 import os
 import resource
 import signal
-from typing import TYPE_CHECKING, Callable, Dict
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from .plan import process as plan_process
@@ -24,9 +24,9 @@ RT_PRIORITY = 10
 """The default SCHED_FIFO priority: above all normal processes, below the kernel's own threads."""
 
 
-def real_time(process: plan_process.Process) -> Dict[str, str]:
+def real_time(process: plan_process.Process) -> dict[str, str]:
     """Set real-time priority and lock memory, as far as permitted; return the results for the status."""
-    said: Dict[str, str] = {}
+    said: dict[str, str] = {}
     priority = RT_PRIORITY if process.rt_priority is None else process.rt_priority
     try:
         os.sched_setscheduler(0, os.SCHED_FIFO | os.SCHED_RESET_ON_FORK, os.sched_param(priority))
@@ -58,7 +58,7 @@ def apply_configured(process: plan_process.Process, before: plan_process.Process
     policy = (os.SCHED_FIFO if priority else os.SCHED_OTHER) | os.SCHED_RESET_ON_FORK
     limit = process.rttime if priority and process.rttime else resource.RLIM_INFINITY
     cpus = process.cpus or range(os.cpu_count() or 1)
-    wanted: Dict[str, Callable[[], object]] = {}
+    wanted: dict[str, Callable[[], object]] = {}
     if (priority, process.nice) != (before.rt_priority or 0, before.nice):  # RESET_ON_FORK: scripts get no nice below 0
         wanted[f"real-time priority {priority}"] = lambda: os.sched_setscheduler(0, policy, os.sched_param(priority))
     if (process.rttime, priority) != (before.rttime, before.rt_priority or 0):

@@ -15,7 +15,8 @@ import select
 import signal
 import subprocess
 import sys
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional, Tuple
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import local_findings
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, observe
@@ -39,7 +40,7 @@ ASK = 0.5
 """Seconds between two requests for each address."""
 AGAIN = 1.0
 """Seconds until a new finding is checked again."""
-Row = Dict[str, str]
+Row = dict[str, str]
 
 
 def run(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
@@ -60,10 +61,10 @@ class Watcher:
 
     def __init__(self, loop: Loop, document: model.Document) -> None:
         self.loop, self.document = loop, document
-        self.findings: List[Row] = []
+        self.findings: list[Row] = []
         self.failed = ""
         self.looks, self.last = 0, 0.0
-        self._doubtful: List[Row] = []
+        self._doubtful: list[Row] = []
         self._pid = 0
         self._inbox = b""
 
@@ -110,7 +111,7 @@ class Watcher:
             said = {"failed": "the look did not come to its end"}
         self._judge(said.get("findings"), said.get("failed", ""))
 
-    def _judge(self, found: Optional[List[Row]], failed: str) -> None:
+    def _judge(self, found: list[Row] | None, failed: str) -> None:
         """Compare with the previous check; log new findings and those that are gone."""
         if failed and failed != self.failed:
             log.error("the segment cannot be looked at: %s", failed)
@@ -132,7 +133,7 @@ class Watcher:
         self.findings = certain
         self._schedule(AGAIN if self._doubtful else period)
 
-    def status(self) -> Dict[str, Any]:
+    def status(self) -> dict[str, Any]:
         """JSON-able; `age` of the last check in seconds."""
         age = round(self.loop.now() - self.last, 3) if self.looks else None
         return {"findings": self.findings, "looks": self.looks, "age": age, "failed": self.failed}
@@ -144,13 +145,13 @@ class Watcher:
             os.waitpid(self._pid, 0)
 
 
-def _key(row: Row) -> Tuple[str, str, str]:
+def _key(row: Row) -> tuple[str, str, str]:
     return row["code"], row["host"], row["address"]
 
 
-def check_segments(document: model.Document, seconds: float = LONG) -> List[Row]:
+def check_segments(document: model.Document, seconds: float = LONG) -> list[Row]:
     """Check every segment, one after the other. Raises ObserveError, OSError."""
-    found: List[Row] = []
+    found: list[Row] = []
     wanted = plan_segment.servers(document)
     for interface, routers in plan_segment.routers(document).items():
         asked = [address for router in routers for address in (*router.addresses, *router.others)]
@@ -163,14 +164,14 @@ def check_segments(document: model.Document, seconds: float = LONG) -> List[Row]
     return found
 
 
-def neighbours(interface: str) -> List[Tuple[str, str]]:
+def neighbours(interface: str) -> list[tuple[str, str]]:
     """The interface's neighbours in the kernel's table, as (address, MAC)."""
     status, output, _error = _run(["ip", "-json", "neighbour", "show", "dev", interface])
     rows = json.loads(output or "[]") if status == 0 else []
     return [(row["dst"], row["lladdr"]) for row in rows if "lladdr" in row]
 
 
-def _run(words: List[str]) -> Tuple[int, str, str]:
+def _run(words: list[str]) -> tuple[int, str, str]:
     environment = dict(os.environ, PATH=f"/usr/sbin:/sbin:/usr/bin:/bin:{os.environ.get('PATH', '')}")
     done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=20, env=environment)
     return done.returncode, done.stdout, done.stderr

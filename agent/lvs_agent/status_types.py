@@ -7,7 +7,8 @@ They are typed dictionaries, because the status travels as JSON and its keys are
 
 from __future__ import annotations
 
-from typing import Any, Mapping, TypedDict
+from collections.abc import Mapping
+from typing import Any, TypedDict
 
 
 class Config(TypedDict):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import tempfile
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
@@ -17,9 +17,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive a
 class ActionModule(ActionBase):
     """Runs the module, and runs it again with the archive if the host has another version."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
         if args.get("state", "present") != "present":
             result.update(self._execute_module(module_args=args, task_vars=task_vars))

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, segment_interface
@@ -15,9 +15,9 @@ class ActionModule(ActionBase):
     """Adds the interface for a director. For other hosts it adds addresses on the same segment, to find the
     interface."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         if not args.get("interface"):
             try:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
@@ -23,9 +23,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         spec = {
             "directors": {"type": "dict"},
             "engines": {"type": "dict", "default": {}},
@@ -38,8 +38,8 @@ class ActionModule(ActionBase):
                 changed=False, facts_of=[host for host in known.every_director() if _wants_facts(known, host)]
             )
             return result
-        memberships: dict[str, t.Any] = {}
-        directors: dict[str, t.Any] = {}
+        memberships: dict[str, Any] = {}
+        directors: dict[str, Any] = {}
         if args["directors"] is None:
             out = check.check_all(known)
             if not out.errors:
@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
         return result
 
 
-def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, t.Any]:
+def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, Any]:
     """What each director needs, in the format of the module director_look."""
     engines = {host: known.variables(host).get("director_engine", "agent") for host in out.documents}
     version = archive.build().digest if "agent" in engines.values() else ""

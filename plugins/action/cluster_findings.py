@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import proof
@@ -18,9 +18,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         spec = {
             "address": {"type": "list", "elements": "str", "required": True},
             "views": {"type": "dict", "required": True},

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
@@ -14,9 +14,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 class ActionModule(ActionBase):
     """Adds the host's name, and explains the error if the host's Python is too old."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args = {"host": (task_vars or {})["inventory_hostname"], **self._task.args}
         result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
         result.pop("invocation", None)

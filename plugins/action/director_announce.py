@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
@@ -15,9 +15,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_co
 class ActionModule(KeepalivedConfig):
     """Runs the module with the text for this director."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         said = inventory.plain(args.get("description"))
         if args.get("state", "present") == "present" and isinstance(said, dict) and "announce" in said:

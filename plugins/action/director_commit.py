@@ -9,8 +9,8 @@ from __future__ import annotations
 import json
 import os
 import secrets
-import typing as t
 from dataclasses import replace
+from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH, without_texts
@@ -26,14 +26,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
 
-Values = dict[str, t.Any]
+Values = dict[str, Any]
 
 
 class ActionModule(KeepalivedConfig):
     """Reads the state of the director, applies the change and confirms it. In check mode, or without a change, it only
     reads."""
 
-    def run(self, tmp: t.Any = None, task_vars: Values | None = None) -> Values:
+    def run(self, tmp: Any = None, task_vars: Values | None = None) -> Values:
         """See the documentation of the module."""
         result: Values = super(KeepalivedConfig, self).run(tmp, task_vars)
         self._play = os.getppid()
@@ -115,7 +115,7 @@ class ActionModule(KeepalivedConfig):
         answer = {} if self._task.check_mode else self._apply(args, text, found)
         return {**found, **answer, **({"revision": ""} if answer.get("failed") else {})}
 
-    def _plan_watch(self, args: Values, old: t.Any, wanted: t.Any, found: Values) -> Values:
+    def _plan_watch(self, args: Values, old: Any, wanted: Any, found: Values) -> Values:
         """The options that say what to watch, and for how long."""
         engine, limit = found["_engine"] or "", int(args.get("watch", 20))
         if wanted is None:
@@ -146,14 +146,14 @@ class ActionModule(KeepalivedConfig):
         return confirmed if confirmed.get("failed") else answer
 
     @staticmethod
-    def _texts(path: str, texts: tuple[str, str], documents: tuple[t.Any, t.Any], found: t.Any) -> list[dict[str, str]]:
+    def _texts(path: str, texts: tuple[str, str], documents: tuple[Any, Any], found: Any) -> list[dict[str, str]]:
         """The differences of the file and of its meaning."""
         if not found["_differ"]:
             return []
         meaning = [guard.model_diff(*documents)] if all(documents) else []  # all of a first file is new
         return [output.diff(path, *texts, differ=True), *meaning]
 
-    def _confirm(self, token: str) -> dict[str, t.Any]:
+    def _confirm(self, token: str) -> dict[str, Any]:
         """Confirm the change to the guard, and return the final state. This runs no module, because that could take too
         long.
 
@@ -171,7 +171,7 @@ class ActionModule(KeepalivedConfig):
             return {"failed": True, "msg": "the change was not confirmed: its guard hangs, or another play took over"}
         return state_io.format_result(said)
 
-    def _kernel(self, old: t.Any, wanted: t.Any, found: dict[str, t.Any]) -> list[dict[str, str]]:
+    def _kernel(self, old: Any, wanted: Any, found: dict[str, Any]) -> list[dict[str, str]]:
         """The changes in the kernel's IPVS table, as a diff."""
         if found["_table"] is None:
             return [{"prepared": "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"}]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import secrets
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
@@ -15,9 +15,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 class ActionModule(ActionBase):
     """Runs the module, and explains the error if the host's Python is too old."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         result.update(old_python.explained(self._execute_module(task_vars=task_vars)))
         result["token"] = secrets.token_hex(8)  # tells the results of this play from those of an earlier one
         return result

@@ -7,7 +7,7 @@ agent."""
 from __future__ import annotations
 
 import secrets
-import typing as t
+from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
@@ -23,9 +23,9 @@ class ActionModule(KeepalivedConfig):
     """Runs the module with the expected state of the director. Without a description, the module only returns the
     state."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         if args.get("description") is not None:
             made = self._described(args, variables)
@@ -55,7 +55,7 @@ class ActionModule(KeepalivedConfig):
         if "differs" not in result:
             return result
         if result["standing"] is None:
-            info: dict[str, t.Any] = self._execute_module(
+            info: dict[str, Any] = self._execute_module(
                 module_name="lvs.cluster.director_info",
                 module_args={"path": args.get("path", PATH)},
                 task_vars=task_vars,

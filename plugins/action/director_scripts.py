@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
@@ -15,9 +15,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import 
 class ActionModule(KeepalivedConfig):
     """Puts the content of each `src` into the module's options."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args = dict(self._task.args)
         if args.get("description") is not None:
             made = self._described(args, task_vars or {})

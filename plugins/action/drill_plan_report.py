@@ -8,12 +8,12 @@ from __future__ import annotations
 import json
 import os
 import pathlib
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import game_day
 
-SPEC: dict[str, dict[str, t.Any]] = {
+SPEC: dict[str, dict[str, Any]] = {
     "plan": {"type": "dict", "required": True},
     "dest": {"type": "path", "required": True},
     "number": {"type": "int", "required": True},
@@ -28,9 +28,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         plan, folder = args["plan"], pathlib.Path(args["dest"]) / args["plan"]["id"]
         page = os.path.relpath(args["page"], folder) if args["page"] else ""
@@ -55,7 +55,7 @@ class ActionModule(ActionBase):
         return result
 
 
-def _load(path: pathlib.Path) -> t.Any:
+def _load(path: pathlib.Path) -> Any:
     """The content of a JSON file. None if there is none, or if it is something else."""
     try:
         return json.loads(path.read_text(encoding="utf-8"))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import pathlib
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
@@ -16,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare, 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import KINDS
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Timeline, timeline
 
-SPEC: dict[str, dict[str, t.Any]] = {
+SPEC: dict[str, dict[str, Any]] = {
     "log": {"type": "path", "required": True},
     "dest": {"type": "path", "required": True},
     "scenario": {"type": "str", "required": True},
@@ -37,9 +37,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         names = {str(key): str(value) for key, value in args["names"].items()}
         texts: dict[str, str] = {}
@@ -80,8 +80,8 @@ class ActionModule(ActionBase):
 
 
 def _asked(
-    args: dict[str, t.Any], seen: Timeline, texts: dict[str, str], hold_time: float | None
-) -> tuple[report.Scenario, t.Any, report.Limits]:
+    args: dict[str, Any], seen: Timeline, texts: dict[str, str], hold_time: float | None
+) -> tuple[report.Scenario, Any, report.Limits]:
     scenario = report.Scenario(
         args["scenario"], args["title"] or args["scenario"], args["kind"], args["target"], args["engine"]
     )

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import time
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
@@ -16,9 +16,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clock_
 class ActionModule(ActionBase):
     """Looks at the clock a few times, then runs the module."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args = dict(self._task.args)
         try:
             since, until = times.window(str(args.get("since", "-1h")), str(args.get("until", "now")), time.time())

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
@@ -16,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import directo
 PATH = "/etc/keepalived/keepalived.conf"
 
 
-def without_texts(args: dict[str, t.Any]) -> dict[str, t.Any]:
+def without_texts(args: dict[str, Any]) -> dict[str, Any]:
     """The module's arguments without the configuration, because Ansible prints all arguments with -vvv."""
     return {key: value for key, value in args.items() if key not in ("content", "config", "description")}
 
@@ -24,9 +24,9 @@ def without_texts(args: dict[str, t.Any]) -> dict[str, t.Any]:
 class ActionModule(ActionBase):
     """Fails if the text has errors. Otherwise it runs the module and adds findings, needs and the diff."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args = dict(self._task.args)
         path = str(args.get("path") or PATH)
         text = ""
@@ -43,7 +43,7 @@ class ActionModule(ActionBase):
             result["findings"] = [*made.notes, *result["findings"]]
             args["_digest"] = digest(octets(text))
         args = without_texts(args)
-        answer: dict[str, t.Any] = self._execute_module(module_args=args, task_vars=task_vars)
+        answer: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
         if text and answer.get("changed") and not self._task.check_mode:
             args["_source"] = self._bring(text)
             answer = self._execute_module(module_args=args, task_vars=task_vars)
@@ -75,7 +75,7 @@ class ActionModule(ActionBase):
         return path
 
     @staticmethod
-    def _described(args: dict[str, t.Any], task_vars: dict[str, t.Any]) -> render.Described:
+    def _described(args: dict[str, Any], task_vars: dict[str, Any]) -> render.Described:
         """The text from `content`, `config` or `description`. Removes `config` and `description` from the arguments."""
         content = args.get("content")
         config, whole = args.pop("config", None), args.pop("description", None)
@@ -89,8 +89,8 @@ class ActionModule(ActionBase):
         return render.described(inventory.plain(content if config is None else config), "config")
 
     def _check(
-        self, made: render.Described, path: str, engine: str, task_vars: dict[str, t.Any]
-    ) -> tuple[dict[str, t.Any], bool]:
+        self, made: render.Described, path: str, engine: str, task_vars: dict[str, Any]
+    ) -> tuple[dict[str, Any], bool]:
         config_id = str(task_vars.get("inventory_hostname", "")).split(".", 1)[0]
         checked = director_needs.check(made.text or "", path, config_id, engine, made.shown)
         if checked.document is None:

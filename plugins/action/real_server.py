@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
@@ -26,9 +26,9 @@ def _with_directors(cluster: object, known: inventory.Inventory) -> object:
 class ActionModule(ActionBase):
     """Adds the derived clusters to the module's options, and the directors' addresses for the load agent."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args = dict(self._task.args)
         task_vars = task_vars or {}
         if boolean(args.get("derive", False), strict=False):  # type: ignore[no-untyped-call]

@@ -8,8 +8,8 @@ from __future__ import annotations
 import base64
 import pathlib
 import time
-import typing as t
 import zlib
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import capture
@@ -21,9 +21,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captur
 class ActionModule(ActionBase):
     """Runs the module, then writes its capture."""
 
-    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """See the documentation of the module."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         host = str(variables.get("inventory_hostname", ""))
         try:

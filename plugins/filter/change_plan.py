@@ -41,14 +41,15 @@ _value:
   type: raw
 """
 
-import typing as t
+from collections.abc import Mapping, Sequence
+from typing import Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import results
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
 
 def change_plan(
-    hostvars: t.Mapping[str, t.Any] | None, groups: t.Mapping[str, t.Sequence[str]], question: str, *arguments: str
+    hostvars: Mapping[str, Any] | None, groups: Mapping[str, Sequence[str]], question: str, *arguments: str
 ) -> object:
     """The answer of the method `question` of results.Plan. --syntax-check and --list-hosts have no hostvars."""
     if hostvars is None:
@@ -62,6 +63,6 @@ def change_plan(
 class FilterModule:
     """The filters of this file."""
 
-    def filters(self) -> dict[str, t.Callable[..., object]]:
+    def filters(self) -> dict[str, Callable[..., object]]:
         """The filters by name."""
         return {"change_plan": change_plan}

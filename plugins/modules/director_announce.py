@@ -55,7 +55,6 @@ path:
   sample: /etc/bird/bird.conf
 """
 
-from typing import List, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io as bird
@@ -73,7 +72,7 @@ def main() -> None:
         supports_check_mode=True,
     )
 
-    def run(words: List[str]) -> Tuple[int, str, str]:
+    def run(words: list[str]) -> tuple[int, str, str]:
         status, out, error = module.run_command(words)  # type: ignore[no-untyped-call]
         return status, out, error
 

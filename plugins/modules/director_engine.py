@@ -77,14 +77,13 @@ orders:
   sample: [disable --now keepalived.service, enable lvs-agent.service, start lvs-agent.service]
 """
 
-from typing import Dict, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import original_state, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, systemd_io
 
 
-def orders_for(module: AnsibleModule, units: Dict[str, commands.Unit]) -> Tuple[commands.Command, ...]:
+def orders_for(module: AnsibleModule, units: dict[str, commands.Unit]) -> tuple[commands.Command, ...]:
     """The arguments of the systemctl commands to run."""
     options, was = module.params, original_state.service()
     if options["state"] == "restored":

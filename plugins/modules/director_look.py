@@ -112,7 +112,7 @@ director:
 
 import os
 import sys
-from typing import Iterator, Set
+from collections.abc import Iterator
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import history_io, state_io
@@ -169,7 +169,7 @@ def differing(module: AnsibleModule, record: Record, present: DirectorState) -> 
         yield "service"
 
 
-def own_addresses(module: AnsibleModule) -> Set[str]:
+def own_addresses(module: AnsibleModule) -> set[str]:
     """The addresses of this host, without the virtual addresses that it has as a real server."""
     try:
         networks = linux_io.networks(runner(module))
@@ -178,7 +178,7 @@ def own_addresses(module: AnsibleModule) -> Set[str]:
     return {one.split("/")[0] for link, each in networks.items() if link not in LINKS for one in each}
 
 
-def read_standing(present: DirectorState | None, own: Set[str]) -> Standing | None:
+def read_standing(present: DirectorState | None, own: set[str]) -> Standing | None:
     """Where the director stands, without its history. None if that takes parsing its file, as director_info does."""
     if present is None or not present.units or (present.before is None and not state_io.is_pending()):
         return Standing("none")

@@ -82,7 +82,6 @@ paths:
 """
 
 import os
-from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import (
@@ -93,7 +92,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 )
 
 
-def wanted(module: AnsibleModule) -> List[scripts.Script]:
+def wanted(module: AnsibleModule) -> list[scripts.Script]:
     """The scripts from the options. The module fails if one of them is not valid."""
     found = []
     for said in module.params["scripts"]:

@@ -122,7 +122,6 @@ undone:
 
 import os
 import re
-from typing import List, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import fault, prover
@@ -132,7 +131,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 PLACE = re.compile(r"\[?([0-9A-Fa-f.:]+?)\]?:([0-9]{1,5})\Z")
 
 
-def places(texts: List[str]) -> Tuple[Tuple[str, int], ...]:
+def places(texts: list[str]) -> tuple[tuple[str, int], ...]:
     """The probes as (address, port). Raises ValueError."""
     found = [PLACE.match(text) for text in texts]
     if not all(found):

@@ -204,7 +204,7 @@ dark:
 
 import os
 from dataclasses import replace
-from typing import Any, Dict
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import probe, proof
@@ -263,7 +263,7 @@ def proved(module: AnsibleModule, settings: Settings) -> Settings:
 
 def start(module: AnsibleModule) -> None:
     options = module.params
-    values: Dict[str, Any] = {
+    values: dict[str, Any] = {
         name: tuple(options[name]) if isinstance(options[name], list) else options[name] for name in OPTIONS
     }
     settings = Settings(log=options["log"], **values)

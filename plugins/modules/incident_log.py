@@ -91,7 +91,6 @@ import json
 import os
 import time
 import zlib
-from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
@@ -106,7 +105,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 BOOT = "/proc/sys/kernel/random/boot_id"
 
 
-def own_addresses(module: AnsibleModule) -> List[str]:
+def own_addresses(module: AnsibleModule) -> list[str]:
     """This host's addresses, so that captures can be told with its name."""
     try:
         return [address for address, _interface in observe.own_addresses(module.run_command)]

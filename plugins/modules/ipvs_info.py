@@ -107,7 +107,6 @@ sysctls:
 """
 
 import os
-from typing import Dict
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
@@ -127,7 +126,7 @@ def read(path: str) -> str:
 
 def main() -> None:
     module = AnsibleModule(argument_spec={}, supports_check_mode=True)  # type: ignore[no-untyped-call]
-    sysctls: Dict[str, str] = {}
+    sysctls: dict[str, str] = {}
     if os.path.isdir(SYSCTLS):
         sysctls = {name: read(f"{SYSCTLS}/{name}").strip() for name in sorted(os.listdir(SYSCTLS))}
     module.exit_json(

@@ -318,7 +318,7 @@ kept:
 """
 
 import re
-from typing import Any, Dict, Optional
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.host import real_server, tunnels
@@ -331,7 +331,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_b
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
 
 
-def wanted_by(module: AnsibleModule, rules: HostRules, cluster: Dict[str, Any]) -> Want:
+def wanted_by(module: AnsibleModule, rules: HostRules, cluster: dict[str, Any]) -> Want:
     """The settings for the services of one cluster."""
     name, services, director = cluster["name"], cluster["services"], cluster.get("director")
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
@@ -345,12 +345,12 @@ def wanted_by(module: AnsibleModule, rules: HostRules, cluster: Dict[str, Any]) 
     return {**want, **rules.of_cluster(name, cluster)}
 
 
-def asked(module: AnsibleModule, record: Record, rules: HostRules) -> Dict[str, Optional[Want]]:
+def asked(module: AnsibleModule, record: Record, rules: HostRules) -> dict[str, Want | None]:
     """The settings for each cluster. None for a cluster that the host leaves, such as one that is missing in
     `clusters`."""
     options = module.params
     if options["clusters"] is not None:
-        wanted: Dict[str, Optional[Want]] = {OWNER + name: None for name in real_server.owners(record)}
+        wanted: dict[str, Want | None] = {OWNER + name: None for name in real_server.owners(record)}
         clusters = options["clusters"] if options["state"] == "present" else ()
         wanted.update({OWNER + one["name"]: wanted_by(module, rules, one) for one in clusters})
         wants = [want for want in wanted.values() if want]
@@ -365,12 +365,12 @@ def asked(module: AnsibleModule, record: Record, rules: HostRules) -> Dict[str, 
     return {OWNER + options["name"]: wanted_by(module, rules, {"name": options["name"], "services": [service]})}
 
 
-def kept(owner: str, old: Optional[Want], want: Optional[Want]) -> Optional[Want]:
+def kept(owner: str, old: Want | None, want: Want | None) -> Want | None:
     """The new settings of a cluster together with its old ones."""
     return beside(owner[len(OWNER) :], old, want) if old and want else want or old
 
 
-def agent(module: AnsibleModule, record: Record, rules: HostRules, wanted: Dict[str, Optional[Want]]) -> Optional[Want]:
+def agent(module: AnsibleModule, record: Record, rules: HostRules, wanted: dict[str, Want | None]) -> Want | None:
     """The settings for the load agent. None without that option, or if the host is no longer a real server."""
     others = {OWNER + name for name in real_server.owners(record)} - set(wanted)
     if module.params["load_agent"] is None or not (others or any(want is not None for want in wanted.values())):

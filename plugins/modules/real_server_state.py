@@ -106,7 +106,7 @@ real_servers:
 
 import ipaddress
 import time
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
@@ -114,23 +114,23 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, pla
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 
-Texts = Tuple[Optional[str], Optional[str]]
+Texts = tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""
 
 
-def table() -> List[ipvs_table.Row]:
+def table() -> list[ipvs_table.Row]:
     """The current entries in the kernel's IPVS table."""
     return list(ipvs_table.rows(observer.text_of(observer.IP_VS)))
 
 
-def refuse_unknown(module: AnsibleModule, places: List[plan.Place], asked: plan.Asked) -> None:
+def refuse_unknown(module: AnsibleModule, places: list[plan.Place], asked: plan.Asked) -> None:
     """Fail if this director does not have the server. It may be mistyped, or belong to another cluster."""
     why = plan.unknown(places, asked)
     if why:
         module.fail_json(msg=why, real_servers=list(dict.fromkeys(destination for _service, destination in places)))
 
 
-def by_agent(module: AnsibleModule, asked: plan.Asked, drains: List[Dict[str, Any]]) -> Dict[str, Any]:
+def by_agent(module: AnsibleModule, asked: plan.Asked, drains: list[dict[str, Any]]) -> dict[str, Any]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if asked.service:
         module.fail_json(msg="service: the agent takes a server out of all its services; say port instead")
@@ -154,7 +154,7 @@ def by_agent(module: AnsibleModule, asked: plan.Asked, drains: List[Dict[str, An
     return {"changed": bool(todo), "weights": weights, "diff": {"before": before, "after": after}}
 
 
-def tell_agent(module: AnsibleModule, names: List[str], wanted: bool) -> None:
+def tell_agent(module: AnsibleModule, names: list[str], wanted: bool) -> None:
     """Send the command for each address. If the agent refuses one of them, undo the earlier ones."""
     command, words = ("drain", {"floor": module.params["floor"]}) if wanted else ("undrain", {})
     for number, name in enumerate(names):
@@ -165,7 +165,7 @@ def tell_agent(module: AnsibleModule, names: List[str], wanted: bool) -> None:
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
 
 
-def by_kernel(module: AnsibleModule, asked: plan.Asked) -> Dict[str, Any]:
+def by_kernel(module: AnsibleModule, asked: plan.Asked) -> dict[str, Any]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
     rows, record, held, state = table(), records_io.weights(), records_io.held(), module.params["state"]
     document = records_io.document(module.params["path"])
@@ -174,7 +174,7 @@ def by_kernel(module: AnsibleModule, asked: plan.Asked) -> Dict[str, Any]:
     places += [*map(plan.split, record), *((None, server) for one in held.values() for server in one.servers)]
     refuse_unknown(module, places, asked)
     mine = plan.concerned(rows, asked)
-    files: Dict[str, Texts] = {}
+    files: dict[str, Texts] = {}
     if state == "serving":
         planned = plan.restore(mine, record, asked)
         files = {path: (one.says, one.said) for path, one in held.items() if one.of(asked)}
@@ -205,9 +205,9 @@ def carry_out(
     module: AnsibleModule,
     program: str,
     planned: plan.Plan,
-    files: Dict[str, Texts],
+    files: dict[str, Texts],
     asked: plan.Asked,
-    servers: List[str],
+    servers: list[str],
 ) -> None:
     """Save the current weights and file contents, then change them."""
     if planned.record != records_io.weights():

@@ -13,8 +13,9 @@ from __future__ import annotations
 
 import json
 import re
-import typing as t
+from collections.abc import Iterator, Mapping
 from ipaddress import ip_address, ip_network
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
@@ -25,10 +26,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
 
-View = t.Mapping[str, t.Any]
+View = Mapping[str, Any]
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
 CONNECTION = (
     "ansible_host", "ansible_port", "ansible_user", "ansible_connection", "ansible_python_interpreter",
@@ -39,7 +40,7 @@ CONNECTION = (
 _LOCAL = ("127.0.0.1", "::1")
 
 
-class Adopted(t.NamedTuple):
+class Adopted(NamedTuple):
     """files: texts by their paths below the folder. findings: what the operator has to know or to do. tables: by
     director, what the new description would change in the kernel's current IPVS table; empty if it changes nothing.
     """
@@ -51,22 +52,22 @@ class Adopted(t.NamedTuple):
     real_servers: list[str]
 
 
-class _Cluster(t.NamedTuple):
+class _Cluster(NamedTuple):
     """The cluster as the directors' files describe it. documents: the configuration of each director. shared and own:
     the variables for all hosts and for single hosts. servers and services: the addresses of real servers and of
     services. files: scripts and the like, by their path in the folder. peers: the addresses of unicast adverts.
     """
 
-    documents: dict[str, t.Any]
+    documents: dict[str, Any]
     shared: str
     own: dict[str, str]
     servers: set[str]
     services: set[str]
-    files: t.Mapping[str, str] = {}
+    files: Mapping[str, str] = {}
     peers: frozenset[str] = frozenset()
 
 
-def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[str, t.Any]]) -> Adopted:
+def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any]]) -> Adopted:
     """The inventory for these hosts. views: the results of cluster_host_info, by host.
 
     Raises ValueError if none of the hosts is a director, or if the directors' files cannot be converted.
@@ -125,7 +126,7 @@ def adopt(views: t.Mapping[str, View], variables: t.Callable[[str], t.Mapping[st
     return Adopted({**written, **cluster.files}, findings, tables, directors, real_servers)
 
 
-def _changes(document: t.Any, table: str) -> list[str]:
+def _changes(document: Any, table: str) -> list[str]:
     """What the agent would change in this IPVS table. Empty for a director without a table, such as ldirectord's
     backup."""
     if not table.strip():
@@ -151,18 +152,18 @@ def _host_addresses(view: View) -> list[tuple[str, str, int]]:
     ]
 
 
-def _host(known: t.Mapping[str, t.Any], own: list[str], servers: set[str]) -> dict[str, t.Any]:
+def _host(known: Mapping[str, Any], own: list[str], servers: set[str]) -> dict[str, Any]:
     """The inventory variables of one host: its connection variables, and lvs_address."""
     found = {name: _plain(known[name]) for name in CONNECTION if known.get(name) not in (None, "")}
     named = [address for address in own if address in servers] or own[:1]
     return {**found, "lvs_address": named} if named else found
 
 
-def _plain(value: t.Any) -> t.Any:
+def _plain(value: Any) -> Any:
     return value if isinstance(value, (bool, int)) else str(value)
 
 
-def _from_keepalived(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster | None:
+def _from_keepalived(views: Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster | None:
     """The cluster of directors that run keepalived or lvs-agent. Each director keeps its own files, byte for byte."""
     adopted = {
         host: adopt_director(host, views[host]["node"].partition(".")[0], _setup(views[host]))
@@ -210,7 +211,7 @@ def _setup(view: View) -> Setup:
     return setup
 
 
-def _from_other_tools(views: t.Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster:
+def _from_other_tools(views: Mapping[str, View], directors: list[str], findings: list[str]) -> _Cluster:
     """The cluster of directors that have files of other tools, or only an IPVS table."""
     sources = {
         host: {path: text for path, text in views[host]["files"].items() if path != KEEPALIVED} for host in directors
@@ -256,7 +257,7 @@ def _from_other_tools(views: t.Mapping[str, View], directors: list[str], finding
     return _Cluster(documents, text, {}, addresses, services, peers=peers)
 
 
-def _proof(description: dict[str, t.Any], converted: t.Any, directors: list[str]) -> list[str]:
+def _proof(description: dict[str, Any], converted: Any, directors: list[str]) -> list[str]:
     """What differs between the converted files and the file that the roles write from the description."""
     inventory = Inventory({"all": directors, "directors": directors}, lambda _host: {"lvs_address": "192.0.2.1"})
     owners = (name for router in description.get("vrrp_instances", ()) for name in router.get("directors", ()))
@@ -287,7 +288,7 @@ def _names(view: View) -> bridge.names.Names:
     return bridge.names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol), link)
 
 
-def _real_server_findings(host: str, view: View, services: set[str]) -> t.Iterator[str]:
+def _real_server_findings(host: str, view: View, services: set[str]) -> Iterator[str]:
     """What the operator has to do on a real server."""
     held = _virtual(view)
     for line in view["boot"]:
@@ -309,6 +310,6 @@ def _link(view: View, address: str) -> str:
     return next((link for link, held, _length in view["addresses"] if held == address), "")
 
 
-def _untagged(value: t.Any) -> t.Any:
+def _untagged(value: Any) -> Any:
     """The value with Python's own types. Names and numbers from a YAML inventory are subclasses that PyYAML refuses."""
     return json.loads(json.dumps(value))

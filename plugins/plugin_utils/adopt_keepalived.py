@@ -8,14 +8,15 @@ from __future__ import annotations
 import json
 import posixpath
 import re
-import typing as t
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, NamedTuple
 
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import includes
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
 
@@ -31,7 +32,7 @@ _SCRIPT_NEEDS = (
 )
 
 
-class Director(t.NamedTuple):
+class Director(NamedTuple):
     """variables: the text of its host_vars. files: texts by their path in the new inventory's folder."""
 
     document: model.Document
@@ -82,7 +83,7 @@ def _with_absolute_includes(content: str, folder: str) -> str:
     )
 
 
-def _list_file_findings(host: str, setup: Setup, text: str, document: model.Document) -> t.Iterator[str]:
+def _list_file_findings(host: str, setup: Setup, text: str, document: model.Document) -> Iterator[str]:
     named = document.global_defs is not None and document.global_defs.process_name == "keepalived"
     scripts = {path: each["content"] for path, each in setup["files"].items() if each["role"] == "script"}
     for path, script in {"keepalived.conf": text, **scripts}.items():

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import re
 import socket
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
@@ -16,7 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 MOST_SERVED = 50
@@ -80,7 +81,7 @@ def expected(wanted: model.Document, engine: str) -> Expected:
     )
 
 
-def place_name(key: t.Any) -> str:
+def place_name(key: Any) -> str:
     """The name of a virtual service, like in /proc/net/ip_vs but in decimal: `TCP 192.0.2.1:80`, `FWM 5`."""
     if key.fwmark:
         return f"FWM {key.fwmark}"
@@ -127,7 +128,7 @@ def watch_time(
     return limit, f"a new check may take {needed:.0f} s to fail; the change is watched for {limit:.0f} s only"
 
 
-def _attempt_time(check: t.Any) -> float:
+def _attempt_time(check: Any) -> float:
     """The longest time in seconds that one attempt of a check can take."""
     endpoint = getattr(check, "endpoint", None)
     return float(endpoint.timeout if endpoint is not None else getattr(check, "timeout", 0.0))
@@ -148,7 +149,7 @@ def model_diff(old: model.Document | None, wanted: model.Document) -> dict[str, 
 NAMES = ("name", "address", "group", "fwmark", "port")
 
 
-def lines(value: t.Any, path: str = "") -> list[str]:
+def lines(value: Any, path: str = "") -> list[str]:
     """One line for each value, such as `virtual_servers[192.0.2.1 80].lvs_sched = wrr`.
 
     Blocks in a list are shown by their name or address, not by their position.
@@ -162,7 +163,7 @@ def lines(value: t.Any, path: str = "") -> list[str]:
     return [f"{path} = {value}"]
 
 
-def _block_name(part: t.Any, number: int) -> str:
+def _block_name(part: Any, number: int) -> str:
     if not isinstance(part, dict):
         return str(number)
     words = [str(part[name]) for name in NAMES if name in part]
@@ -170,7 +171,7 @@ def _block_name(part: t.Any, number: int) -> str:
 
 
 def kernel_diff(
-    old: model.Document | None, wanted: model.Document, saved: str, counts: t.Mapping[str, t.Sequence[int]]
+    old: model.Document | None, wanted: model.Document, saved: str, counts: Mapping[str, Sequence[int]]
 ) -> list[str]:
     """One line for each change in the director's IPVS table, with the number of connections that it affects.
 
@@ -184,7 +185,7 @@ def kernel_diff(
 REMOVED_SERVER = re.compile(r"- -a (-[tuf]|--sctp-service) (\S+)(?: -6)? -r (\S+) .*# ([1-9]\d*) active")
 
 
-def cut_connection_warnings(lines: t.Iterable[str]) -> list[str]:
+def cut_connection_warnings(lines: Iterable[str]) -> list[str]:
     """Warnings about removed real servers that still have connections, from the lines of `kernel_diff`."""
     found = filter(None, map(REMOVED_SERVER.match, lines))
     return [
@@ -195,7 +196,7 @@ def cut_connection_warnings(lines: t.Iterable[str]) -> list[str]:
     ]
 
 
-def _with_connections(line: str, counts: t.Mapping[str, t.Sequence[int]]) -> str:
+def _with_connections(line: str, counts: Mapping[str, Sequence[int]]) -> str:
     """A line of `kernel_diff` with its connections. Those of a service are the sum over its real servers."""
     words = line.split(" (was ", maxsplit=1)[0].split()
     names = {"-t": "TCP", "-u": "UDP", "--sctp-service": "SCTP", "-f": "FWM"}

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from typing import Any
 
 MEND = (
     "the host's Python is too old: this collection needs 3.9 or newer there. Nothing was changed on it. Install one"
@@ -15,7 +15,7 @@ MEND = (
 _SIGNS = ("future feature annotations is not defined", "requires a minimum of Python")
 
 
-def explained(answer: dict[str, t.Any]) -> dict[str, t.Any]:
+def explained(answer: dict[str, Any]) -> dict[str, Any]:
     """The result of a module. If it failed because of an old Python, its message is MEND."""
     said = " ".join(str(answer.get(key, "")) for key in ("module_stderr", "module_stdout", "msg", "exception"))
     if answer.get("failed") and any(sign in said for sign in _SIGNS):

@@ -21,7 +21,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import Callable, Dict, List, Tuple
+from typing import Callable
 
 import ipvs_scale
 import stage
@@ -61,7 +61,7 @@ def asked(path: str) -> bytes:
         return bytes(answer)
 
 
-def processes(pid: int) -> Dict[str, float]:
+def processes(pid: int) -> dict[str, float]:
     """Resident and proportional memory of an agent's processes, MB: the largest, and the sum of all shares."""
     sizes, shares = [], []
     for entry in Path("/proc").glob("[0-9]*"):
@@ -80,7 +80,7 @@ def processes(pid: int) -> Dict[str, float]:
     }
 
 
-def gaps(witness: Witness, source: str) -> List[float]:
+def gaps(witness: Witness, source: str) -> list[float]:
     """Milliseconds between adverts since the last time."""
     times = [seen.at for seen in witness.take() if seen.kind == "advert" and seen.who == source]
     return [(after - before) * 1000 for before, after in zip(times, times[1:])]
@@ -106,7 +106,7 @@ def start(director: Director, content: str) -> float:
     return (time.perf_counter() - begun) * 1000
 
 
-def size(servers: int, rounds: int, seconds: float, director: Director, witness: Witness) -> Dict[str, float]:
+def size(servers: int, rounds: int, seconds: float, director: Director, witness: Witness) -> dict[str, float]:
     """All figures of one size."""
     conf, path = director.folder / "keepalived.conf", str(director.folder / "control.sock")
     environment = dict(os.environ, PYTHONPATH=f"{stage.ROOT / 'agent'}:{stage.ROOT / '.ansible' / 'collections'}")
@@ -132,7 +132,7 @@ def size(servers: int, rounds: int, seconds: float, director: Director, witness:
     witness.take()
     time.sleep(seconds)
     quiet = gaps(witness, director.source)
-    works: Tuple[Tuple[str, Callable[[int], object]], ...] = (
+    works: tuple[tuple[str, Callable[[int], object]], ...] = (
         ("status by the socket, ms", lambda _n: asked(path)),
         ("lvs-agent status --json, ms", lambda _n: run(*agent, "status", "--json", "--socket", path)),
         ("lvs-agent status, ms", lambda _n: run(*agent, "status", "--socket", path)),

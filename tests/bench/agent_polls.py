@@ -21,7 +21,6 @@ import sys
 import threading
 import time
 from pathlib import Path
-from typing import Dict, List
 
 import agent_growth
 import ipvs_scale
@@ -65,7 +64,7 @@ def counted(path: str) -> int:
     return int(json.loads(agent_growth.asked(path))["status"]["checker"]["counters"]["checks"])
 
 
-def one(content: str, seconds: float, director: Director, witness: Witness) -> Dict[str, float]:
+def one(content: str, seconds: float, director: Director, witness: Witness) -> dict[str, float]:
     """The figures of one file."""
     path = str(director.folder / "control.sock")
     agent_growth.start(director, content)
@@ -100,7 +99,7 @@ def main() -> int:
     director = Director("dir1", 11, "br0")
     ipvs_scale.listen(director.host, 80)
     answer(director)
-    found: Dict[str, Dict[str, List[float]]] = {kind: {} for kind in KINDS}
+    found: dict[str, dict[str, list[float]]] = {kind: {} for kind in KINDS}
     for _round in range(options.rounds):
         for kind, (delay, lines) in KINDS.items():
             for what, value in one(text(options.servers, delay, lines), options.seconds, director, witness).items():

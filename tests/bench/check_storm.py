@@ -19,7 +19,6 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import Dict
 
 import agent_growth
 import ipvs_scale
@@ -54,7 +53,7 @@ def text(servers: int, hanging: int) -> str:
     return vrrp.replace("}\n", " script_user root\n}\n", 1) + "\n".join(kept) + scripts
 
 
-def counted(path: str) -> Dict[str, int]:
+def counted(path: str) -> dict[str, int]:
     """How many servers are alive and dead by the status."""
     status = json.loads(agent_growth.asked(path))["status"]["checker"]
     alive = [server["alive"] for service in status["services"] for server in service["servers"]]

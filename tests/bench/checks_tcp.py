@@ -23,7 +23,6 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Dict, List, Tuple
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTORS_PYTHON = "/usr/bin/python3"
@@ -94,7 +93,7 @@ def child_of(pid: int) -> int:
     raise RuntimeError(f"{pid} has no child")
 
 
-def measure(engine: str, kind: str, options: argparse.Namespace, shim: str, count) -> Tuple[float, float]:
+def measure(engine: str, kind: str, options: argparse.Namespace, shim: str, count) -> tuple[float, float]:
     """(CPU seconds per 10,000 checks, checks a second) of one engine."""
     with tempfile.TemporaryDirectory() as home:
         file = f"{home}/keepalived.conf"
@@ -141,7 +140,7 @@ def main() -> int:
     for port in (80, 81):
         counts[port] = multiprocessing.Value("L", 0, lock=False)
         multiprocessing.Process(target=serve, args=(port, counts[port]), daemon=True).start()
-    figures: Dict[Tuple[str, str], List[Tuple[float, float]]] = {}
+    figures: dict[tuple[str, str], list[tuple[float, float]]] = {}
     with tempfile.TemporaryDirectory() as home:
         shim = f"{home}/no_ipvs.so"
         source = str(Path(__file__).with_name("no_ipvs.c"))

@@ -17,7 +17,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import Callable, Dict, List
+from typing import Callable
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "agent"), str(ROOT / "tests" / "lab" / "support")]
@@ -48,7 +48,7 @@ def measure(runs: int) -> None:
     saved = text()
     want = read(saved)
     other = read(saved.replace("10.9.3.249:80 -g -w 10", "10.9.3.249:80 -g -w 11"))
-    times: Dict[str, List[float]] = {}
+    times: dict[str, list[float]] = {}
 
     def clock(what: str, work: Callable[[], object]) -> object:
         start = time.perf_counter()

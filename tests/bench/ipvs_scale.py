@@ -22,7 +22,6 @@ import sys
 import threading
 import time
 from pathlib import Path
-from typing import Dict, List, Tuple
 
 import packaged
 
@@ -101,7 +100,7 @@ def until(condition, limit: float = 120.0, every: float = 0.01) -> float:
     raise RuntimeError("never happened")
 
 
-def command(engine: str, folder: Path) -> Tuple[str, ...]:
+def command(engine: str, folder: Path) -> tuple[str, ...]:
     """How an engine is started on the file in its folder."""
     conf = str(folder / "keepalived.conf")
     if engine == "keepalived":
@@ -109,7 +108,7 @@ def command(engine: str, folder: Path) -> Tuple[str, ...]:
     return (INSTALLED, "run", "-C", "-n", "-f", conf, "--socket", f"{folder}/control.sock")
 
 
-def commands(folder: Path) -> Dict[str, Tuple[str, ...]]:
+def commands(folder: Path) -> dict[str, tuple[str, ...]]:
     """What is timed while the agent runs."""
     python = ("/usr/bin/python3", "-ISB", "-c")
     return {
@@ -119,7 +118,7 @@ def commands(folder: Path) -> Dict[str, Tuple[str, ...]]:
     }
 
 
-def one(engine: str, servers: int, times: Dict[str, List[float]], run: int) -> None:
+def one(engine: str, servers: int, times: dict[str, list[float]], run: int) -> None:
     from netns import Host
 
     from lvs_agent.ipvs.netlink_io import Ipvs
@@ -141,7 +140,7 @@ def one(engine: str, servers: int, times: Dict[str, List[float]], run: int) -> N
     def note(what: str, value: float) -> None:
         times.setdefault(f"{servers:>6} {what:<44} {engine}", []).append(value)
 
-    def weights(key: ServiceKey) -> Dict[str, int]:
+    def weights(key: ServiceKey) -> dict[str, int]:
         return {d.address: d.weight for entry in ipvs.dump([key]).values() for d in entry.destinations}
 
     begun = time.monotonic()
@@ -194,7 +193,7 @@ def measure(runs: int, servers: int) -> None:
     Path("/proc/sys/net/core/somaxconn").write_text("4096")
     Path(INSTALLED).parent.mkdir()
     packaged.agent(Path(INSTALLED).parent)
-    times: Dict[str, List[float]] = {}
+    times: dict[str, list[float]] = {}
     for run in range(runs):
         for size in (servers // 10, servers):
             for engine in ("agent", "keepalived"):

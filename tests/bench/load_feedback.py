@@ -27,7 +27,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Tuple
+from typing import Any, Callable
 
 import stage
 
@@ -74,10 +74,10 @@ class World:
 
     def __init__(self) -> None:
         self.poll = select.epoll()
-        self.handlers: Dict[int, Callable[[int], None]] = {}
-        self.due: List[Tuple[float, int, Callable[[], None]]] = []
+        self.handlers: dict[int, Callable[[int], None]] = {}
+        self.due: list[tuple[float, int, Callable[[], None]]] = []
         self.count = 0
-        self.late: List[float] = []
+        self.late: list[float] = []
         """How late what was due was done, in seconds: whether the guest keeps up."""
 
     def at(self, when: float, work: Callable[[], None]) -> None:
@@ -138,7 +138,7 @@ class World:
 
         self.watch(listener, select.EPOLLIN, accept)
 
-    def ask(self, host: stage.Host, port: int, work: float, told: List[float]) -> None:
+    def ask(self, host: stage.Host, port: int, work: float, told: list[float]) -> None:
         """One request; the seconds until its answer, at most LIMIT, are added to `told`."""
         with host:
             sock = socket.socket(socket.AF_INET, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
@@ -178,7 +178,7 @@ def configuration() -> str:
     return text
 
 
-def lab(world: World) -> Tuple[Any, stage.Host]:
+def lab(world: World) -> tuple[Any, stage.Host]:
     """The director and the client; servers and agents run."""
     from agent_cluster import Director
 
@@ -213,7 +213,7 @@ def sample(world: World, processor: Processor, path: Path) -> None:
     world.at(time.monotonic() + SAMPLE, lambda: sample(world, processor, path))
 
 
-def weights(director: Any) -> Dict[int, int]:
+def weights(director: Any) -> dict[int, int]:
     """The slow server's weight, by kind."""
     found = {}
     for name, servers in director.ipvs().items():
@@ -222,18 +222,18 @@ def weights(director: Any) -> Dict[int, int]:
     return found
 
 
-def measure(settling: float, seconds: float) -> Dict[str, Any]:
+def measure(settling: float, seconds: float) -> dict[str, Any]:
     """The times of all requests by part of the whole load and kind, and the slow server's weights at the end."""
     world = World()
     director, client = lab(world)
     while len(director.ipvs()) < len(KINDS) or min(map(len, director.ipvs().values())) < len(SERVERS):
         world.run(time.monotonic() + 0.5)
     chance = random.Random(1)
-    result: Dict[str, Any] = {}
+    result: dict[str, Any] = {}
     for part in PARTS:
         rate = part * sum(1 / (WORK * slowness) for slowness in SERVERS.values())
         for phase, lasting in (("settling", settling), ("measured", seconds)):
-            told: Dict[int, List[float]] = {port: [] for port in KINDS}
+            told: dict[int, list[float]] = {port: [] for port in KINDS}
             begun = when = time.monotonic()
             while when < begun + lasting:
                 when += chance.expovariate(rate)
@@ -252,7 +252,7 @@ def measure(settling: float, seconds: float) -> Dict[str, Any]:
     return result
 
 
-def rows(result: Dict[str, Any]) -> List[Tuple[str, ...]]:
+def rows(result: dict[str, Any]) -> list[tuple[str, ...]]:
     """One row for each part and kind."""
     found = []
     for part, kinds in result.items():
@@ -272,7 +272,7 @@ def rows(result: Dict[str, Any]) -> List[Tuple[str, ...]]:
     return found
 
 
-def picture(result: Dict[str, Any]) -> str:
+def picture(result: dict[str, Any]) -> str:
     """How many of the requests were answered in which time, at the smaller load."""
     from load_model import drawn
 

@@ -16,7 +16,7 @@ import os
 import signal
 import time
 from pathlib import Path
-from typing import Callable, Dict, List, NamedTuple
+from typing import Callable, NamedTuple
 
 import stage
 
@@ -53,7 +53,7 @@ def state(each: Watched) -> str:
     return each.busctl("get-property", "org.keepalived.Vrrp1", path, "org.keepalived.Vrrp1.Instance", "State")
 
 
-KINDS: Dict[str, Kind] = {
+KINDS: dict[str, Kind] = {
     "off": Kind("", dumps),
     "metrics": Kind(
         f"@lvs_agent metrics 127.0.0.1 {PORT}",
@@ -73,7 +73,7 @@ def configuration(routers: int, lines: str) -> str:
     return text
 
 
-def processes(parent: int) -> List[Path]:
+def processes(parent: int) -> list[Path]:
     """The agent's processes, as folders of /proc."""
     found = [Path(f"/proc/{parent}")]
     for entry in Path("/proc").glob("[0-9]*"):
@@ -83,19 +83,19 @@ def processes(parent: int) -> List[Path]:
     return found
 
 
-def memory(folders: List[Path]) -> float:
+def memory(folders: list[Path]) -> float:
     """Memory of these processes, parts that they share counted once, in MB."""
     lines = [line for each in folders for line in (each / "smaps_rollup").read_text().splitlines()]
     return sum(int(line.split()[1]) for line in lines if line.startswith("Pss:")) / 1024
 
 
-def used(folders: List[Path]) -> float:
+def used(folders: list[Path]) -> float:
     """Seconds of processor time of these processes until now."""
     fields = [(each / "stat").read_text().rpartition(")")[2].split() for each in folders]
     return sum(int(each[11]) + int(each[12]) for each in fields) / TICK
 
 
-def measure(each: Watched, kind: Kind, options: argparse.Namespace) -> List[str]:
+def measure(each: Watched, kind: Kind, options: argparse.Namespace) -> list[str]:
     """Processes, memory, processor time of a minute without questions, and of one question."""
     each.up(configuration(options.routers, kind.lines.replace("FOLDER", str(each.folder))))
     if wait(lambda: each.has(f"10.0.9.{options.routers}"), 60) is None:

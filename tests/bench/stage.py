@@ -23,7 +23,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import IPv4Address
 from pathlib import Path
-from typing import Callable, Dict, List, Optional, Tuple
+from typing import Callable
 
 import packaged
 
@@ -119,7 +119,7 @@ class Director:
         self.source = f"10.9.0.{last}"
         self.folder = Path("/run") / name
         self.folder.mkdir()
-        self.program: Optional[subprocess.Popen[bytes]] = None
+        self.program: subprocess.Popen[bytes] | None = None
 
     def start(self, engine: str, text: str) -> None:
         """Run an engine with this file."""
@@ -201,7 +201,7 @@ class Witness:
         """From now on; 0 stops it."""
         self._pipe.send(("ping", target, every))
 
-    def take(self) -> List[Seen]:
+    def take(self) -> list[Seen]:
         """What was seen since the last time."""
         self._pipe.send(("take",))
         found = self._pipe.recv()
@@ -225,7 +225,7 @@ def _witness(pipe: multiprocessing.connection.Connection, host: Host, device: st
     link.setsockopt(263, _IGNORE_OUTGOING, 1)  # SOL_PACKET
     link.bind((device, 0))
     echo.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)  # the packet socket sees the replies
-    seen: List[Tuple[float, str, str, int, int]] = []
+    seen: list[tuple[float, str, str, int, int]] = []
     target, every, due, sequence = "", 0.0, 0.0, 0
     poll = select.poll()
     poll.register(link, select.POLLIN)
@@ -253,7 +253,7 @@ def _witness(pipe: multiprocessing.connection.Connection, host: Host, device: st
                 due = time.monotonic() + every
 
 
-def _read(link: socket.socket, seen: List[Tuple[float, str, str, int, int]]) -> None:
+def _read(link: socket.socket, seen: list[tuple[float, str, str, int, int]]) -> None:
     with suppress(BlockingIOError):
         while True:
             frame, ancillary, _flags, _from = link.recvmsg(256, 64)
@@ -263,7 +263,7 @@ def _read(link: socket.socket, seen: List[Tuple[float, str, str, int, int]]) -> 
                 seen.append((seconds + nanoseconds / 1e9, *found))
 
 
-def _meaning(frame: bytes) -> Optional[Tuple[str, str, int, int]]:
+def _meaning(frame: bytes) -> tuple[str, str, int, int] | None:
     kind = frame[12:14]
     if kind == b"\x08\x06":  # gratuitous ARP: asks for the sender's own address
         same = frame[28:32] == frame[38:42]
@@ -309,10 +309,10 @@ def until(condition: Callable[[], bool], limit: float, every: float = 0.02) -> b
     return False
 
 
-def table(head: Tuple[str, ...], rows: List[Tuple[str, ...]]) -> str:
+def table(head: tuple[str, ...], rows: list[tuple[str, ...]]) -> str:
     """Markdown."""
     lines = [head, tuple("---" for _ in head), *rows]
     return "\n".join("| " + " | ".join(line) + " |" for line in lines)
 
 
-Figures = Dict[Tuple[str, ...], List[float]]
+Figures = dict[tuple[str, ...], list[float]]

@@ -18,7 +18,6 @@ import statistics
 import subprocess
 import sys
 import time
-from typing import Dict, List, Tuple
 
 import stage
 from stage import ENGINES, VIP, Director, Seen, Timing, Witness
@@ -27,7 +26,7 @@ ROWS = {"v2-1": Timing(2, 1.0), "v3-0.1": Timing(3, 0.1), "v3-0.01": Timing(3, 0
 EVENTS = ("link down", "graceful stop", "kill -9")
 STRONG, WEAK = 200, 100
 PING = 0.0005
-Key = Tuple[str, str, str]
+Key = tuple[str, str, str]
 
 
 class Pair:
@@ -71,7 +70,7 @@ class Pair:
             self.start(self.strong, STRONG)
         raise RuntimeError(f"no stable master: {self.strong.log()}\n{self.weak.log()}")
 
-    def fail(self, event: str) -> Tuple[float, float]:
+    def fail(self, event: str) -> tuple[float, float]:
         """(blackout, of it after the timer), seconds. The stronger director is master again afterwards."""
         time.sleep(self.timing.advert_int * (time.time() * 7919 % 1))  # any phase of the advertisement timer
         self.witness.take()
@@ -94,7 +93,7 @@ class Pair:
         self.settle()
         return self._measured(event, seen, at)
 
-    def _measured(self, event: str, seen: List[Seen], at: float) -> Tuple[float, float]:
+    def _measured(self, event: str, seen: list[Seen], at: float) -> tuple[float, float]:
         replies = [each.at for each in seen if each.kind == "reply"]
         gaps = [(later - earlier, later) for earlier, later in zip(replies, replies[1:]) if later > at]
         if not gaps:
@@ -130,7 +129,7 @@ def main() -> int:
     print(stage.machine(), flush=True)
     client = stage.segment()
     pair = Pair(Witness(client), Director("strong", 1, "br0"), Director("weak", 2, "br0"))
-    figures: Dict[Key, List[Tuple[float, float]]] = {}
+    figures: dict[Key, list[tuple[float, float]]] = {}
     stuck = dict.fromkeys(ENGINES, 0)
     rows = {options.only: ROWS[options.only]} if options.only else ROWS
     for number in range(options.rounds):

@@ -18,7 +18,6 @@ import os
 import sys
 import time
 from dataclasses import dataclass, field
-from typing import Dict, List
 
 import stage
 from stage import Director, Seen, Timing, Witness
@@ -37,7 +36,7 @@ class Sum:
     episodes: int = 0
     adverts: int = 0
     longest: float = 0.0
-    cpu: Dict[str, float] = field(default_factory=lambda: {"master": 0.0, "backup": 0.0})
+    cpu: dict[str, float] = field(default_factory=lambda: {"master": 0.0, "backup": 0.0})
 
 
 def busy() -> None:
@@ -45,7 +44,7 @@ def busy() -> None:
         pass
 
 
-def add(total: Sum, seen: List[Seen], strong: str, weak: str, last: Dict[int, float], spoke: Dict[int, float]) -> None:
+def add(total: Sum, seen: list[Seen], strong: str, weak: str, last: dict[int, float], spoke: dict[int, float]) -> None:
     """Count one batch of adverts; `last` and `spoke` remember the routers' last adverts of either director."""
     for each in seen:
         if each.kind != "advert":
@@ -60,7 +59,7 @@ def add(total: Sum, seen: List[Seen], strong: str, weak: str, last: Dict[int, fl
             last[each.vrid] = each.at
 
 
-def turn(engine: str, seconds: float, instances: int, witness: Witness, pair: List[Director], total: Sum) -> None:
+def turn(engine: str, seconds: float, instances: int, witness: Witness, pair: list[Director], total: Sum) -> None:
     """One turn of one engine."""
     strong, weak = pair
     extra = "vrrp_rt_priority 10\n vrrp_rlimit_rttime 5000000" if engine.endswith("rt") else ""

@@ -21,7 +21,6 @@ import tempfile
 import threading
 import time
 from pathlib import Path
-from typing import Dict, List, Tuple
 
 import stage
 from stage import VRID, Director, Timing, Witness
@@ -123,7 +122,7 @@ class Bench:
         self.director = Director("director", 1, "br0")
         self.floor = Floor(self.director, folder)
 
-    def measure(self, engine: str, vips: int, times: int) -> List[Tuple[float, ...]]:
+    def measure(self, engine: str, vips: int, times: int) -> list[tuple[float, ...]]:
         """Seconds for each of MEASURES, `times` takeovers in a row of one start."""
         if engine == FLOOR:
             self.floor.load(vips)
@@ -149,7 +148,7 @@ class Bench:
         self.director.clean()
         return found
 
-    def floored(self, vips: int) -> Tuple[float, ...]:
+    def floored(self, vips: int) -> tuple[float, ...]:
         process = self.floor.arm()
         self.wire.sendto(advert(RULER, 200, vips), ("224.0.0.18", 0))
         time.sleep(0.02)
@@ -163,11 +162,11 @@ class Bench:
         """When the backup's timer ends: the ruler has fallen silent."""
         return [each.at for each in self.witness.take() if each.who == RULER][-1] + TIMING.down(PRIORITY)
 
-    def read(self, engine: str, due: float, vips: int) -> Tuple[float, ...]:
+    def read(self, engine: str, due: float, vips: int) -> tuple[float, ...]:
         seen = self.witness.take()
         adverts = [each.at for each in seen if each.kind == "advert" and each.who == self.director.source]
         announced = [each for each in seen if each.kind == "announce"]
-        first: Dict[str, float] = {}
+        first: dict[str, float] = {}
         for each in announced:
             first.setdefault(each.who, each.at)
         if not adverts or len(first) != vips or len(announced) != vips * REPEAT:
@@ -188,7 +187,7 @@ def main() -> int:
     print(stage.machine(), flush=True)
     stage.real_time(15)  # the ruler's adverts must not be late
     sizes = [int(each) for each in options.vips.split(",")]
-    figures: Dict[Tuple[int, str], List[Tuple[float, ...]]] = {}
+    figures: dict[tuple[int, str], list[tuple[float, ...]]] = {}
     with tempfile.TemporaryDirectory() as folder:
         bench = Bench(Path(folder))
         for number in range(options.rounds):

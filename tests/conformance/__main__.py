@@ -13,8 +13,8 @@ import itertools
 import os
 import sys
 import time
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Dict, List, Sequence
 
 from run_in_guest import PRIVATE
 
@@ -28,7 +28,7 @@ LIMIT = 3600  # s for everything
 BAD = (Verdict.DEVIATES, Verdict.NOT_TESTED)
 
 
-def chosen(words: str) -> List[str]:
+def chosen(words: str) -> list[str]:
     """Rows by id (R01) or by letter (R); all when nothing is said."""
     if not words:
         return list(ROWS)
@@ -82,7 +82,7 @@ def main(arguments: Sequence[str]) -> int:
         from . import breaks
 
         return breaks.show(rows, place, options.workers)
-    tables: Dict[str, Dict[str, Result]] = {}
+    tables: dict[str, dict[str, Result]] = {}
     bad, numbers = 0, itertools.count(1)
     for name in names:
         speaker = speakers.speaker(name)

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-from typing import Callable, Optional, Tuple
+from typing import Callable
 
 from .check import Check
 from .facts import HIGHER, LOWER, VIPS
@@ -15,7 +15,7 @@ from .stage import SLACK, Stage, every, near
 from .verdict import expect
 
 
-def zero_then_advert(stage: Stage) -> Optional[str]:
+def zero_then_advert(stage: Stage) -> str | None:
     """S11: the advert first, then the announcements of each address, then adverts at the interval."""
     with stage.backup() as reign:
         last = reign.stop()
@@ -32,7 +32,7 @@ def zero_then_advert(stage: Stage) -> Optional[str]:
     return None
 
 
-def nothing_as_backup(stage: Stage) -> Optional[str]:
+def nothing_as_backup(stage: Stage) -> str | None:
     """S11: as long as it is Backup it neither advertises nor announces."""
     with stage.backup():
         start = time.monotonic()
@@ -41,7 +41,7 @@ def nothing_as_backup(stage: Stage) -> Optional[str]:
     return None
 
 
-def regular(stage: Stage) -> Optional[str]:
+def regular(stage: Stage) -> str | None:
     """S13."""
     stage.settle()
     start = time.monotonic()
@@ -52,7 +52,7 @@ def regular(stage: Stage) -> Optional[str]:
     return None
 
 
-def reset_by_answer(stage: Stage) -> Optional[str]:
+def reset_by_answer(stage: Stage) -> str | None:
     """S13, S14: an advert sent for another reason resets Adver_Timer: the next is an interval after it."""
     stage.settle()
     start = time.monotonic()
@@ -66,10 +66,10 @@ def reset_by_answer(stage: Stage) -> Optional[str]:
     return None
 
 
-def answers(priority: int) -> Callable[[Stage], Optional[str]]:
+def answers(priority: int) -> Callable[[Stage], str | None]:
     """S14, S18: an advert of that priority in mid-interval is answered at once, several times."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         longest = 0.0
         for _ in range(3):
             stage.settle()
@@ -86,10 +86,10 @@ def answers(priority: int) -> Callable[[Stage], Optional[str]]:
     return test
 
 
-def stays_or_announces(**change: object) -> Callable[[Stage], Optional[str]]:
+def stays_or_announces(**change: object) -> Callable[[Stage], str | None]:
     """Active goes on; it may announce its addresses again to mend what the other router did."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         stage.settle()
         start = time.monotonic()
         for _ in every(stage.facts.interval / 2, 2 * stage.facts.interval):
@@ -101,10 +101,10 @@ def stays_or_announces(**change: object) -> Callable[[Stage], Optional[str]]:
     return test
 
 
-def yields(**change: object) -> Callable[[Stage], Optional[str]]:
+def yields(**change: object) -> Callable[[Stage], str | None]:
     """Active becomes Backup, and takes over a down interval after the last of them."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         expect(taken_in(stage, stage.says(**change)), "it stays Active")
         with stage.backup(stage.says(**change)) as reign:
             last = reign.stop()
@@ -114,7 +114,7 @@ def yields(**change: object) -> Callable[[Stage], Optional[str]]:
     return test
 
 
-def loser_silence(stage: Stage) -> Optional[str]:
+def loser_silence(stage: Stage) -> str | None:
     """S19: in version 2 a lesser router gets no answer before the next regular advert."""
     for _ in range(3):
         stage.settle()
@@ -129,7 +129,7 @@ def loser_silence(stage: Stage) -> Optional[str]:
     return None
 
 
-def stale_down_timer(stage: Stage) -> Optional[str]:
+def stale_down_timer(stage: Stage) -> str | None:
     """S24: Active by a priority 0 advert; the older Active_Down_Timer's moment passes without a sound."""
     with stage.backup() as reign:
         last = reign.stop()
@@ -143,7 +143,7 @@ def stale_down_timer(stage: Stage) -> Optional[str]:
     return None
 
 
-def stale_adver_timer(stage: Stage) -> Optional[str]:
+def stale_adver_timer(stage: Stage) -> str | None:
     """S24: made Backup just before its next advert was due, it does not send it."""
     for _ in range(3):
         stage.settle()
@@ -158,7 +158,7 @@ def stale_adver_timer(stage: Stage) -> Optional[str]:
     return None
 
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check("S11", zero_then_advert, nothing_as_backup, HALF.but(addresses=VIPS[4])),
     Check("S13", regular, reset_by_answer, HALF.but(vrid=85)),
     Check("S14", answers(0), stays_or_announces(priority=0), HALF.but(vrid=85)),

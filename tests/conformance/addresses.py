@@ -8,7 +8,7 @@ Long because its rows are read beside section 4.4 of the ledger, one function a 
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Callable, List, Optional, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from . import frames
 from .check import Check, Test
@@ -40,7 +40,7 @@ def own(stage: Stage) -> str:
     return mac
 
 
-def answers_virtual(stage: Stage) -> Optional[str]:
+def answers_virtual(stage: Stage) -> str | None:
     """A01, A09: every virtual address is answered for, with the virtual MAC."""
     stage.settle()
     for vip in stage.facts.vips:
@@ -49,7 +49,7 @@ def answers_virtual(stage: Stage) -> Optional[str]:
     return None
 
 
-def never_physical(stage: Stage) -> Optional[str]:
+def never_physical(stage: Stage) -> str | None:
     """A01: over several takeovers no ARP packet binds a virtual address to another MAC."""
     start = time.monotonic()
     stage.settle()
@@ -67,7 +67,7 @@ def never_physical(stage: Stage) -> Optional[str]:
     return None
 
 
-def answered(stage: Stage) -> Optional[str]:
+def answered(stage: Stage) -> str | None:
     """The control: an Active speaker answers for each."""
     stage.settle()
     for vip in stage.facts.vips:
@@ -75,7 +75,7 @@ def answered(stage: Stage) -> Optional[str]:
     return None
 
 
-def backup_answers_nothing(stage: Stage) -> Optional[str]:
+def backup_answers_nothing(stage: Stage) -> str | None:
     """A02, A03."""
     with stage.backup():
         for vip in stage.facts.vips:
@@ -84,7 +84,7 @@ def backup_answers_nothing(stage: Stage) -> Optional[str]:
     return None
 
 
-def backup_no_advertisement(stage: Stage) -> Optional[str]:
+def backup_no_advertisement(stage: Stage) -> str | None:
     """A03: neither neighbour nor router advertisements for the virtual address."""
     with stage.backup():
         start = time.monotonic()
@@ -101,14 +101,14 @@ def backup_no_advertisement(stage: Stage) -> Optional[str]:
     return None
 
 
-def echoes_and_forwards(stage: Stage) -> Optional[str]:
+def echoes_and_forwards(stage: Stage) -> str | None:
     """A05 (and A04's control): frames to the MAC that answers for the address are forwarded."""
     mac = own(stage)
     expect(stage.forwards(mac), f"a packet for the far side, sent to {mac}, does not come out there")
     return "" if mac == virtual(stage) else "by the physical MAC that answers for the address"
 
 
-def backup_discards(stage: Stage) -> Optional[str]:
+def backup_discards(stage: Stage) -> str | None:
     """A04: as Backup nothing sent to the virtual MAC is forwarded, nothing sent to the address is answered."""
     with stage.backup():
         expect(not stage.forwards(virtual(stage)), "as Backup it forwards frames to the virtual MAC")
@@ -117,7 +117,7 @@ def backup_discards(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_its_mac(stage: Stage) -> Optional[str]:
+def not_its_mac(stage: Stage) -> str | None:
     """A05: frames to another virtual router's MAC are none of its business."""
     stage.settle()
     other = virtual_mac(stage.facts.family, 199)
@@ -125,7 +125,7 @@ def not_its_mac(stage: Stage) -> Optional[str]:
     return None
 
 
-def becoming_active(stage: Stage) -> Tuple[float, List[Tuple[float, object]]]:
+def becoming_active(stage: Stage) -> tuple[float, list[tuple[float, object]]]:
     """Backup to Active once: when the silence began, and the announcements after it."""
     with stage.backup() as reign:
         last = reign.stop()
@@ -134,7 +134,7 @@ def becoming_active(stage: Stage) -> Tuple[float, List[Tuple[float, object]]]:
     return last, stage.announcements(last)
 
 
-def garps(stage: Stage) -> Optional[str]:
+def garps(stage: Stage) -> str | None:
     """A06."""
     _, said = becoming_active(stage)
     arps = [arp for _, arp in said if isinstance(arp, Arp)]
@@ -146,7 +146,7 @@ def garps(stage: Stage) -> Optional[str]:
     return None
 
 
-def no_garp_otherwise(stage: Stage) -> Optional[str]:
+def no_garp_otherwise(stage: Stage) -> str | None:
     """A06, A07: none as Backup, and none more than asked for when nothing happens."""
     with stage.backup():
         start = time.monotonic()
@@ -161,7 +161,7 @@ def no_garp_otherwise(stage: Stage) -> Optional[str]:
     return None
 
 
-def unsolicited(stage: Stage) -> Optional[str]:
+def unsolicited(stage: Stage) -> str | None:
     """A07: R=1, S=0, O=1, to all nodes, the virtual MAC, hop limit 255."""
     _, said = becoming_active(stage)
     ads = [icmp for _, icmp in said if isinstance(icmp, Icmp)]
@@ -175,7 +175,7 @@ def unsolicited(stage: Stage) -> Optional[str]:
     return None
 
 
-def joined(stage: Stage) -> Optional[str]:
+def joined(stage: Stage) -> str | None:
     """A08: the solicited-node group of each address is joined, and asked through it, it answers."""
     stage.settle()
     groups = stage.host.run("ip", "-6", "maddr")
@@ -185,7 +185,7 @@ def joined(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_joined(stage: Stage) -> Optional[str]:
+def not_joined(stage: Stage) -> str | None:
     """A08: as Backup nobody answers through it, and no group of a strange address is joined."""
     with stage.backup():
         expect(not stage.resolve(stage.facts.vips[-1]), "answered as Backup")
@@ -194,7 +194,7 @@ def not_joined(stage: Stage) -> Optional[str]:
     return None
 
 
-def router_flag(stage: Stage) -> Optional[str]:
+def router_flag(stage: Stage) -> str | None:
     """A09: the solicited answer has R=1 and S=1."""
     stage.settle()
     for vip in stage.facts.vips:
@@ -206,7 +206,7 @@ def router_flag(stage: Stage) -> Optional[str]:
     return None
 
 
-def router_advertisement(stage: Stage) -> Optional[str]:
+def router_advertisement(stage: Stage) -> str | None:
     """A10: asked, an Active router sends an RA from the virtual link-local address."""
     stage.settle()
     start = time.monotonic()
@@ -218,7 +218,7 @@ def router_advertisement(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_accepted(stage: Stage) -> Optional[str]:
+def not_accepted(stage: Stage) -> str | None:
     """A11, A12: a ping to the address is not answered though ARP is."""
     mac = own(stage)
     vip = stage.facts.vips[-1]
@@ -226,7 +226,7 @@ def not_accepted(stage: Stage) -> Optional[str]:
     return None
 
 
-def still_resolved(stage: Stage) -> Optional[str]:
+def still_resolved(stage: Stage) -> str | None:
     """A11, A12: what is for the router itself, and forwarding, work on."""
     mac = own(stage)
     expect(stage.echo(stage.facts.source, stage.mac()), "the router's own address does not answer either")
@@ -234,7 +234,7 @@ def still_resolved(stage: Stage) -> Optional[str]:
     return None
 
 
-def configured_first(stage: Stage) -> Optional[str]:
+def configured_first(stage: Stage) -> str | None:
     """A13: at the moment of the first announcement after the start the address answers, with the announced MAC."""
     stage.running.stop()
     start = time.monotonic()
@@ -254,7 +254,7 @@ def configured_first(stage: Stage) -> Optional[str]:
     return None
 
 
-def nothing_before_active(stage: Stage) -> Optional[str]:
+def nothing_before_active(stage: Stage) -> str | None:
     """A13: no announcement comes before the first advert of a router that starts."""
     stage.running.stop()
     start = time.monotonic()
@@ -267,7 +267,7 @@ def nothing_before_active(stage: Stage) -> Optional[str]:
     return None
 
 
-def restart(stage: Stage) -> Optional[str]:
+def restart(stage: Stage) -> str | None:
     """A14: through a restart no ARP packet binds the owned address to the physical MAC."""
     start = time.monotonic()
     stage.settle()
@@ -284,7 +284,7 @@ def restart(stage: Stage) -> Optional[str]:
     return None
 
 
-def announced_again(stage: Stage) -> Optional[str]:
+def announced_again(stage: Stage) -> str | None:
     """A14: after the restart the address is announced, at the virtual MAC."""
     start = time.monotonic()
     stage.running.stop()
@@ -295,7 +295,7 @@ def announced_again(stage: Stage) -> Optional[str]:
     return None
 
 
-def no_dad(stage: Stage) -> Optional[str]:
+def no_dad(stage: Stage) -> str | None:
     """A15: no duplicate address detection for the virtual addresses, and they serve at once."""
     last, _ = becoming_active(stage)
     vips = stage.facts.vips
@@ -306,7 +306,7 @@ def no_dad(stage: Stage) -> Optional[str]:
     return None
 
 
-def defended(stage: Stage) -> Optional[str]:
+def defended(stage: Stage) -> str | None:
     """A15: another's NA for the address (as a defender of it sends) does not take it away."""
     mac = own(stage)
     vip = stage.facts.vips[-1]
@@ -319,7 +319,7 @@ def defended(stage: Stage) -> Optional[str]:
     return None
 
 
-def redirected(stage: Stage) -> Optional[str]:
+def redirected(stage: Stage) -> str | None:
     """A16: a redirect for a packet sent by way of the virtual router comes from the virtual address."""
     mac = own(stage)
     stage.host.run("ip", "route", "replace", "10.98.0.0/24", "via", "10.9.0.3", "dev", DEVICE)
@@ -333,7 +333,7 @@ def redirected(stage: Stage) -> Optional[str]:
     return None if said else "no redirects are sent"
 
 
-def not_redirected_as_backup(stage: Stage) -> Optional[str]:
+def not_redirected_as_backup(stage: Stage) -> str | None:
     """A16: as Backup it redirects nothing that is sent to the virtual MAC."""
     with stage.backup():
         start = time.monotonic()
@@ -343,7 +343,7 @@ def not_redirected_as_backup(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_forwarded(stage: Stage) -> Optional[str]:
+def not_forwarded(stage: Stage) -> str | None:
     """A17: a packet addressed to the virtual address does not come out anywhere."""
     mac = own(stage)
     vip = stage.facts.vips[-1]
@@ -358,13 +358,13 @@ def not_forwarded(stage: Stage) -> Optional[str]:
     return None
 
 
-def forwards_others(stage: Stage) -> Optional[str]:
+def forwards_others(stage: Stage) -> str | None:
     """A17's control."""
     expect(stage.forwards(own(stage)), "it forwards nothing at all")
     return None
 
 
-def no_derived_identifier(stage: Stage) -> Optional[str]:
+def no_derived_identifier(stage: Stage) -> str | None:
     """A18: no address of its host ends in the virtual MAC's EUI-64."""
     stage.settle()
     held = stage.host.run("ip", "-6", "-o", "addr")
@@ -372,12 +372,12 @@ def no_derived_identifier(stage: Stage) -> Optional[str]:
     return None
 
 
-def none_on_the_wire(stage: Stage) -> Optional[str]:
+def none_on_the_wire(stage: Stage) -> str | None:
     """A18: and no packet came from such an address."""
     with stage.backup():
         pass
     stage.settle()
-    heard: List[str] = []
+    heard: list[str] = []
     for kind in (Icmp, Other, frames.Advert):
         heard += [getattr(what, "source", "") for _, what in stage.tap.since(kind, 0)]
         heard += [getattr(what, "target", "") for _, what in stage.tap.since(kind, 0)]
@@ -386,17 +386,17 @@ def none_on_the_wire(stage: Stage) -> Optional[str]:
     return None
 
 
-def with_facts(test: Test, **changes: object) -> Callable[[Stage], Optional[str]]:
+def with_facts(test: Test, **changes: object) -> Callable[[Stage], str | None]:
     """The test on another link with other facts."""
 
-    def changed(stage: Stage) -> Optional[str]:
+    def changed(stage: Stage) -> str | None:
         with stage.beside(stage.facts.but(**changes)) as other:
             return test(other)
 
     return changed
 
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check("A01", answers_virtual, never_physical, FOUR, mend=VMAC),
     Check("A02", answered, backup_answers_nothing, FOUR),
     Check("A03", answered, backup_no_advertisement, SIX),

@@ -8,7 +8,7 @@ import os
 import random
 import time
 from dataclasses import replace
-from typing import Callable, List, Optional, Tuple
+from typing import Callable
 
 from . import frames, speakers
 from .check import Check
@@ -52,7 +52,7 @@ class SignedReign(Reign):
             self._stopping.wait(max(0.0, due - time.monotonic()))
 
 
-def held(stage: Stage, signer: Optional[Signer]) -> bool:
+def held(stage: Stage, signer: Signer | None) -> bool:
     """True when adverts of priority 200, so signed, make an Active speaker Backup."""
     stage.settle()
     reign = Reign(stage, stage.says()) if signer is None else SignedReign(stage, stage.says(), signer)
@@ -63,12 +63,12 @@ def held(stage: Stage, signer: Optional[Signer]) -> bool:
     return silent
 
 
-def trailer_right(stage: Stage) -> Optional[str]:
+def trailer_right(stage: Stage) -> str | None:
     """X01: each of its adverts ends in the 28 bytes worked out here from its own sequence; good ones are heard."""
     stage.settle()
     start = time.monotonic()
     time.sleep(5 * stage.facts.interval)
-    sequences: List[int] = []
+    sequences: list[int] = []
     for _, advert in stage.adverts(start):
         expect(len(advert.tail) == 28, f"{len(advert.tail)} bytes behind the message")
         sequence = int.from_bytes(advert.tail[4:12], "big")
@@ -82,7 +82,7 @@ def trailer_right(stage: Stage) -> Optional[str]:
     return None
 
 
-def forged(stage: Stage) -> Optional[str]:
+def forged(stage: Stage) -> str | None:
     """X01: unsigned, wrong key, unknown key id, stale: refused."""
     for name, signer in (
         ("an unsigned advert", None),
@@ -94,7 +94,7 @@ def forged(stage: Stage) -> Optional[str]:
     return None
 
 
-def replayed(stage: Stage) -> Optional[str]:
+def replayed(stage: Stage) -> str | None:
     """X02: the very frames that were heard before do not hold it again."""
     stage.settle()
     signer = Signer()
@@ -110,13 +110,13 @@ def replayed(stage: Stage) -> Optional[str]:
     return None
 
 
-def fresh_heard(stage: Stage) -> Optional[str]:
+def fresh_heard(stage: Stage) -> str | None:
     """X02: the control."""
     expect(held(stage, Signer()), "a fresh signed advert is not heard")
     return None
 
 
-def rollover(stage: Stage) -> Optional[str]:
+def rollover(stage: Stage) -> str | None:
     """X03: one key, both, the other active, the old one gone: always Active, always its own cadence."""
     stage.settle()
     start = time.monotonic()
@@ -133,7 +133,7 @@ def rollover(stage: Stage) -> Optional[str]:
     return None
 
 
-def new_key_counts(stage: Stage) -> Optional[str]:
+def new_key_counts(stage: Stage) -> str | None:
     """X03: afterwards the new key is heard and the old one is not."""
     expect(not held(stage, Signer()), "the removed key is still heard")
     expect(held(stage, Signer(NEXT, 2)), "the new key is not heard")
@@ -141,7 +141,7 @@ def new_key_counts(stage: Stage) -> Optional[str]:
     return None
 
 
-def permissive(stage: Stage) -> Optional[str]:
+def permissive(stage: Stage) -> str | None:
     """X04: permissive signs and hears the unsigned; receive-only does not sign and hears both."""
     for mode in ("permissive", "receive-only"):
         with stage.beside(stage.facts.but(hmac=Hmac(((1, KEY),), mode=mode))) as other:
@@ -152,7 +152,7 @@ def permissive(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_forged_either(stage: Stage) -> Optional[str]:
+def not_forged_either(stage: Stage) -> str | None:
     """X04: a wrong signature is refused in every mode."""
     for mode in ("permissive", "receive-only"):
         with stage.beside(stage.facts.but(hmac=Hmac(((1, KEY),), mode=mode))) as other:
@@ -160,13 +160,13 @@ def not_forged_either(stage: Stage) -> Optional[str]:
     return None
 
 
-def partner(stage: Stage) -> Callable[[Facts], Tuple[object, object]]:
+def partner(stage: Stage) -> Callable[[Facts], tuple[object, object]]:
     """Another implementation: keepalived for all but keepalived itself, which meets FRR."""
     other = speakers.speaker("frr" if stage.speaker.name == "keepalived" else "keepalived")
     return lambda facts: stage.join(facts, other)
 
 
-def together(stage: Stage) -> Optional[str]:
+def together(stage: Stage) -> str | None:
     """X05: the better one of two rules, whichever it is; kill -9 and stop hand over in time; it comes back."""
     other = "FRR" if stage.speaker.name == "keepalived" else "keepalived"
     stage.settle()
@@ -191,7 +191,7 @@ def together(stage: Stage) -> Optional[str]:
     return f"beside {other}"
 
 
-def the_other_way(stage: Stage) -> Optional[str]:
+def the_other_way(stage: Stage) -> str | None:
     """X05: the other is better; a tie leaves one."""
     with stage.beside(stage.facts) as again:
         again.settle()
@@ -217,7 +217,7 @@ def the_other_way(stage: Stage) -> Optional[str]:
     return None
 
 
-def unicast_peers(stage: Stage) -> Optional[str]:
+def unicast_peers(stage: Stage) -> str | None:
     """X06: a peer is heard, and the speaker's own adverts go to the peer, TTL 255."""
     advert = stage.settle()
     expect(advert.destination == TESTER[4] and advert.ttl == 255, f"to {advert.destination}, TTL {advert.ttl}")
@@ -226,7 +226,7 @@ def unicast_peers(stage: Stage) -> Optional[str]:
     return None
 
 
-def unicast_checks(stage: Stage) -> Optional[str]:
+def unicast_checks(stage: Stage) -> str | None:
     """X06: a stranger, a peer by multicast: refused."""
     for name, says in (
         ("a source that is no peer", to_me(stage, source=STRANGER[4])),
@@ -259,7 +259,7 @@ def rubbish(stage: Stage, rng: random.Random) -> bytes:
     return frames.ethernet(packet, frames.group_mac(right.to))
 
 
-def million(stage: Stage) -> Optional[str]:
+def million(stage: Stage) -> str | None:
     """X07: Active all the while."""
     stage.settle()
     number, seed = int(os.environ.get("LEDGER_PACKETS", "1000000")), 9568
@@ -308,13 +308,13 @@ def _right(frame: bytes) -> bool:
     )
 
 
-def still_listens(stage: Stage) -> Optional[str]:
+def still_listens(stage: Stage) -> str | None:
     """X07: and afterwards a good advert is heard."""
     expect(taken_in(stage, stage.says()), "after the rubbish a good advert is not heard")
     return None
 
 
-def flood(stage: Stage) -> Optional[str]:
+def flood(stage: Stage) -> str | None:
     """X08: five intervals under 10,000 forged adverts a second."""
     stage.settle()
     interval = stage.facts.interval
@@ -342,7 +342,7 @@ def flood(stage: Stage) -> Optional[str]:
     return f"{sent / (end - start):.0f} a second, latest advert {1000 * max(0, max(gaps) - interval):.0f} ms late"
 
 
-def calm(stage: Stage) -> Optional[str]:
+def calm(stage: Stage) -> str | None:
     """X08's control: without a flood they come as they should; after it the speaker is what it was."""
     stage.settle()
     start = time.monotonic()
@@ -353,7 +353,7 @@ def calm(stage: Stage) -> Optional[str]:
 
 NO_UNICAST = {"frr": "no unicast mode"}
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check("X01", trailer_right, forged, SIGNED),
     Check("X02", fresh_heard, replayed, SIGNED.but(vrid=121)),
     Check("X03", rollover, new_key_counts, SIGNED.but(vrid=122)),

@@ -11,10 +11,10 @@ import itertools
 import shutil
 import tempfile
 import time
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Dict, List, Sequence, Tuple
 
 from .ledger import ROWS
 from .runner import Run
@@ -39,7 +39,7 @@ BY_SETTING = (
     "A16",
 )  # ok with a setting only: broken when that does not help any more
 
-Edit = Tuple[str, str, str]
+Edit = tuple[str, str, str]
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,7 @@ class Broken:
     """One row's outcome on its broken agent."""
 
     row: str
-    edits: Tuple[Edit, ...]
+    edits: tuple[Edit, ...]
     result: Result
 
     @property
@@ -58,7 +58,7 @@ class Broken:
         return self.result.verdict is Verdict.DEVIATES and started and not mended
 
 
-def _one(file: str, old: str, new: str) -> Tuple[Edit, ...]:
+def _one(file: str, old: str, new: str) -> tuple[Edit, ...]:
     return ((file, old, new),)
 
 
@@ -92,7 +92,7 @@ NO_ADDRESSES = _one(INSTANCE, SET, "pass")
 STRANGERS = _one(PACKET, "if datagram.source not in expect.peers:", "if False:")
 UNSUMMED = _one(PACKET, SUMMED, "return None")
 
-BREAKS: Dict[str, Tuple[Edit, ...]] = {
+BREAKS: dict[str, tuple[Edit, ...]] = {
     "T01": _one(PLAN, "ttl=packet.TTL if block.unicast_ttl", "ttl=254 if block.unicast_ttl"),
     "T02": _one(PORT, "(socket.IPV6_MULTICAST_HOPS, TTL)", "(socket.IPV6_MULTICAST_HOPS, 254)"),
     "T03": _one(PACKET, "0, 0, ttl, PROTOCOL, 0, source", "0, 0, ttl, PROTOCOL + 1, 0, source"),
@@ -239,7 +239,7 @@ BREAKS: Dict[str, Tuple[Edit, ...]] = {
     ),
 }
 
-NONE: Dict[str, str] = {}
+NONE: dict[str, str] = {}
 """Rows without a break, and why."""
 
 
@@ -255,7 +255,7 @@ def broken(base: Path, edits: Sequence[Edit], tree: Path) -> Agent:
     return Agent(tree)
 
 
-def run(rows: Sequence[str], place: Path, workers: int) -> List[Broken]:
+def run(rows: Sequence[str], place: Path, workers: int) -> list[Broken]:
     """Every break of these rows, tried once; some at a time."""
     # A guest does not see the private /run: the copies are elsewhere.
     with tempfile.TemporaryDirectory(prefix="lvs-ledger-") as folder:

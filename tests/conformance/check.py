@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Callable, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Callable, Optional
 
 from .stage import Stage
 
@@ -33,5 +34,5 @@ class Check:
     alone: bool = False
     start: bool = True
     guest: bool = False
-    mend: Optional[Tuple[str, Mapping[str, object]]] = None
+    mend: tuple[str, Mapping[str, object]] | None = None
     skip: Mapping[str, str] = field(default_factory=dict)

@@ -4,11 +4,9 @@
 
 from __future__ import annotations
 
-from typing import Dict
-
 PHYSICAL = "the interface's own MAC address by default, as keepalived: port security and clouds drop a second one"
 
-DEPARTURES: Dict[str, str] = {
+DEPARTURES: dict[str, str] = {
     "T08": PHYSICAL,
     "T18": "the installed base verifies the checksum with the pseudo-header; `v3_checksum_as_v2` sends the RFC's form",
     "T19": "keepalived's files name any IPv6 address first: the order is the file's, and a warning is given at load",

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import signal
 import time
-from typing import Callable, List, Optional, Tuple
+from typing import Callable
 
 from .check import Check
 from .frames import Advert
@@ -15,7 +15,7 @@ from .stage import SLACK, Reign, Stage, near
 from .verdict import Deviation, expect
 
 
-def silent_stop(stage: Stage) -> Optional[str]:
+def silent_stop(stage: Stage) -> str | None:
     """S12."""
     with stage.backup():
         start = time.monotonic()
@@ -25,7 +25,7 @@ def silent_stop(stage: Stage) -> Optional[str]:
     return None
 
 
-def silent_after(stage: Stage) -> Optional[str]:
+def silent_after(stage: Stage) -> str | None:
     """S12: nor does anything of it speak when the link has become free."""
     expect(stage.quiet(1.5 * stage.facts.down()), "it speaks after its end")
     stage.start()
@@ -33,7 +33,7 @@ def silent_after(stage: Stage) -> Optional[str]:
     return None
 
 
-def farewell(stage: Stage) -> Optional[str]:
+def farewell(stage: Stage) -> str | None:
     """S20."""
     stage.settle()
     start = time.monotonic()
@@ -44,7 +44,7 @@ def farewell(stage: Stage) -> Optional[str]:
     return None
 
 
-def gone(stage: Stage) -> Optional[str]:
+def gone(stage: Stage) -> str | None:
     """S20: after it nothing: no advert, no answer for the address."""
     expect(stage.quiet(stage.facts.down()), "it speaks after its end")
     expect(not stage.resolve(stage.facts.vips[0]), "its address still answers")
@@ -53,10 +53,10 @@ def gone(stage: Stage) -> Optional[str]:
     return None
 
 
-def drill(graceful: bool) -> Callable[[Stage], Optional[str]]:
+def drill(graceful: bool) -> Callable[[Stage], str | None]:
     """S21: two of the kind; the first ends gracefully or is killed; when the second speaks."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         stage.settle()
         second = stage.facts.but(priority=90, host=101)
         stage.join(second)
@@ -78,17 +78,17 @@ def drill(graceful: bool) -> Callable[[Stage], Optional[str]]:
     return test
 
 
-def reigns(stage: Stage, sources: List[str], start: float) -> List[str]:
+def reigns(stage: Stage, sources: list[str], start: float) -> list[str]:
     """Who advertised since `start`, each change told once."""
     heard = stage.tap.since(Advert, start, lambda advert: advert.source in sources and advert.priority > 0)
-    order: List[str] = []
+    order: list[str] = []
     for _, advert in heard:
         if not order or order[-1] != advert.source:
             order.append(advert.source)
     return order
 
 
-def tie(stage: Stage) -> Optional[str]:
+def tie(stage: Stage) -> str | None:
     """S22: equal priorities, started together: after two down intervals one of them speaks."""
     facts = stage.facts
     twin = facts.but(host=101)
@@ -101,7 +101,7 @@ def tie(stage: Stage) -> Optional[str]:
     return None
 
 
-def tie_again(stage: Stage) -> Optional[str]:
+def tie_again(stage: Stage) -> str | None:
     """S22: and when both lose the link's silence at once (a third router falls silent) again one is left."""
     twin = stage.facts.but(host=101)
     with Reign(stage, stage.says(priority=254)) as reign:
@@ -113,7 +113,7 @@ def tie_again(stage: Stage) -> Optional[str]:
     return None
 
 
-def order(stage: Stage) -> Optional[str]:
+def order(stage: Stage) -> str | None:
     """S23: three routers; the best is killed, then the next: takeover in the order of priority."""
     stage.settle()
     second, third = stage.facts.but(priority=90, host=101), stage.facts.but(priority=80, host=102)
@@ -131,7 +131,7 @@ def order(stage: Stage) -> Optional[str]:
     return None
 
 
-def third_silent(stage: Stage) -> Optional[str]:
+def third_silent(stage: Stage) -> str | None:
     """S23: the third of them never spoke while the second lived."""
     third, second = stage.facts.but(host=102).source, stage.facts.but(host=101).source
     dead = [at for at, _ in stage.adverts(0, second)][-1]
@@ -145,7 +145,7 @@ def step(seconds: float) -> None:
     time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds)
 
 
-def clock_as_active(stage: Stage) -> Optional[str]:
+def clock_as_active(stage: Stage) -> str | None:
     """S25: an hour forth and back under an Active speaker: its cadence."""
     for seconds in (3600, -7200, 3600):
         stage.settle()
@@ -159,7 +159,7 @@ def clock_as_active(stage: Stage) -> Optional[str]:
     return None
 
 
-def clock_as_backup(stage: Stage) -> Optional[str]:
+def clock_as_backup(stage: Stage) -> str | None:
     """S25: the same under a Backup's timer."""
     for seconds in (3600, -3600):
         with stage.backup() as reign:
@@ -169,7 +169,7 @@ def clock_as_backup(stage: Stage) -> Optional[str]:
     return None
 
 
-def stall(stage: Stage) -> Optional[str]:
+def stall(stage: Stage) -> str | None:
     """S26: stopped for two down intervals as Active, a better router took over meanwhile: one step down, no flap."""
     stage.settle()
     stage.running.signal(signal.SIGSTOP)
@@ -184,7 +184,7 @@ def stall(stage: Stage) -> Optional[str]:
     return f"{len(spoke)} adverts before it noticed" if spoke else None
 
 
-def stall_backup(stage: Stage) -> Optional[str]:
+def stall_backup(stage: Stage) -> str | None:
     """S26: stopped as Backup while the better router goes on: at most one short reign."""
     with stage.backup():
         stage.running.signal(signal.SIGSTOP)
@@ -199,13 +199,13 @@ def stall_backup(stage: Stage) -> Optional[str]:
     return f"{len(spoke)} adverts of a Backup that was stopped" if spoke else None
 
 
-def _again(stage: Stage, test: Callable[[Stage], Optional[str]]) -> Optional[str]:
+def _again(stage: Stage, test: Callable[[Stage], str | None]) -> str | None:
     """The test on a fresh link."""
     with stage.beside(stage.facts) as other:
         return test(other)
 
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check("S12", silent_stop, silent_after, HALF.but(vrid=84), alone=True),
     Check("S20", farewell, gone, HALF.but(vrid=88), alone=True),
     Check("S21", drill(True), lambda stage: _again(stage, drill(False)), SECOND.but(vrid=89), alone=True),

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 from dataclasses import dataclass, field, replace
-from typing import Dict, Optional, Tuple
 
 DEVICE = "eth0"
 INNER = "eth1"  # a second, quiet link between speaker and tester, to see what is forwarded
@@ -27,7 +26,7 @@ FAR = {4: "10.99.0.2", 6: "fd99::2"}  # behind the speaker's inner link
 class Hmac:
     """keepalived's auth_hmac: (key id, key) pairs, the active one, the mode."""
 
-    keys: Tuple[Tuple[int, bytes], ...]
+    keys: tuple[tuple[int, bytes], ...]
     active: int = 1
     mode: str = "enforce"
     anti_replay: str = "time"
@@ -42,22 +41,22 @@ class Facts:
     vrid: int = 51
     priority: int = 100
     interval: float = 0.2
-    addresses: Tuple[str, ...] = ()
+    addresses: tuple[str, ...] = ()
     preempt: bool = True
     master: bool = False  # configured to start as master, where a speaker knows such a thing
-    peers: Tuple[str, ...] = ()
+    peers: tuple[str, ...] = ()
     check_peers: bool = False  # where a speaker does not check unicast sources unless told
     password: str = ""
     vmac: bool = field(default_factory=lambda: "LEDGER_VMAC" in os.environ)
-    accept: Optional[bool] = None  # None: the speaker's default
+    accept: bool | None = None  # None: the speaker's default
     message_checksum: bool = False
-    hmac: Optional[Hmac] = None
+    hmac: Hmac | None = None
     loser_unanswered: bool = False
     garp_once: bool = False
     host: int = 100
 
     @property
-    def vips(self) -> Tuple[str, ...]:
+    def vips(self) -> tuple[str, ...]:
         """The virtual addresses: one for IPv4, link-local and global for IPv6, unless given."""
         return self.addresses or VIPS[self.family][: 1 if self.family == 4 else 2]
 
@@ -71,12 +70,12 @@ class Facts:
         """The interval as the wire's number."""
         return round(self.interval * (100 if self.version == 3 else 1))
 
-    def skew(self, interval: Optional[float] = None) -> float:
+    def skew(self, interval: float | None = None) -> float:
         """Skew_Time, s: RFC 9568 6.1 (of the Active router's interval), RFC 3768 6.1."""
         part = (256 - self.priority) / 256
         return part * (self.interval if interval is None else interval) if self.version == 3 else part
 
-    def down(self, interval: Optional[float] = None) -> float:
+    def down(self, interval: float | None = None) -> float:
         """Active_Down_Interval, s."""
         return 3 * (self.interval if interval is None else interval) + self.skew(interval)
 
@@ -85,4 +84,4 @@ class Facts:
         return replace(self, **changes)  # type: ignore[arg-type]
 
 
-Counters = Dict[str, int]
+Counters = dict[str, int]

@@ -13,7 +13,7 @@ import hmac
 import ipaddress
 import struct
 from dataclasses import dataclass, field
-from typing import Optional, Tuple, Union
+from typing import Union
 
 GROUP = {4: "224.0.0.18", 6: "ff02::12"}
 BROADCAST = "ff:ff:ff:ff:ff:ff"
@@ -85,24 +85,24 @@ class Says:
     vrid: int
     priority: int
     source: str
-    addresses: Tuple[str, ...]
+    addresses: tuple[str, ...]
     interval: int
     version: int = 3
     type: int = 1
-    count: Optional[int] = None
+    count: int | None = None
     reserve: int = 0
     auth_type: int = 0
     auth: bytes = bytes(8)
-    checksum: Optional[str] = None
+    checksum: str | None = None
     tail: bytes = b""
     cut: int = 0
     padding: bytes = b""
-    destination: Optional[str] = None
-    mac_to: Optional[str] = None
+    destination: str | None = None
+    mac_to: str | None = None
     ttl: int = 255
     protocol: int = VRRP
     options: bytes = b""
-    trailer: Optional[Trailer] = None
+    trailer: Trailer | None = None
 
     def message(self) -> bytes:
         """The VRRP message."""
@@ -240,7 +240,7 @@ class Advert:
     reserve: int
     auth_type: int
     auth: bytes
-    addresses: Tuple[str, ...]
+    addresses: tuple[str, ...]
     form: str
     tail: bytes
     message: bytes = field(repr=False, default=b"")
@@ -298,7 +298,7 @@ class Other:
 Heard = Union[Advert, Arp, Icmp, Other]
 
 
-def hear(frame: bytes) -> Optional[Heard]:
+def hear(frame: bytes) -> Heard | None:
     """What a frame says; None for what is neither ARP nor IP, or is no whole packet."""
     if len(frame) < 34:
         return None
@@ -367,7 +367,7 @@ def _advert(mac_from: str, mac_to: str, source: bytes, destination: bytes, ttl: 
     )
 
 
-def _icmp(mac_from: str, mac_to: str, ends: Tuple[str, str], ttl: int, payload: bytes) -> Icmp:
+def _icmp(mac_from: str, mac_to: str, ends: tuple[str, str], ttl: int, payload: bytes) -> Icmp:
     kind, flags, target, link_layer = payload[0], 0, "", ""
     if ":" in ends[0] and kind in (135, 136) and len(payload) >= 24:
         flags, target = payload[4], str(ipaddress.ip_address(payload[8:24]))

@@ -8,8 +8,8 @@ R receiving, S machine, active and drills, A addresses, X beyond.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Dict, Mapping
 
 SECTIONS = {
     "T": "Wire format and transmission",
@@ -32,7 +32,7 @@ class Row:
 MIXED = "optional, and it is not offered"
 SIGNED = {"keepalived": "auth_hmac came with 2.4.0", "frr": "no authentication"}
 
-ROWS: Dict[str, Row] = {
+ROWS: dict[str, Row] = {
     "T01": Row("IPv4 adverts have TTL 255", "5.1.1.3; 3768 5.2.3"),
     "T02": Row("IPv6 adverts have hop limit 255", "5.1.2.3"),
     "T03": Row("The IP protocol is 112", "5.1.1.4, 7.2"),

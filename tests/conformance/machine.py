@@ -9,7 +9,7 @@ Long because its rows are read beside section 4.3 of the ledger, one function a 
 from __future__ import annotations
 
 import time
-from typing import Callable, Optional, Tuple
+from typing import Callable
 
 from .check import Check
 from .facts import SPEAKER, Facts
@@ -25,7 +25,7 @@ V2 = Facts(version=2, interval=1, garp_once=True)
 NO_OWNER = {"frr": "the owner's role cannot be configured (see T10)"}
 
 
-def takeover(stage: Stage, last: float, limit: Optional[float] = None) -> float:
+def takeover(stage: Stage, last: float, limit: float | None = None) -> float:
     """Seconds from `last` until its first advert; Deviation when none comes within `limit` s (twice the formula)."""
     wait = 2 * stage.facts.down() + 2 if limit is None else limit
     heard = stage.advert(last, wait)
@@ -42,7 +42,7 @@ def ready(stage: Stage) -> float:
     return joined[0]
 
 
-def owner_at_once(stage: Stage) -> Optional[str]:
+def owner_at_once(stage: Stage) -> str | None:
     """S01: no waiting; the announcement follows."""
     stage.start()
     took = takeover(stage, ready(stage) - 0.5, stage.facts.down() + 5) - 0.5
@@ -52,7 +52,7 @@ def owner_at_once(stage: Stage) -> Optional[str]:
     return None
 
 
-def others_wait(stage: Stage) -> Optional[str]:
+def others_wait(stage: Stage) -> str | None:
     """S01: with 254 it is Backup first."""
     facts = stage.facts.but(priority=254, master=False)
     with stage.beside(facts, start=False) as other:
@@ -62,14 +62,14 @@ def others_wait(stage: Stage) -> Optional[str]:
     return None
 
 
-def backup_first(stage: Stage) -> Optional[str]:
+def backup_first(stage: Stage) -> str | None:
     """S02: the first advert comes a down interval after the start."""
     stage.start()
     near(takeover(stage, ready(stage)), stage.facts.down(), "joined the group, and its first advert came")
     return None
 
 
-def backup_listens(stage: Stage) -> Optional[str]:
+def backup_listens(stage: Stage) -> str | None:
     """S02: and not at all when a better router speaks; nor does it announce anything."""
     stage.running.stop()
     with Reign(stage, stage.says()):
@@ -80,10 +80,10 @@ def backup_listens(stage: Stage) -> Optional[str]:
     return None
 
 
-def skew(*cases: Tuple[int, float]) -> Callable[[Stage], Optional[str]]:
+def skew(*cases: tuple[int, float]) -> Callable[[Stage], str | None]:
     """S03, S04: for each (priority, interval) the time from a priority 0 advert to the takeover."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         for priority, interval in cases:
             facts = stage.facts.but(priority=priority, interval=interval)
             with stage.beside(facts) as other:
@@ -102,7 +102,7 @@ def skew(*cases: Tuple[int, float]) -> Callable[[Stage], Optional[str]]:
     return test
 
 
-def after_silence(stage: Stage) -> Optional[str]:
+def after_silence(stage: Stage) -> str | None:
     """S05, S08: the down interval runs from the last advert."""
     with stage.backup() as reign:
         last = reign.stop()
@@ -110,7 +110,7 @@ def after_silence(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_before(stage: Stage) -> Optional[str]:
+def not_before(stage: Stage) -> str | None:
     """S05: with one advert in every 2.8 intervals it stays Backup."""
     interval = 2.8 * stage.facts.interval
     with stage.backup() as reign:
@@ -121,7 +121,7 @@ def not_before(stage: Stage) -> Optional[str]:
     return None
 
 
-def masters_interval(stage: Stage) -> Optional[str]:
+def masters_interval(stage: Stage) -> str | None:
     """S05, S06: a quicker Active router's interval counts, then (heard nobody) its own again."""
     theirs = stage.facts.interval / 4
     with Reign(stage, stage.says(interval=stage.facts.wire_interval // 4), theirs) as reign:
@@ -131,7 +131,7 @@ def masters_interval(stage: Stage) -> Optional[str]:
     return None
 
 
-def own_interval_first(stage: Stage) -> Optional[str]:
+def own_interval_first(stage: Stage) -> str | None:
     """S06: at the start nobody was heard: its own interval makes the down interval; its adverts say it."""
     backup_first(stage)
     heard = stage.settle()
@@ -139,7 +139,7 @@ def own_interval_first(stage: Stage) -> Optional[str]:
     return None
 
 
-def own_interval_again(stage: Stage) -> Optional[str]:
+def own_interval_again(stage: Stage) -> str | None:
     """S06: once Active it advertises its own, whatever the router before it said."""
     masters_interval(stage)
     start = time.monotonic()
@@ -150,7 +150,7 @@ def own_interval_again(stage: Stage) -> Optional[str]:
     return None
 
 
-def zero_received(stage: Stage) -> Optional[str]:
+def zero_received(stage: Stage) -> str | None:
     """S07."""
     with stage.backup() as reign:
         reign.stop()
@@ -159,7 +159,7 @@ def zero_received(stage: Stage) -> Optional[str]:
     return None
 
 
-def zero_and_back(stage: Stage) -> Optional[str]:
+def zero_and_back(stage: Stage) -> str | None:
     """S07: an advert within the skew time after it keeps the speaker Backup."""
     with stage.backup() as reign:
         reign.stop()
@@ -170,7 +170,7 @@ def zero_and_back(stage: Stage) -> Optional[str]:
     return None
 
 
-def equal_restarts(stage: Stage) -> Optional[str]:
+def equal_restarts(stage: Stage) -> str | None:
     """S08: an equal priority restarts the timer."""
     with stage.backup() as reign:
         reign.stop()
@@ -181,7 +181,7 @@ def equal_restarts(stage: Stage) -> Optional[str]:
     return None
 
 
-def lesser_does_not(stage: Stage) -> Optional[str]:
+def lesser_does_not(stage: Stage) -> str | None:
     """S08, S09: with preemption a lesser router's adverts let the timer run on."""
     with stage.backup() as reign:
         last = reign.stop()
@@ -193,7 +193,7 @@ def lesser_does_not(stage: Stage) -> Optional[str]:
     return None
 
 
-def no_preempt(stage: Stage) -> Optional[str]:
+def no_preempt(stage: Stage) -> str | None:
     """S08: with preemption off a lesser router's adverts hold it as well."""
     with stage.beside(stage.facts.but(preempt=False), start=False) as other:
         with Reign(other, other.says(priority=50)) as reign:
@@ -204,7 +204,7 @@ def no_preempt(stage: Stage) -> Optional[str]:
     return None
 
 
-def owner_preempts(stage: Stage) -> Optional[str]:
+def owner_preempts(stage: Stage) -> str | None:
     """S10: Preempt_Mode false holds everyone but the owner."""
     facts = OWNER.but(preempt=False, master=False)
     with stage.beside(facts, start=False) as other:
@@ -214,7 +214,7 @@ def owner_preempts(stage: Stage) -> Optional[str]:
         return f"took over {took:.2f} s after its start"
 
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check(
         "S01",
         owner_at_once,

@@ -12,7 +12,7 @@ import ipaddress
 import struct
 import time
 from dataclasses import replace
-from typing import Callable, Optional, Tuple
+from typing import Callable
 
 from . import frames
 from .check import Check, Test
@@ -52,7 +52,7 @@ def taken_in(stage: Stage, says: Says) -> bool:
 def accepted(change: Change) -> Test:
     """An Active speaker becomes Backup by such adverts of priority 200."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         expect(taken_in(stage, change(stage)), "it is not heard: the speaker stays Active")
         return None
 
@@ -62,7 +62,7 @@ def accepted(change: Change) -> Test:
 def refused(*changes: Change) -> Test:
     """Each of these moves neither an Active speaker nor a Backup's timer."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         starved = ""
         for change in changes:
             starved = untouched_active(stage, change(stage).frame()) or starved
@@ -119,7 +119,7 @@ def change(**changes: object) -> Change:
 good = change()
 
 
-def tolerated(**changes: object) -> Tuple[Test, Test]:
+def tolerated(**changes: object) -> tuple[Test, Test]:
     """Positive: taken in though odd; negative: the same with a wrong checksum is not."""
     return accepted(change(**changes)), refused(change(**{**changes, "checksum": "wrong"}))
 
@@ -135,7 +135,7 @@ def unicast(stage: Stage) -> Says:
     return stage.says(destination=stage.facts.source, mac_to=stage.mac())
 
 
-def both_forms(stage: Stage) -> Optional[str]:
+def both_forms(stage: Stage) -> str | None:
     """R08."""
     for form in ("pseudo", "message"):
         try:
@@ -146,7 +146,7 @@ def both_forms(stage: Stage) -> Optional[str]:
     return None
 
 
-def adopts(stage: Stage) -> Optional[str]:
+def adopts(stage: Stage) -> str | None:
     """R13: half the interval, then silence: the down interval is the sender's."""
     stage.settle()
     theirs = stage.facts.interval / 2
@@ -159,7 +159,7 @@ def adopts(stage: Stage) -> Optional[str]:
     return None
 
 
-def longer(stage: Stage) -> Optional[str]:
+def longer(stage: Stage) -> str | None:
     """R13 the other way: with the sender's interval of five times ours it does not take over at our own."""
     stage.settle()
     theirs = 5 * stage.facts.interval
@@ -172,7 +172,7 @@ def longer(stage: Stage) -> Optional[str]:
     return None
 
 
-def rival_owner(stage: Stage) -> Optional[str]:
+def rival_owner(stage: Stage) -> str | None:
     """R11: another's 255 is logged."""
     stage.settle()
     before = len(stage.running.log)
@@ -187,7 +187,7 @@ def rival_owner(stage: Stage) -> Optional[str]:
     return None
 
 
-def owner_stays(stage: Stage) -> Optional[str]:
+def owner_stays(stage: Stage) -> str | None:
     """R11, R10: the owner goes on against a 255 from a lower address."""
     stage.settle()
     interval = stage.facts.interval
@@ -199,14 +199,14 @@ def owner_stays(stage: Stage) -> Optional[str]:
     return None
 
 
-def owner_deaf(stage: Stage) -> Optional[str]:
+def owner_deaf(stage: Stage) -> str | None:
     """R10: no advert for its own VRID moves an owner, not even a 255 from a higher address."""
     stage.settle()
     still_active(stage, *(stage.says(priority=priority, source=HIGHER[4]).frame() for priority in (254, 255)))
     return None
 
 
-def mismatch(stage: Stage) -> Optional[str]:
+def mismatch(stage: Stage) -> str | None:
     """R16: whoever checks the list drops the packet."""
     stage.settle()
     before = len(stage.running.log)
@@ -226,7 +226,7 @@ def longer_list(stage: Stage) -> Says:
     return stage.says(addresses=(*stage.facts.vips, VIPS[4][2]))
 
 
-def counted(stage: Stage) -> Optional[str]:
+def counted(stage: Stage) -> str | None:
     """R26: 20 packets wrong in each of several ways: counted apart, logged far less than each."""
     stage.settle()
     before = stage.running.counters()
@@ -259,7 +259,7 @@ def counted(stage: Stage) -> Optional[str]:
     return f"{len(lines)} log lines for 100 wrong packets"
 
 
-def not_counted(stage: Stage) -> Optional[str]:
+def not_counted(stage: Stage) -> str | None:
     """R26: right packets are no discards."""
     stage.settle()
     before = stage.running.counters() or {}
@@ -271,7 +271,7 @@ def not_counted(stage: Stage) -> Optional[str]:
     return None
 
 
-def shifted(stage: Stage) -> Optional[str]:
+def shifted(stage: Stage) -> str | None:
     """R27: fragments, options, headers that lie: nothing happens and it lives."""
     stage.settle()
     right = stage.says()
@@ -302,7 +302,7 @@ def shifted(stage: Stage) -> Optional[str]:
     return None
 
 
-def with_options(stage: Stage) -> Optional[str]:
+def with_options(stage: Stage) -> str | None:
     """R27: after all that a good advert is still heard; one behind IP options may be."""
     accepted(good)(stage)
     try:
@@ -317,7 +317,7 @@ def own(stage: Stage) -> Says:
     return stage.says(source=stage.facts.source)
 
 
-def own_refused(stage: Stage) -> Optional[str]:
+def own_refused(stage: Stage) -> str | None:
     """R23: Linux drops it as a martian; with accept_local (virtual MACs need it) it is the speaker's to refuse."""
     refused(own)(stage)
     stage.host.sysctl(**{"net/ipv4/conf/all/accept_local": 1})
@@ -343,7 +343,7 @@ def stranger(stage: Stage) -> Says:
     return to_me(stage, source=STRANGER[4])
 
 
-def untouched_by_stranger(stage: Stage) -> Optional[str]:
+def untouched_by_stranger(stage: Stage) -> str | None:
     """R25: Active first, then Backup under the real peer."""
     starved = untouched_active(stage, stranger(stage).frame())
     with stage.backup(to_me(stage)) as reign:
@@ -362,7 +362,7 @@ NO_OWNER = {"frr": "the owner's role cannot be configured (see T10)"}
 PASS = V2.but(password="sesame12")
 OWNER = Facts(garp_once=True, priority=255, master=True)
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check("R01", accepted(good), refused(change(ttl=254), change(ttl=1)), QUICK),
     Check("R02", accepted(good), refused(lambda s: s.says(version=2, interval=1), change(version=4)), QUICK),
     Check("R03", accepted(good), refused(change(type=2), change(type=0)), QUICK),

@@ -6,13 +6,12 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from typing import Dict
 
 from .departures import DEPARTURES
 from .ledger import ROWS, SECTIONS
 from .verdict import Result, Verdict
 
-Tables = Dict[str, Dict[str, Result]]  # title -> row -> result
+Tables = dict[str, dict[str, Result]]  # title -> row -> result
 
 
 def render(tables: Tables, form: str) -> str:
@@ -20,7 +19,7 @@ def render(tables: Tables, form: str) -> str:
     return {"text": text, "markdown": markdown, "json": as_json}[form](tables)
 
 
-def counts(table: Dict[str, Result]) -> str:
+def counts(table: dict[str, Result]) -> str:
     """`95 ok, 2 DEVIATES, ...`."""
     found = Counter(result.verdict for result in table.values())
     return ", ".join(f"{found[verdict]} {verdict.value}" for verdict in Verdict if found[verdict])

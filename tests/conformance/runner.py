@@ -10,9 +10,10 @@ from __future__ import annotations
 import itertools
 import time
 import traceback
+from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from . import active, addresses, beyond, drills, guest, machine, receiving, wire
 from .ledger import ROWS
@@ -27,15 +28,15 @@ if TYPE_CHECKING:
     from .facts import Facts
     from .speakers.speaker import Speaker
 
-CHECKS: Dict[str, Check] = {
+CHECKS: dict[str, Check] = {
     check.row: check for room in (wire, receiving, machine, active, drills, addresses, beyond) for check in room.CHECKS
 }
 TOGETHER = 5  # checks that share one running speaker at most
 
 
-def scenes(checks: Iterable[Check]) -> List[List[Check]]:
+def scenes(checks: Iterable[Check]) -> list[list[Check]]:
     """Which checks share a speaker: longest intervals first, so that the slow ones are not the last to end."""
-    shared: Dict[object, List[Check]] = {}
+    shared: dict[object, list[Check]] = {}
     for check in checks:
         key = (check.facts, check.row if check.alone or check.guest or not check.start else "")
         shared.setdefault(key, []).append(check)
@@ -52,17 +53,17 @@ class Run:
         place: Path,
         told: Callable[[Result], None] = lambda _: None,
         *,
-        numbers: Optional[Iterator[int]] = None,
+        numbers: Iterator[int] | None = None,
         again: bool = True,
     ) -> None:
         """`numbers` are shared by runs at the same time; `again`: a deviation is tried twice."""
         self.speaker, self.place, self._told, self._again = speaker, place, told, again
         self._numbers = itertools.count(1) if numbers is None else numbers
 
-    def table(self, rows: Sequence[str], workers: int = 8) -> Dict[str, Result]:
+    def table(self, rows: Sequence[str], workers: int = 8) -> dict[str, Result]:
         """Every row's result, in the ledger's order."""
-        results: Dict[str, Result] = {}
-        todo: List[Check] = []
+        results: dict[str, Result] = {}
+        todo: list[Check] = []
         for row in rows:
             known = ROWS[row].not_for.get(self.speaker.name, "")
             if known:
@@ -81,8 +82,8 @@ class Run:
                 results.update({result.row: result for result in part})
         return {row: results[row] for row in rows}
 
-    def _scene(self, checks: List[Check]) -> List[Result]:
-        results: List[Result] = []
+    def _scene(self, checks: list[Check]) -> list[Result]:
+        results: list[Result] = []
         place = self.place / str(next(self._numbers))
         if checks[0].guest and not guest.is_here():
             started = time.monotonic()
@@ -113,7 +114,7 @@ class Run:
             self._told(results[-1])
         return results
 
-    def _afresh(self, check: Check, facts: Facts) -> Tuple[Verdict, str]:
+    def _afresh(self, check: Check, facts: Facts) -> tuple[Verdict, str]:
         """The check alone on a new link."""
         place = self.place / str(next(self._numbers))
         try:
@@ -141,7 +142,7 @@ class Run:
         return Result(check.row, verdict, " ".join(note.split()), mended, time.monotonic() - started)
 
 
-def _attempt(check: Check, stage: Stage) -> Tuple[Verdict, str]:
+def _attempt(check: Check, stage: Stage) -> tuple[Verdict, str]:
     try:
         notes = (check.positive(stage), check.negative(stage))
     except Deviation as seen:

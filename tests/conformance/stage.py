@@ -14,7 +14,8 @@ import socket
 import subprocess
 import threading
 import time
-from typing import TYPE_CHECKING, Dict, Iterator, List, Optional, Tuple, Type
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from netns import Host, bridge, plug
 
@@ -47,7 +48,7 @@ class Stage:
         self.place = place / f"{speaker.name}{self.number}"
         self.place.mkdir(parents=True)
         self._start = start
-        self._guests: List[Tuple[Host, Running]] = []
+        self._guests: list[tuple[Host, Running]] = []
         self.began = 0.0
 
     def __enter__(self) -> Stage:  # noqa: PYI034 - nobody inherits from it
@@ -121,7 +122,7 @@ class Stage:
         self.running = self.speaker.start(self.host, self.facts, self.place)
 
     def __exit__(
-        self, kind: Optional[Type[BaseException]], error: Optional[BaseException], trace: Optional[TracebackType]
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.tap.close()
         self.behind.close()
@@ -141,7 +142,7 @@ class Stage:
         """Another link with another speaker of the kind."""
         return Stage(self.speaker, facts, self._folder, self._numbers, start=start)
 
-    def join(self, facts: Facts, speaker: Optional[Speaker] = None) -> Tuple[Host, Running]:
+    def join(self, facts: Facts, speaker: Speaker | None = None) -> tuple[Host, Running]:
         """One more router on the link, running the same kind of speaker unless another is given."""
         name = f"s{self.number}{'abcdef'[len(self._guests)]}"
         host = self._router(facts, name)
@@ -155,7 +156,7 @@ class Stage:
 
     def says(self, **changes: object) -> Says:
         """A right advertisement of a better router (priority 200), with changes."""
-        usual: Dict[str, object] = {
+        usual: dict[str, object] = {
             "vrid": self.facts.vrid,
             "priority": 200,
             "source": known.TESTER[self.facts.family],
@@ -180,7 +181,7 @@ class Stage:
 
     # What the tester hears.
 
-    def adverts(self, since: float, source: str = "") -> List[Tuple[float, Advert]]:
+    def adverts(self, since: float, source: str = "") -> list[tuple[float, Advert]]:
         """The speaker's advertisements since then; with several routers on the link, told apart by their source."""
         wanted = self._from(source)
         return self.tap.since(Advert, since, lambda advert: wanted in ("", advert.source))
@@ -188,7 +189,7 @@ class Stage:
     def _from(self, source: str) -> str:
         return source or (self.facts.source if self._guests else "")
 
-    def advert(self, since: float, limit: float, source: str = "", number: int = 1) -> Optional[Tuple[float, Advert]]:
+    def advert(self, since: float, limit: float, source: str = "", number: int = 1) -> tuple[float, Advert] | None:
         """The `number`th of them, waited for."""
         wanted = self._from(source)
         return self.tap.wait(Advert, since, limit, lambda advert: wanted in ("", advert.source), number=number)
@@ -206,11 +207,11 @@ class Stage:
             time.sleep(min(0.02, self.facts.interval / 4))
         raise Deviation(f"not Active after {limit:.1f} s alone on the link")
 
-    def quiet(self, seconds: float, since: Optional[float] = None) -> bool:
+    def quiet(self, seconds: float, since: float | None = None) -> bool:
         """True when the speaker sends no advert for that long."""
         return self.advert(time.monotonic() if since is None else since, seconds) is None
 
-    def steady(self, since: float, seconds: float) -> Tuple[float, int]:
+    def steady(self, since: float, seconds: float) -> tuple[float, int]:
         """Over that time: the longest pause between its adverts, s, and how many GARPs or unsolicited NAs came."""
         time.sleep(max(0.0, since + seconds - time.monotonic()))
         until = since + seconds
@@ -219,7 +220,7 @@ class Stage:
         longest = max(later - earlier for earlier, later in zip(stamps, stamps[1:]))
         return longest, len([at for at, _ in self.announcements(since) if at <= until])
 
-    def announcements(self, since: float) -> List[Tuple[float, object]]:
+    def announcements(self, since: float) -> list[tuple[float, object]]:
         """GARPs and unsolicited NAs for the virtual addresses."""
         vips = self.facts.vips
         arps = self.tap.since(Arp, since, lambda arp: arp.gratuitous and arp.sender in vips)
@@ -260,7 +261,7 @@ class Stage:
         words = self.host.run("ip", "-o", "link", "show", "dev", known.DEVICE).split()
         return words[words.index("link/ether") + 1]
 
-    def backup(self, says: Optional[Says] = None) -> Reign:
+    def backup(self, says: Says | None = None) -> Reign:
         """Rule the link until the speaker is silent; the reign, still on."""
         reign = Reign(self, says or self.says())
         time.sleep(2.2 * self.facts.interval + 0.1)
@@ -273,7 +274,7 @@ class Stage:
 class Reign(threading.Thread):
     """The tester as the Active router: one advertisement every interval until stopped."""
 
-    def __init__(self, stage: Stage, says: Says, interval: Optional[float] = None) -> None:
+    def __init__(self, stage: Stage, says: Says, interval: float | None = None) -> None:
         super().__init__(daemon=True)
         self.stage, self.says = stage, says
         self.interval = stage.facts.interval if interval is None else interval
@@ -305,7 +306,7 @@ class Reign(threading.Thread):
         return self
 
     def __exit__(
-        self, kind: Optional[Type[BaseException]], error: Optional[BaseException], trace: Optional[TracebackType]
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self._stopping.set()
         self.join()

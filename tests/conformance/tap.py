@@ -13,7 +13,7 @@ import struct
 import threading
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Callable, List, Optional, Tuple, Type, TypeVar
+from typing import TYPE_CHECKING, Callable, TypeVar
 
 from . import frames
 
@@ -41,7 +41,7 @@ class Tap(threading.Thread):
 
     def __init__(self, host: Host, device: str) -> None:
         super().__init__(daemon=True)
-        self.seen: List[Seen] = []
+        self.seen: list[Seen] = []
         self._more = threading.Condition()
         self._open = True
         with host:
@@ -79,13 +79,13 @@ class Tap(threading.Thread):
         self.socket.setsockopt(SOL_PACKET, PACKET_IGNORE_OUTGOING, int(deaf))
 
     def since(
-        self, kind: Type[T], start: float, want: Callable[[T], bool] = lambda _: True, *, mine: bool = False
-    ) -> List[Tuple[float, T]]:
+        self, kind: type[T], start: float, want: Callable[[T], bool] = lambda _: True, *, mine: bool = False
+    ) -> list[tuple[float, T]]:
         """(when, what) of every frame of a kind heard at `start` or later."""
         with self._more:
             return self._match(kind, start, want, mine)
 
-    def _match(self, kind: Type[T], start: float, want: Callable[[T], bool], mine: bool) -> List[Tuple[float, T]]:
+    def _match(self, kind: type[T], start: float, want: Callable[[T], bool], mine: bool) -> list[tuple[float, T]]:
         found = []
         for seen in reversed(self.seen):
             if seen.at < start - 1:
@@ -96,14 +96,14 @@ class Tap(threading.Thread):
 
     def wait(
         self,
-        kind: Type[T],
+        kind: type[T],
         start: float,
         limit: float,
         want: Callable[[T], bool] = lambda _: True,
         *,
         mine: bool = False,
         number: int = 1,
-    ) -> Optional[Tuple[float, T]]:
+    ) -> tuple[float, T] | None:
         """The `number`th such frame since `start`, waiting for it until `limit` s from now; None when none came."""
         end = time.monotonic() + limit
         with self._more:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-from typing import Callable, Optional, Tuple
+from typing import Callable
 
 from .check import Check, Test
 from .facts import SPEAKER, VIPS, Facts
@@ -20,7 +20,7 @@ TWO = Facts(vrid=71, version=2, interval=1)
 THREE_VIPS = Facts(vrid=72, addresses=VIPS[4])
 
 
-def sent(stage: Stage, number: int = 4) -> Tuple[Advert, ...]:
+def sent(stage: Stage, number: int = 4) -> tuple[Advert, ...]:
     """The next adverts of an Active speaker."""
     stage.settle()
     start = time.monotonic()
@@ -32,7 +32,7 @@ def sent(stage: Stage, number: int = 4) -> Tuple[Advert, ...]:
 def each(wanted: Callable[[Stage, Advert], bool], words: Callable[[Advert], object]) -> Test:
     """Every advert is so; when one is not, what it was."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         for advert in sent(stage):
             expect(wanted(stage, advert), f"seen: {words(advert)}")
         return None
@@ -44,7 +44,7 @@ def also_otherwise(wanted: Callable[[Stage, Advert], bool], words: Callable[[Adv
     """The negative: not one frame of another kind from any source, also the advert that answers a lesser router's,
     the one that ends a reign, and the last one before a shutdown."""
 
-    def test(stage: Stage) -> Optional[str]:
+    def test(stage: Stage) -> str | None:
         start = time.monotonic()
         stage.settle()
         stage.say(stage.says(priority=1))
@@ -63,12 +63,12 @@ def also_otherwise(wanted: Callable[[Stage, Advert], bool], words: Callable[[Adv
     return test
 
 
-def both(wanted: Callable[[Stage, Advert], bool], words: Callable[[Advert], object]) -> Tuple[Test, Test]:
+def both(wanted: Callable[[Stage, Advert], bool], words: Callable[[Advert], object]) -> tuple[Test, Test]:
     """Positive and negative of the same."""
     return each(wanted, words), also_otherwise(wanted, words)
 
 
-def no_other_protocol(stage: Stage) -> Optional[str]:
+def no_other_protocol(stage: Stage) -> str | None:
     """T03: nothing but IGMP (2) and VRRP goes to the group."""
     stage.settle()
     odd = [packet.protocol for _, packet in stage.tap.since(Other, 0, lambda packet: packet.destination == GROUP[4])]
@@ -81,7 +81,7 @@ def priority_of(number: int) -> Test:
     return each(lambda _, advert: advert.priority == number, lambda advert: f"priority {advert.priority}")
 
 
-def zero_only_at_the_end(stage: Stage) -> Optional[str]:
+def zero_only_at_the_end(stage: Stage) -> str | None:
     """T10: neither 255 nor 0 from another than the owner, until it releases."""
     start = time.monotonic()
     stage.settle()
@@ -104,7 +104,7 @@ def zero_only_at_the_end(stage: Stage) -> Optional[str]:
     return None
 
 
-def longest_interval(stage: Stage) -> Optional[str]:
+def longest_interval(stage: Stage) -> str | None:
     """T13: 40.95 s is 4095 on the wire; seen at once because the Active router before it was a quick one."""
     stage.start()
     time.sleep(0.5)
@@ -118,12 +118,12 @@ def longest_interval(stage: Stage) -> Optional[str]:
     return None
 
 
-def too_long(stage: Stage) -> Optional[str]:
+def too_long(stage: Stage) -> str | None:
     """T13: what 12 bits cannot say is not sent."""
     return _unsayable(stage, stage.facts.but(interval=41.0), lambda advert: 1 <= advert.interval <= 4095)
 
 
-def _unsayable(stage: Stage, facts: Facts, fits: Callable[[Advert], bool]) -> Optional[str]:
+def _unsayable(stage: Stage, facts: Facts, fits: Callable[[Advert], bool]) -> str | None:
     with stage.beside(facts, start=False) as other:
         try:
             other.start()
@@ -146,12 +146,12 @@ def _unsayable(stage: Stage, facts: Facts, fits: Callable[[Advert], bool]) -> Op
         return f"{facts.interval:g} s is sent as {heard[1].interval}"
 
 
-def half_seconds(stage: Stage) -> Optional[str]:
+def half_seconds(stage: Stage) -> str | None:
     """T14: version 2 says whole seconds, and keeps what it says."""
     return _unsayable(stage, stage.facts.but(interval=1.5), lambda advert: 1 <= advert.interval <= 255)
 
 
-def nothing_to_say(stage: Stage) -> Optional[str]:
+def nothing_to_say(stage: Stage) -> str | None:
     """T11: without an address there is no advert with count 0."""
     facts = stage.facts.but(addresses=("0.0.0.0",))  # no unicast address: no speaker takes it for one
     with stage.beside(facts, start=False) as other:
@@ -164,19 +164,19 @@ def nothing_to_say(stage: Stage) -> Optional[str]:
     return None
 
 
-def global_first(stage: Stage) -> Optional[str]:
+def global_first(stage: Stage) -> str | None:
     """T19: told the global address first, it sends the link-local one first, or nothing."""
     facts = stage.facts.but(addresses=("fd09::10", "fe80::10"))
     return _first(stage, facts)
 
 
-def no_link_local(stage: Stage) -> Optional[str]:
+def no_link_local(stage: Stage) -> str | None:
     """T19: told only global addresses, it does not put one where the link-local belongs."""
     global_first(stage)
     return _first(stage, stage.facts.but(addresses=("fd09::10",)))
 
 
-def _first(stage: Stage, facts: Facts) -> Optional[str]:
+def _first(stage: Stage, facts: Facts) -> str | None:
     with stage.beside(facts, start=False) as other:
         try:
             other.start()
@@ -190,7 +190,7 @@ def _first(stage: Stage, facts: Facts) -> Optional[str]:
         return "nothing is sent in another order" if heard is None else None
 
 
-def one_family(stage: Stage) -> Optional[str]:
+def one_family(stage: Stage) -> str | None:
     """T20: told addresses of both families, no advert carries the other's."""
     facts = stage.facts.but(addresses=("10.9.0.10", "fd09::10"))
     with stage.beside(facts, start=False) as other:
@@ -206,7 +206,7 @@ def one_family(stage: Stage) -> Optional[str]:
     return None
 
 
-def cadence(stage: Stage) -> Optional[str]:
+def cadence(stage: Stage) -> str | None:
     """T21: 20 intervals; the mean within 5 %, none longer than 1.5."""
     stage.settle()
     interval = stage.facts.interval
@@ -221,7 +221,7 @@ def cadence(stage: Stage) -> Optional[str]:
     return None
 
 
-def not_in_between(stage: Stage) -> Optional[str]:
+def not_in_between(stage: Stage) -> str | None:
     """T21: and none comes early when nothing asks for it."""
     stage.settle()
     start = time.monotonic()
@@ -245,7 +245,7 @@ def own_mac(stage: Stage, advert: Advert) -> bool:
 VMAC = ("use_vmac", {"vmac": True})
 MESSAGE_ALONE = ("v3_checksum_as_v2", {"message_checksum": True})
 
-CHECKS: Tuple[Check, ...] = (
+CHECKS: tuple[Check, ...] = (
     Check("T01", *both(lambda _, a: a.ttl == 255, lambda a: f"TTL {a.ttl}"), facts=FOUR),
     Check("T02", *both(lambda _, a: a.ttl == 255, lambda a: f"hop limit {a.ttl}"), facts=SIX),
     Check("T03", each(lambda _, a: a.protocol == 112, lambda a: f"protocol {a.protocol}"), no_other_protocol, FOUR),
@@ -325,7 +325,7 @@ CHECKS: Tuple[Check, ...] = (
 )
 
 
-def _with(stage: Stage, facts: Facts, test: Test) -> Optional[str]:
+def _with(stage: Stage, facts: Facts, test: Test) -> str | None:
     """The test on another link with other facts."""
     with stage.beside(facts) as other:
         return test(other)

@@ -21,7 +21,6 @@ import sys
 import time
 from collections import Counter
 from pathlib import Path
-from typing import Dict, Tuple
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -53,7 +52,7 @@ class Demo:
         self.plays = 0
         self.peer_key = secrets.token_hex(16)
 
-    def play(self, what: str, **variables: object) -> Tuple[bool, Dict[str, int], float]:
+    def play(self, what: str, **variables: object) -> tuple[bool, dict[str, int], float]:
         """Play playbooks/site.yml: whether all went well, changes for each host, seconds."""
         self.plays += 1
         log = FOLDER / f"play-{self.plays}.log"
@@ -81,7 +80,7 @@ class Demo:
     def master(self, name: str) -> bool:
         return f" {VIP}/" in self.on(name, MASTER)
 
-    def table(self, name: str) -> Dict[str, int]:
+    def table(self, name: str) -> dict[str, int]:
         """Real server -> weight, as the kernel of a director has them."""
         found = {}
         for line in self.on(name, TABLE).splitlines():
@@ -110,7 +109,7 @@ def spread(answers: Counter[str]) -> str:
     return ", ".join(f"{name} {count}" for name, count in sorted(answers.items()))
 
 
-def changes(counts: Dict[str, int]) -> str:
+def changes(counts: dict[str, int]) -> str:
     return "changed=0 on every host" if not any(counts.values()) else f"changed: {spread(Counter(counts))}"
 
 

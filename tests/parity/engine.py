@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import sys
 from dataclasses import dataclass
-from typing import Dict
 
 from . import ROOT
 
@@ -23,7 +22,7 @@ class Engine:
     reloaded: str
 
     @property
-    def environment(self) -> Dict[str, str]:
+    def environment(self) -> dict[str, str]:
         """For the words of a step."""
         return {"ENGINE": PROGRAM, "READY": self.ready, "RELOADED": self.reloaded}
 
@@ -32,7 +31,7 @@ PROGRAM = "/usr/local/sbin/engine"
 """Where each host has its engine's script."""
 KEEPALIVED = ("Startup complete|Starting Healthcheck child", "Reload complete|Got SIGHUP")
 
-ENGINES: Dict[str, Engine] = {
+ENGINES: dict[str, Engine] = {
     "debian12": Engine("keepalived 2.2.7", '#!/bin/sh\nexec /usr/sbin/keepalived "$@"\n', *KEEPALIVED),
     "debian13": Engine(
         "keepalived 2.3.3",

@@ -8,8 +8,9 @@ import os
 import subprocess
 import sys
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Dict, List, Sequence, Tuple
+from typing import TYPE_CHECKING
 
 from . import ROOT, saved
 
@@ -36,9 +37,9 @@ def wanted(row: Row) -> bool:
     return row.guest and os.environ.get("LAB") != "uml"
 
 
-def play(rows: Sequence[Row], engines: Sequence[str], *, again: bool = True) -> List[Played]:
+def play(rows: Sequence[Row], engines: Sequence[str], *, again: bool = True) -> list[Played]:
     """What was seen of these rows; what a guest does not come to before its time is over is the next one's."""
-    played: List[Played] = []
+    played: list[Played] = []
     left = [row.name for row in rows]
     while left:
         found, last_words = _guest(left, engines, again=again)
@@ -49,7 +50,7 @@ def play(rows: Sequence[Row], engines: Sequence[str], *, again: bool = True) -> 
     return played
 
 
-def _guest(names: Sequence[str], engines: Sequence[str], *, again: bool) -> Tuple[Dict[str, Played], str]:
+def _guest(names: Sequence[str], engines: Sequence[str], *, again: bool) -> tuple[dict[str, Played], str]:
     with tempfile.TemporaryDirectory() as out:
         command = [str(ROOT / "tests" / "lab" / "uml" / "uml-run"), "-t", str(LIMIT), "-m", "1500M", "-o", out]
         command += ["-C", str(ROOT / "tests"), "-e", "PARITY_SEEN", "--", sys.executable, "-m", "parity", *names]

@@ -5,15 +5,15 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Dict, List, Tuple
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from .place import Place
 
-Look = Dict[str, List[str]]
+Look = dict[str, list[str]]
 """Aspect -> lines."""
 
-ASPECTS: Dict[str, str] = {
+ASPECTS: dict[str, str] = {
     "states": "what the notify FIFO was told, in order",
     "calls": "calls of notify scripts with their arguments, in order",
     "mails": "subjects of mails, in order",
@@ -72,7 +72,7 @@ def beside(now: Look, before: Look) -> Look:
     }
 
 
-def by_instance(lines: List[str]) -> List[str]:
+def by_instance(lines: list[str]) -> list[str]:
     """In their order for each instance and group; which of two instances was a moment earlier does not count."""
     return sorted(lines, key=lambda line: [*WHOSE.findall(line), ("", "")][0])
 
@@ -86,14 +86,14 @@ class Watch:
         place.sh("ip monitor address route rule link >/run/monitor 2>&1 &")
         place.sh("mkfifo -m 600 /run/notify.fifo; cat <>/run/notify.fifo >/run/states &")
         self.before = kernel(place)
-        self._seen: Dict[str, int] = {}
+        self._seen: dict[str, int] = {}
         self.step()
 
     def step(self) -> None:
         """A step begins: what is told from now on is its own."""
         self._seen = {name: len(place.read(name)) for name, place in self._grows.items()}
 
-    def pulse(self) -> Tuple[object, ...]:
+    def pulse(self) -> tuple[object, ...]:
         """Something cheap that changes whenever something changes."""
         sizes = tuple(place.size(name) for name, place in self._grows.items())
         table = self.place.root.parent / "net" / "ip_vs"

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Dict, Iterable, List
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 from .engine import AGENT, ENGINES
 from .rows import ROWS, SUBJECTS
@@ -48,7 +49,7 @@ Differences in options of health checks are in [Health checks](checks.md#differe
 In the last two columns *same* means: as in the column `keepalived`, which is Debian 12's."""
 
 
-def render(seen: Dict[str, Played]) -> str:
+def render(seen: dict[str, Played]) -> str:
     """The page, of all rows that were played."""
     unlike = {name: played for name, played in seen.items() if played.differences()}
     lines = [
@@ -74,7 +75,7 @@ def render(seen: Dict[str, Played]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _missing(seen: Dict[str, Played]) -> str:
+def _missing(seen: dict[str, Played]) -> str:
     """What the page cannot say anything about."""
     names = [f"`{name}`" for name in ROWS if name not in seen]
     return f"\n\nNot played for this page: {', '.join(names)}." if names else ""
@@ -113,7 +114,7 @@ def _cell(text: str) -> str:
 
 def _story(looks: Iterable[Look]) -> str:
     """Step by step what is new."""
-    steps: List[str] = []
+    steps: list[str] = []
     before: Look = {}
     for look in looks:
         steps.append("; ".join(_news(look, before)) or "nothing")
@@ -121,7 +122,7 @@ def _story(looks: Iterable[Look]) -> str:
     return " → ".join(steps)
 
 
-def _news(look: Look, before: Look) -> List[str]:
+def _news(look: Look, before: Look) -> list[str]:
     told = [_state(line) for line in look.get("states", [])]
     news = [", ".join(told)] if told else []
     news += [f"calls {', '.join(f'`{call}`' for call in look['calls'])}"] if "calls" in look else []

@@ -11,7 +11,6 @@ import signal
 import subprocess
 import time
 from pathlib import Path
-from typing import Dict
 
 from . import ROOT
 
@@ -33,7 +32,7 @@ WORDS = ROOT / "tests" / "parity" / "words.sh"
 class Place:
     """One host. `sh` runs a line there; `root` shows its files."""
 
-    def __init__(self, name: str, environment: Dict[str, str]) -> None:
+    def __init__(self, name: str, environment: dict[str, str]) -> None:
         if "LAB" not in os.environ:
             raise RuntimeError("hosts are made in a guest or in a private namespace only")
         command = ["unshare", "--net", "--mount", "--pid", "--uts", "--fork", "--kill-child=KILL"]

@@ -9,9 +9,10 @@ gets time: a difference is what stays one, in two runs.
 from __future__ import annotations
 
 import time
+from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Dict, List, Mapping, Tuple
+from typing import TYPE_CHECKING
 
 from .engine import AGENT, ENGINES
 from .place import PAUSE
@@ -33,11 +34,11 @@ class Played:
     """What was seen: engine -> one look a step."""
 
     row: str
-    seen: Dict[str, List[Look]]
-    logs: Dict[str, str]
+    seen: dict[str, list[Look]]
+    logs: dict[str, str]
     """What each engine said."""
 
-    def unlike(self, engine: str, other: str) -> List[Tuple[int, str]]:
+    def unlike(self, engine: str, other: str) -> list[tuple[int, str]]:
         """Step and aspect of every difference between the two."""
         return [
             (number, aspect)
@@ -51,7 +52,7 @@ class Played:
         """The keepalived that the agent is nearest to."""
         return min((name for name in self.seen if name != AGENT), key=lambda name: len(self.unlike(AGENT, name)))
 
-    def differences(self) -> List[Tuple[int, str]]:
+    def differences(self) -> list[tuple[int, str]]:
         """What the agent does that no keepalived here does."""
         return self.unlike(AGENT, self.reference) if AGENT in self.seen else []
 
@@ -61,9 +62,9 @@ def alike(looks: Mapping[str, Look]) -> bool:
     return AGENT not in looks or any(look == looks[AGENT] for name, look in looks.items() if name != AGENT)
 
 
-def _settle(stages: Dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> Dict[str, Look]:
+def _settle(stages: dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> dict[str, Look]:
     begin = changed = time.monotonic()
-    pulses: Dict[str, object] = {}
+    pulses: dict[str, object] = {}
     looked = 0.0
     while True:
         time.sleep(0.25)
@@ -81,8 +82,8 @@ def _settle(stages: Dict[str, Stage], row: Row, pool: ThreadPoolExecutor) -> Dic
             return looks
 
 
-def _once(row: Row, engines: Tuple[str, ...]) -> Played:
-    seen: Dict[str, List[Look]] = {name: [] for name in engines}
+def _once(row: Row, engines: tuple[str, ...]) -> Played:
+    seen: dict[str, list[Look]] = {name: [] for name in engines}
     with ThreadPoolExecutor(len(engines)) as pool:
         stages = dict(zip(engines, pool.map(lambda name: Stage(row, ENGINES[name]), engines)))
         try:
@@ -96,7 +97,7 @@ def _once(row: Row, engines: Tuple[str, ...]) -> Played:
                 stage.close()
 
 
-def play(row: Row, engines: Tuple[str, ...], *, again: bool = True) -> Played:
+def play(row: Row, engines: tuple[str, ...], *, again: bool = True) -> Played:
     """What is seen of the row; what surprises is looked at again from the start."""
     played = _once(row, engines)
     return _once(row, engines) if again and verdict(row, played) else played
@@ -106,7 +107,7 @@ def verdict(row: Row, played: Played) -> str:
     """Nothing when it is as the row says; else what is wrong."""
     found = played.differences()
     allowed = row.differs.aspects if row.differs else ()
-    lines: List[str] = []
+    lines: list[str] = []
     for step, aspect in found:
         if aspect not in allowed:
             lines.append(f"{row.play[step]!r}, {aspect}:")

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Dict, Tuple
 
 
 @dataclass(frozen=True)
@@ -13,7 +12,7 @@ class OnPurpose:
     """Why the agent does something else, and in which aspects (names of look.ASPECTS); all others have to be the same."""
 
     why: str
-    aspects: Tuple[str, ...]
+    aspects: tuple[str, ...]
     always: bool = True
     """False where it depends on which of two things happens first."""
 
@@ -28,11 +27,11 @@ class Row:
     """What happens to the director, in one sentence."""
     conf: str
     """The director's keepalived.conf."""
-    play: Tuple[str, ...] = ("start",)
+    play: tuple[str, ...] = ("start",)
     """Steps of shell lines (words.sh); a line that begins with `lan:` happens to the other host. All engines take a step
     at the same time, and each step is looked at when nothing changes any more.
     """
-    files: Dict[str, str] = field(default_factory=dict)
+    files: dict[str, str] = field(default_factory=dict)
     """More files below /run of the director, by name; those that begin with #! can be run."""
     differs: OnPurpose | None = None
     quiet: float = 2.0

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterable
 from pathlib import Path
-from typing import Dict, Iterable
 
 from . import ROOT
 from .play import Played
@@ -26,7 +26,7 @@ def save(played: Played) -> None:
     new.replace(path)  # a guest may end at any moment
 
 
-def load(rows: Iterable[str], folder: Path = FOLDER) -> Dict[str, Played]:
+def load(rows: Iterable[str], folder: Path = FOLDER) -> dict[str, Played]:
     """Those of these rows that were ever played."""
     found = {name: folder / f"{name}.json" for name in rows}
     return {name: Played(name, **json.loads(path.read_text())) for name, path in found.items() if path.exists()}

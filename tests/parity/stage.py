@@ -9,7 +9,7 @@ eth1    10.1.0.1            10.1.0.9, .21 and .22 for real servers
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List
+from typing import TYPE_CHECKING
 
 from .engine import PROGRAM
 from .look import Look, Watch
@@ -58,8 +58,8 @@ class Stage:
     def step(self, lines: str) -> None:
         """Do it, line by line where neighbours go to the same host."""
         self.watch.step()
-        parts: List[List[str]] = []
-        hosts: List[Place] = []
+        parts: list[list[str]] = []
+        hosts: list[Place] = []
         for line in lines.strip().splitlines():
             place = self.lan if line.strip().startswith("lan:") else self.director
             if not hosts or hosts[-1] is not place:

@@ -10,7 +10,7 @@ import ipaddress
 import itertools
 import random
 from dataclasses import dataclass, field, replace
-from typing import Callable, Dict, FrozenSet, List, Optional, Set, Tuple
+from typing import Callable
 
 from lvs_agent.vrrp import group, packet
 from lvs_agent.vrrp.events import (
@@ -42,12 +42,12 @@ class Node:
     alive: bool = False
     linked: bool = True
     paused: bool = False  # the process is stalled: nothing is read, no timer is served
-    waiting: List[packet.Datagram] = field(default_factory=list)  # in the socket meanwhile
-    holding: Set[object] = field(default_factory=set)
-    sent: List[Tuple[float, int]] = field(default_factory=list)
-    announced: List[Tuple[float, int]] = field(default_factory=list)
-    notices: List[Tuple[float, str]] = field(default_factory=list)
-    states: List[Tuple[float, State]] = field(default_factory=list)
+    waiting: list[packet.Datagram] = field(default_factory=list)  # in the socket meanwhile
+    holding: set[object] = field(default_factory=set)
+    sent: list[tuple[float, int]] = field(default_factory=list)
+    announced: list[tuple[float, int]] = field(default_factory=list)
+    notices: list[tuple[float, str]] = field(default_factory=list)
+    states: list[tuple[float, State]] = field(default_factory=list)
 
 
 class World:
@@ -58,14 +58,14 @@ class World:
         self.delay = 0.001
         self.loss = 0.0
         self.random = random.Random(seed)
-        self.nodes: Dict[str, Node] = {}
-        self.groups: Dict[str, Tuple[str, ...]] = {}  # node -> members of its sync group, itself at least
-        self.routers: Dict[str, Router] = {}
-        self.islands: Optional[List[FrozenSet[str]]] = None  # hosts that can hear one another
-        self.two_masters: Dict[str, float] = {}
-        self.no_master: Dict[str, float] = {}
-        self.no_holder: Dict[str, float] = {}  # nobody has the addresses
-        self._queue: List[Tuple[float, int, Callable[[], None]]] = []
+        self.nodes: dict[str, Node] = {}
+        self.groups: dict[str, tuple[str, ...]] = {}  # node -> members of its sync group, itself at least
+        self.routers: dict[str, Router] = {}
+        self.islands: list[frozenset[str]] | None = None  # hosts that can hear one another
+        self.two_masters: dict[str, float] = {}
+        self.no_master: dict[str, float] = {}
+        self.no_holder: dict[str, float] = {}  # nobody has the addresses
+        self._queue: list[tuple[float, int, Callable[[], None]]] = []
         self._count = itertools.count()
 
     # building
@@ -75,7 +75,7 @@ class World:
         self.nodes[name] = Node(host, segment, settings)
         self.groups[name] = (name,)
 
-    def sync(self, names: Tuple[str, ...]) -> None:
+    def sync(self, names: tuple[str, ...]) -> None:
         for name in names:
             self.groups[name] = names
             self.nodes[name].settings = replace(self.nodes[name].settings, sync=True)
@@ -190,7 +190,7 @@ class World:
         """What leaves for `datagram`; here, nothing is signed."""
         return datagram
 
-    def _opened(self, name: str, datagram: packet.Datagram) -> Optional[packet.Datagram]:
+    def _opened(self, name: str, datagram: packet.Datagram) -> packet.Datagram | None:
         """What arrives, None when it is refused."""
         return datagram
 
@@ -208,7 +208,7 @@ class World:
             self._stretch(self.no_master, segment, not masters, until)
             self._stretch(self.no_holder, segment, not any(self.nodes[n].holding for n in names), until)
 
-    def _stretch(self, worst: Dict[str, float], segment: str, bad: bool, until: float) -> None:
+    def _stretch(self, worst: dict[str, float], segment: str, bad: bool, until: float) -> None:
         running = f"{segment} running"
         worst[running] = worst.get(running, 0.0) + (until - self.now) if bad else 0.0
         worst[segment] = max(worst.get(segment, 0.0), worst[running])

@@ -17,7 +17,7 @@ from __future__ import annotations
 import os
 import random
 from dataclasses import replace
-from typing import Callable, Dict, List, Optional
+from typing import Callable
 
 import pytest
 
@@ -49,12 +49,12 @@ class Faulty(World):
     def __init__(self, seed: int, signed: bool = False) -> None:
         super().__init__(seed)
         self.signed = signed
-        self.clocks: Dict[str, float] = {}  # host -> how far its clock is ahead, s
-        self.last: Dict[str, int] = {}  # the last sequence of a router since it began
-        self.highest: Dict[str, int] = {}  # the highest that it ever sent
-        self.marks: Dict[str, trailer.Marks] = {}
+        self.clocks: dict[str, float] = {}  # host -> how far its clock is ahead, s
+        self.last: dict[str, int] = {}  # the last sequence of a router since it began
+        self.highest: dict[str, int] = {}  # the highest that it ever sent
+        self.marks: dict[str, trailer.Marks] = {}
         self.disturbed = 0.0
-        self.stretches: Dict[str, float] = {}
+        self.stretches: dict[str, float] = {}
         self.worst = {"two masters": 0.0, "no master": 0.0}
 
     def _measure(self, until: float) -> None:
@@ -77,7 +77,7 @@ class Faulty(World):
                 self.worst[what] = max(self.worst[what], lasted / bound)
                 assert lasted <= bound, f"{what} for {lasted:.3f} s at {until:.3f}, bound {bound:.3f}: {island}"
 
-    def components(self) -> List[List[str]]:
+    def components(self) -> list[list[str]]:
         """Routers that run, are linked, not stalled, and hear one another."""
         able = [n for n in self.routers if self.nodes[n].linked and not self.nodes[n].paused]
         able = [n for n in able if self.routers[n].state in (State.BACKUP, State.MASTER)]
@@ -89,7 +89,7 @@ class Faulty(World):
             if (found := [n for n in able if self.nodes[n].host in island and self._hour(n) == clock])
         ]
 
-    def bound(self, what: str, island: List[str]) -> float:
+    def bound(self, what: str, island: list[str]) -> float:
         routers = [self.routers[name] for name in island]
         if what == "two masters":  # until the stronger one's next advertisement, and one more hop for the answer
             return max(router.settings.advert_int for router in routers) + 3 * self.delay
@@ -122,7 +122,7 @@ class Faulty(World):
         end = trailer.sign(KEYS, datagram.payload, datagram.payload[0] >> 4, datagram.source, sequence)
         return datagram._replace(payload=datagram.payload + end)
 
-    def _opened(self, name: str, datagram: packet.Datagram) -> Optional[packet.Datagram]:
+    def _opened(self, name: str, datagram: packet.Datagram) -> packet.Datagram | None:
         if not self.signed:
             return datagram
         message, end = datagram.payload[: -trailer.LENGTH], datagram.payload[-trailer.LENGTH :]
@@ -149,7 +149,7 @@ class Faulty(World):
         name = rng.choice(list(self.nodes))
         node, running = self.nodes[name], name in self.routers
         hosts = [each.host for each in self.nodes.values()]
-        faults: List[Callable[[], None]] = [self._heal, lambda: self._lose(rng.choice((0.1, 0.3, 0.6)))]
+        faults: list[Callable[[], None]] = [self._heal, lambda: self._lose(rng.choice((0.1, 0.3, 0.6)))]
         faults.append(lambda: self._step(name, rng.choice(STEPS)))
         rng.shuffle(hosts)
         cut = rng.randrange(1, len(hosts)) if len(hosts) > 1 else 0

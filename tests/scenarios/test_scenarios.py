@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pathlib
 from dataclasses import replace
-from typing import Callable, Dict, List
+from typing import Callable
 
 import pytest
 
@@ -25,7 +25,7 @@ from lvs_agent.vrrp.router import Settings
 from .segment import World, packed
 
 SCRIPTS = sorted((pathlib.Path(__file__).parent / "scripts").glob("*.txt"))
-WORDS: Dict[str, Callable[[str], object]] = {
+WORDS: dict[str, Callable[[str], object]] = {
     "version": int,
     "vrid": int,
     "priority": int,
@@ -50,7 +50,7 @@ WORDS: Dict[str, Callable[[str], object]] = {
 }
 
 
-def options(words: List[str]) -> Dict[str, object]:
+def options(words: list[str]) -> dict[str, object]:
     assert len(words) % 2 == 0, f"keys and values do not pair: {words}"
     return {key: WORDS[key](value) for key, value in zip(words[::2], words[1::2])}
 
@@ -60,10 +60,10 @@ class Script:
 
     def __init__(self, path: pathlib.Path) -> None:
         self.world = World()
-        self.defaults: Dict[str, object] = {"version": 2, "vrid": 51, "priority": 100, "advert_int": 1.0}
+        self.defaults: dict[str, object] = {"version": 2, "vrid": 51, "priority": 100, "advert_int": 1.0}
         self.defaults["addresses"] = ("192.0.2.100",)
         self.path, self.where = path, path.name
-        self.limits: Dict[str, float] = {}
+        self.limits: dict[str, float] = {}
 
     def run(self) -> None:
         for number, line in enumerate(self.path.read_text().splitlines(), 1):
@@ -75,87 +75,87 @@ class Script:
             for segment, worst in getattr(self.world, what).items():
                 assert worst <= limit, f"{self.path.name}: {what} on segment {segment!r} for {worst:.3f} s"
 
-    def say_set(self, words: List[str]) -> None:
+    def say_set(self, words: list[str]) -> None:
         self.defaults.update(options(words))
 
-    def say_router(self, words: List[str]) -> None:
+    def say_router(self, words: list[str]) -> None:
         name, *rest = words
         self.world.add(name, Settings(name=name, **{**self.defaults, **options(rest)}))  # type: ignore[arg-type]
 
-    def say_group(self, words: List[str]) -> None:
+    def say_group(self, words: list[str]) -> None:
         self.world.sync(tuple(words))
 
-    def say_limit(self, words: List[str]) -> None:
+    def say_limit(self, words: list[str]) -> None:
         self.limits[words[0]] = float(words[1])
 
-    def say_at(self, words: List[str]) -> None:
+    def say_at(self, words: list[str]) -> None:
         when, verb, *rest = words
         self.world.run(float(when))
         getattr(self, f"do_{verb}", lambda rest: self.do_expect([verb, *rest]))(rest)
 
     # at T VERB ...
 
-    def do_start(self, names: List[str]) -> None:
+    def do_start(self, names: list[str]) -> None:
         for name in names:
             self.world.start(name)
 
-    def do_stop(self, names: List[str]) -> None:
+    def do_stop(self, names: list[str]) -> None:
         for name in names:
             self.world.give(name, Shutdown())
 
-    def do_kill(self, names: List[str]) -> None:
+    def do_kill(self, names: list[str]) -> None:
         for name in names:
             self.world.kill(name)
 
-    def do_takeover(self, names: List[str]) -> None:
+    def do_takeover(self, names: list[str]) -> None:
         for name in names:
             self.world.give(name, PlannedTakeOver())
 
-    def do_standby(self, names: List[str]) -> None:
+    def do_standby(self, names: list[str]) -> None:
         for name in names:
             self.world.give(name, PlannedStandBy())
 
-    def do_end(self, names: List[str]) -> None:
+    def do_end(self, names: list[str]) -> None:
         for name in names:
             self.world.give(name, PlannedEnd())
 
-    def do_end_by_timer(self, names: List[str]) -> None:
+    def do_end_by_timer(self, names: list[str]) -> None:
         for name in names:
             self.world.give(name, PlannedEnd(waiting=True))
 
-    def do_measure(self, _words: List[str]) -> None:
+    def do_measure(self, _words: list[str]) -> None:
         for what in (self.world.two_masters, self.world.no_master, self.world.no_holder):
             what.clear()
 
-    def do_pause(self, names: List[str]) -> None:
+    def do_pause(self, names: list[str]) -> None:
         for name in names:
             self.world.pause(name)
 
-    def do_go_on(self, names: List[str]) -> None:
+    def do_go_on(self, names: list[str]) -> None:
         for name in names:
             self.world.resume(name)
 
-    def do_link(self, words: List[str]) -> None:
+    def do_link(self, words: list[str]) -> None:
         name, up = words[0], words[1] == "up"
         self.world.nodes[name].linked = up
         self.world.give(name, FaultCleared("link") if up else FaultRaised("link"))
 
-    def do_partition(self, words: List[str]) -> None:
+    def do_partition(self, words: list[str]) -> None:
         self.world.islands = [frozenset(part.split()) for part in " ".join(words).split("|")]
 
-    def do_heal(self, _words: List[str]) -> None:
+    def do_heal(self, _words: list[str]) -> None:
         self.world.islands = None
 
-    def do_loss(self, words: List[str]) -> None:
+    def do_loss(self, words: list[str]) -> None:
         self.world.loss = float(words[0])
 
-    def do_delay(self, words: List[str]) -> None:
+    def do_delay(self, words: list[str]) -> None:
         self.world.delay = float(words[0])
 
-    def do_priority(self, words: List[str]) -> None:
+    def do_priority(self, words: list[str]) -> None:
         self.world.give(words[0], PriorityChanged(int(words[1])))
 
-    def do_reload(self, words: List[str]) -> None:
+    def do_reload(self, words: list[str]) -> None:
         name, *rest = words
         settings = replace(self.world.nodes[name].settings, **options(rest))  # type: ignore[arg-type]
         self.world.nodes[name].settings = settings
@@ -163,16 +163,16 @@ class Script:
 
     # at T NAME STATE ...; at T NAME sent|announced|noticed ...
 
-    def do_expect(self, words: List[str]) -> None:
+    def do_expect(self, words: list[str]) -> None:
         have = {name: router.state.value for name, router in self.world.routers.items()}
         want = dict(zip(words[::2], words[1::2]))
         assert {name: have.get(name, "gone") for name in want} == want, self.where
 
-    def do_holds(self, words: List[str]) -> None:
+    def do_holds(self, words: list[str]) -> None:
         name, *addresses = words
         assert sorted(map(str, self.world.nodes[name].holding)) == sorted(addresses), self.where
 
-    def do_sent(self, words: List[str]) -> None:
+    def do_sent(self, words: list[str]) -> None:
         """sent NAME COUNT since T [priority P]"""
         name, count, _, since, *priority = words
         sent = [p for when, p in self.world.nodes[name].sent if when >= float(since)]
@@ -180,16 +180,16 @@ class Script:
             sent = [p for p in sent if p == int(priority[1])]
         assert len(sent) == int(count), f"{self.where}: {sent}"
 
-    def do_announced(self, words: List[str]) -> None:
+    def do_announced(self, words: list[str]) -> None:
         name, count, _, since = words
         times = [when for when, _ in self.world.nodes[name].announced if when >= float(since)]
         assert len(times) == int(count), f"{self.where}: {times}"
 
-    def do_noticed(self, words: List[str]) -> None:
+    def do_noticed(self, words: list[str]) -> None:
         name, *notices = words
         assert [notice for _, notice in self.world.nodes[name].notices] == notices, self.where
 
-    def do_became(self, words: List[str]) -> None:
+    def do_became(self, words: list[str]) -> None:
         """became NAME STATE T [within D]: the last change of state, and when (to a millisecond unless told)"""
         name, state, when, *within = words
         last, what = self.world.nodes[name].states[-1]

@@ -7,7 +7,7 @@ from __future__ import annotations
 import ast
 import graphlib
 import pathlib
-from typing import Iterator, List, Tuple
+from collections.abc import Iterator
 
 import pytest
 
@@ -55,7 +55,7 @@ BANNED_NAMES = {"utils.py", "common.py", "helpers.py", "base.py", "manager.py", 
 FILES = sorted([*AGENT.rglob("*.py"), *CONF.rglob("*.py")])
 
 
-def imports(path: pathlib.Path) -> Iterator[Tuple[str, Tuple[str, ...], int]]:
+def imports(path: pathlib.Path) -> Iterator[tuple[str, tuple[str, ...], int]]:
     """(module, names, line) of every import, relative ones as lvs_agent.…; type-checking blocks count too."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
@@ -80,7 +80,7 @@ def does_io(path: pathlib.Path) -> bool:
 
 @pytest.mark.parametrize("path", [p for p in FILES if not does_io(p)], ids=lambda p: str(p.relative_to(ROOT)))
 def test_logic_has_no_clock_socket_or_loop(path: pathlib.Path) -> None:
-    found: List[str] = []
+    found: list[str] = []
     for module, names, line in imports(path):
         top = module.split(".")[0]
         if top not in WORLDLY:

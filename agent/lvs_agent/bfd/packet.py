@@ -9,7 +9,6 @@ from __future__ import annotations
 import enum
 import struct
 from dataclasses import dataclass
-from typing import Optional
 
 PORT, MULTIHOP_PORT = 3784, 4784  # RFC 5881 4, RFC 5883 5
 _FORM = struct.Struct("!BBBBIIIII")
@@ -46,7 +45,7 @@ class Control:
         return _FORM.pack(*head, self.my_discriminator, self.your_discriminator, self.tx, self.rx, 0)
 
 
-def decode(data: bytes) -> Optional[Control]:
+def decode(data: bytes) -> Control | None:
     """Decode a packet; None for one that RFC 5880 6.8.6 discards before selecting the session."""
     if len(data) < _FORM.size:
         return None

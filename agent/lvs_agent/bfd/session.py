@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Optional, Tuple
 
 from .packet import Control, State
 
@@ -47,8 +46,8 @@ class Session:
     remote_multiplier: int = 0
     polling: bool = False
     excused: bool = False
-    send_at: Optional[float] = None
-    detect_at: Optional[float] = None
+    send_at: float | None = None
+    detect_at: float | None = None
 
     @property
     def up(self) -> bool:
@@ -66,7 +65,7 @@ class Session:
         return max(self.desired_tx, self.remote_min_rx)
 
 
-Step = Tuple[Session, Tuple[Control, ...]]
+Step = tuple[Session, tuple[Control, ...]]
 
 
 def begin(config: Config, my_discriminator: int, now: float) -> Session:
@@ -74,7 +73,7 @@ def begin(config: Config, my_discriminator: int, now: float) -> Session:
     return Session(config, my_discriminator, send_at=None if config.passive else now)
 
 
-def wake_at(session: Session) -> Optional[float]:
+def wake_at(session: Session) -> float | None:
     """When to call `due` next."""
     return min((at for at in (session.send_at, session.detect_at) if at is not None), default=None)
 

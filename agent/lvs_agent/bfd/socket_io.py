@@ -7,7 +7,6 @@ from __future__ import annotations
 import errno
 import socket
 import struct
-from typing import List, Optional, Tuple
 
 from .packet import MULTIHOP_PORT, PORT
 
@@ -43,9 +42,9 @@ class Receiver:
         """The descriptor for the event loop."""
         return self._socket.fileno()
 
-    def receive(self, most: int) -> List[Tuple[str, int, bytes]]:
+    def receive(self, most: int) -> list[tuple[str, int, bytes]]:
         """(source, TTL, bytes) of at most so many received packets."""
-        found: List[Tuple[str, int, bytes]] = []
+        found: list[tuple[str, int, bytes]] = []
         for _packet in range(most):
             try:
                 data, ancillary, _flags, source = self._socket.recvmsg(_SIZE, _SIZE)
@@ -65,7 +64,7 @@ class Receiver:
 class Sender:
     """Sends to one neighbour, from its own source port."""
 
-    def __init__(self, neighbour: str, source: Optional[str], ttl: int, *, multihop: bool) -> None:
+    def __init__(self, neighbour: str, source: str | None, ttl: int, *, multihop: bool) -> None:
         """Raises OSError if no source port is free or the source address is invalid."""
         family = _family(neighbour)
         self._target = (neighbour, MULTIHOP_PORT if multihop else PORT)

@@ -7,8 +7,9 @@ from __future__ import annotations
 import functools
 import logging
 import random
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ..bfd import session
 from ..bfd.packet import decode
@@ -26,7 +27,7 @@ _RETRY = 1.0
 """Seconds until a port in use is tried again."""
 _MOST = 64
 _READ = 0x001  # EPOLLIN
-Key = Tuple[bool, bool]
+Key = tuple[bool, bool]
 """The key of a receiving socket: (IPv6, multihop)."""
 Tell = Callable[[str, int], None]
 """(name of the bfd_instance, 1 or 0)."""
@@ -37,7 +38,7 @@ class _Session:
     plan: BfdPeer
     sender: Sender
     session: session.Session
-    presumed_until: Optional[float]
+    presumed_until: float | None
 
     @property
     def key(self) -> Key:
@@ -50,10 +51,10 @@ class BfdSessions:
     """
 
     def __init__(self, loop: Loop, tell: Tell, settled: Callable[[Mapping[str, int]], None]) -> None:
-        self.states: Dict[str, int] = {}
+        self.states: dict[str, int] = {}
         self._loop, self._tell, self._settled = loop, tell, settled
-        self._bfd_states: Dict[str, _Session] = {}
-        self._receivers: Dict[Key, Receiver] = {}
+        self._bfd_states: dict[str, _Session] = {}
+        self._receivers: dict[Key, Receiver] = {}
         self._random = random.Random()  # noqa: S311 - discriminators and jitter, RFC 5880 6.8.1 and 6.8.7
 
     def configure(self, plans: Mapping[str, BfdPeer], *, presumed: bool) -> None:
@@ -109,7 +110,7 @@ class BfdSessions:
         for name in list(self._bfd_states):
             self._end(name)
 
-    def status(self) -> Dict[str, str]:
+    def status(self) -> dict[str, str]:
         """JSON-able: the state of each session."""
         return {name: each.session.state.name for name, each in self._bfd_states.items()}
 

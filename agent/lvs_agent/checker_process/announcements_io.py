@@ -11,7 +11,8 @@ from __future__ import annotations
 import logging
 import os
 import time
-from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, List, Optional, Tuple
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..control import events
 from ..link.netlink_io import Netlink, batch
@@ -40,7 +41,7 @@ class Announcements:
     """The announcements of one document."""
 
     def __init__(self) -> None:
-        self.table: Optional[int] = None
+        self.table: int | None = None
         self.delay = ANNOUNCE_DELAY
         self.withdrawn = False
         """Whether an operator has withdrawn this director."""
@@ -49,10 +50,10 @@ class Announcements:
         self.refused = ""
         """What the kernel refused at the last change; '' if nothing."""
         self._path = ""
-        self._namespace: Optional[str] = None
-        self._changes: Optional[Netlink] = None
-        self._routes: Optional[Routes] = None
-        self._metrics: Dict[str, int] = {}
+        self._namespace: str | None = None
+        self._changes: Netlink | None = None
+        self._routes: Routes | None = None
+        self._metrics: dict[str, int] = {}
         """The wanted metric of each virtual address, without regard to `withdrawn`."""
 
     def open(self, drains: str) -> None:
@@ -63,7 +64,7 @@ class Announcements:
         except (OSError, ValueError) as error:
             log.error("%s is not used: %s", self._path, error)
 
-    def configure(self, glob: model.GlobalDefs, namespace: Optional[str]) -> None:
+    def configure(self, glob: model.GlobalDefs, namespace: str | None) -> None:
         """Use these settings. Without announce_table the routes of earlier settings are removed."""
         if self.table is not None and glob.announce_table is None:
             self._apply(frozenset())
@@ -74,7 +75,7 @@ class Announcements:
         self._namespace = namespace
 
     def update(
-        self, services: Iterable[Tuple[Service, state.State]], *, reach: bool, settled: bool, repair: bool = False
+        self, services: Iterable[tuple[Service, state.State]], *, reach: bool, settled: bool, repair: bool = False
     ) -> None:
         """Bring the routes in line with the pools. reach: IPVS can be accessed; else nothing is served or announced.
         settled: every check has a result. repair: read the kernel's routes even if nothing is to change.
@@ -95,7 +96,7 @@ class Announcements:
             wanted = {address: metric if address in known else 0 for address, metric in wanted.items()}
         self._apply(announced.entries(self.table, wanted))
 
-    def _read(self) -> List[announced.Entry]:
+    def _read(self) -> list[announced.Entry]:
         """Our routes in the kernel."""
         try:
             if self._routes is None or self._changes is None:
@@ -111,7 +112,7 @@ class Announcements:
             for each in found
         ]
 
-    def _apply(self, want: FrozenSet[announced.Entry]) -> None:
+    def _apply(self, want: frozenset[announced.Entry]) -> None:
         """Add and remove routes until the kernel has these."""
         have = self._read()
         if self._changes is None:
@@ -133,7 +134,7 @@ class Announcements:
             log.error("announcements: %s", trouble)
         self.refused = trouble
 
-    def ask(self, kind: str) -> Dict[str, Any]:
+    def ask(self, kind: str) -> dict[str, Any]:
         """Withdraw this director or announce it again, as an operator asked, and return the answer."""
         if self.table is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
@@ -178,7 +179,7 @@ class Announcements:
                 each.close()
         self._changes = self._routes = None
 
-    def status(self) -> Optional[Dict[str, Any]]:
+    def status(self) -> dict[str, Any] | None:
         """Ready for JSON; None without announce_table."""
         if self.table is None:
             return None

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 import socket
-from typing import Dict
 
 PATH = "/run/bird/bird.ctl"
 ANSWER_TIMEOUT = 0.3
@@ -15,7 +14,7 @@ _STATE = re.compile(r"BGP state: +(\S+)\s+Neighbor address: +(\S+)")
 _END = re.compile(r"^(?:0000|[89]\d{3}) ", re.MULTILINE)
 
 
-def sessions(path: str = PATH) -> Dict[str, str]:
+def sessions(path: str = PATH) -> dict[str, str]:
     """The state of the session with each router, by its address. Empty if no BIRD answers."""
     text = ""
     try:
@@ -33,6 +32,6 @@ def sessions(path: str = PATH) -> Dict[str, str]:
     return parsed(text)
 
 
-def parsed(text: str) -> Dict[str, str]:
+def parsed(text: str) -> dict[str, str]:
     """The sessions in BIRD's answer to `show protocols all`."""
     return {address: state for state, address in _STATE.findall(text)}

@@ -17,21 +17,12 @@ import logging
 import random
 import select
 import time
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import (
     TYPE_CHECKING,
     Any,
     Callable,
-    Dict,
-    FrozenSet,
-    Iterator,
-    List,
-    Mapping,
-    Optional,
-    Sequence,
-    Set,
-    Tuple,
-    Union,
 )
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -122,7 +113,7 @@ def run(
     channel: Channel,
     document: model.Document,
     resume: Mapping[str, str],
-    planned: Optional[plan_checks.Plan] = None,
+    planned: plan_checks.Plan | None = None,
     has_snmp: Callable[[model.Document], bool] = lambda _document: False,
 ) -> int:
     """Run the checker child until Stop, SIGTERM, or the parent's end; return the exit status.
@@ -191,35 +182,35 @@ class Checker:
     """Checks, pools and the kernel's table of one document."""
 
     def __init__(
-        self, loop: Loop, document: model.Document, scripts: Scripts, planned: Optional[plan_checks.Plan] = None
+        self, loop: Loop, document: model.Document, scripts: Scripts, planned: plan_checks.Plan | None = None
     ) -> None:
         self.loop = loop
         self.scripts = scripts
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self.plan = plan_checks.plan(document, default_user(document), planned)
-        self.states: Dict[str, pool_state.State] = {}
+        self.states: dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, random.random)
         self.notices = Notices(scripts.start)
-        self.send_event: Optional[Callable[[Happened], None]] = None
+        self.send_event: Callable[[Happened], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
         self.drains = Drains(loop, time.time, self._drained)
         self.loads = Loads()
-        self._loaded: Set[str] = set()
+        self._loaded: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
         self.table = KernelTable(lambda: self.document.net_namespace_ipvs)
-        self._verdicts: Dict[str, List[pool_state.Verdict]] = {}
-        self._changes: Dict[str, List[Changed]] = {}
-        self._foreign: Set[ServiceKey] = set()
+        self._verdicts: dict[str, list[pool_state.Verdict]] = {}
+        self._changes: dict[str, list[Changed]] = {}
+        self._foreign: set[ServiceKey] = set()
         """Services of ours that another program had set before the agent started: a stop leaves them."""
         self._next_update = 0.0
-        self._slow_starting: Set[str] = set()
+        self._slow_starting: set[str] = set()
         """Virtual servers with a slow start in progress."""
         self.moment = 0.0
         """The time for which slow-start weights were last computed."""
         self.sync = SyncDaemons()
         self.timeouts = LvsTimeouts()
-        self.presence: Optional[Presence] = None
-        self.announcements: Optional[Announcements] = None
+        self.presence: Presence | None = None
+        self.announcements: Announcements | None = None
         """Only with announce_table."""
         self.process = plan_process.Process()
         """The process's own settings: name, priority, memory."""
@@ -243,7 +234,7 @@ class Checker:
         self.table.to_remove |= told & set(have or ()) - self._own_keys()
         self._foreign = self._own_keys() & set(have or ()) - told - self.table.to_remove
         before = {} if PREPARED in resume and have is not None else have
-        known: Dict[Tuple[str, str], bool] = {}
+        known: dict[tuple[str, str], bool] = {}
         down = self._down_by_files()
         told_of = []
         out = partial(self.drains.out, now=self.drains.clock())
@@ -331,7 +322,7 @@ class Checker:
         if self.presence is not None:
             self.presence.configure(awaits)
 
-    def _report_removed(self, service: plan_checks.Service, effects: Tuple[pool_events.Effect, ...]) -> None:
+    def _report_removed(self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...]) -> None:
         """Report servers or a whole service that a reload removed, by the notifications of the old configuration."""
         self._report(service, effects)
         self.notices.removed(service, effects, stopping=False)
@@ -341,7 +332,7 @@ class Checker:
         self.sync.states = dict(states)
         self._sync_settings(self.sync)
 
-    def _sync_settings(self, *settings: Union[SyncDaemons, LvsTimeouts]) -> int:
+    def _sync_settings(self, *settings: SyncDaemons | LvsTimeouts) -> int:
         """Correct the kernel's IPVS settings outside the table; return how many had to change."""
         try:
             return (
@@ -353,7 +344,7 @@ class Checker:
             self.table.lost(error)
             return 0
 
-    def handover(self) -> Dict[str, str]:
+    def handover(self) -> dict[str, str]:
         """The state that the next checker continues from: our services and the settings changed in the kernel."""
         own = (self._own_keys() | self.table.to_remove) - self._foreign
         services = [tuple(vars(key).values()) for key in own]
@@ -365,7 +356,7 @@ class Checker:
             ANNOUNCES: "yes" if self.announcements is not None else "",
         }
 
-    def _own_keys(self) -> Set[ServiceKey]:
+    def _own_keys(self) -> set[ServiceKey]:
         return {key for service in self.plan.services.values() for key in service.keys}
 
     def stop(self) -> None:
@@ -426,7 +417,7 @@ class Checker:
             services, reach=not self.table.away, settled=self.announcements.begun or self.settled(), repair=repair
         )
 
-    def announce(self, kind: str) -> Dict[str, Any]:
+    def announce(self, kind: str) -> dict[str, Any]:
         """Handle a request to withdraw this director, to announce it again, or to tell what is announced."""
         if self.announcements is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
@@ -440,7 +431,7 @@ class Checker:
         except OSError:
             return 0
 
-    def drain(self, words: Tuple[Any, ...]) -> Dict[str, Any]:
+    def drain(self, words: tuple[Any, ...]) -> dict[str, Any]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
         answer = self.drains.ask(words, self.plan.services, self.states)
         if self.table.ipvs is None or self.table.away:
@@ -474,7 +465,7 @@ class Checker:
 
     def status(self) -> str:
         """The status of all checks and pools, as JSON."""
-        rest: Dict[str, Any] = {
+        rest: dict[str, Any] = {
             "counters": {
                 **self.table.counters,
                 "checks": self.runner.context.runs,
@@ -569,14 +560,14 @@ class Checker:
         rests = self.runner.context.suspended
         return all(state.has_run or (rests is not None and rests(key)) for key, state, _last in self.runner.results())
 
-    def _down_by_files(self) -> FrozenSet[Any]:
+    def _down_by_files(self) -> frozenset[Any]:
         """The FILE_CHECKs that fail by the file's present content, so that their servers do not start as up."""
         if not self.document.track_files:
             return frozenset()
         files = [(key, check) for key, (_schedule, check) in self.plan.checks.items() if isinstance(check, FileCheck)]
         return frozenset(key for key, check in files if not check.judge(read(check.path)).ok)
 
-    def _failed(self, service: plan_checks.Service) -> Dict[Any, Any]:
+    def _failed(self, service: plan_checks.Service) -> dict[Any, Any]:
         """By server, its checks that fail now."""
         return {
             server.key: frozenset(key for key in server.checks if not self._is_up(key))
@@ -588,7 +579,7 @@ class Checker:
         return state is None or state.up
 
     def _report(
-        self, service: plan_checks.Service, effects: Tuple[pool_events.Effect, ...], *, stopping: bool = False
+        self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...], *, stopping: bool = False
     ) -> None:
         """Log the changes of a pool, run the notify scripts and inform SNMP."""
         for effect in effects:
@@ -615,7 +606,7 @@ class Checker:
             log.warning(events.TABLE_REPAIRED, made)
         self.loop.wake("reconcile", now + RECONCILE, self._reconcile)
 
-    def _sync_services(self, names: List[str]) -> None:
+    def _sync_services(self, names: list[str]) -> None:
         """Like _sync_table, for these virtual servers only."""
         started = self.loop.now()
         services = [self.plan.services[name] for name in names]
@@ -629,7 +620,7 @@ class Checker:
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
         return self.drains.apply(plan_checks.entries_of(service, self.states[service.name], self.moment))
 
-    def _sync_table(self, have: Optional[Table] = None) -> int:
+    def _sync_table(self, have: Table | None = None) -> int:
         """Bring the kernel's table in line with the pools; return the number of changes."""
         started = self.loop.now()
         have = self.table.dump() if have is None else have
@@ -643,7 +634,7 @@ class Checker:
         return made
 
 
-def _known_verdict(state: Optional[pool_state.State], server: str) -> Optional[bool]:
+def _known_verdict(state: pool_state.State | None, server: str) -> bool | None:
     """The first state of a new check after a reload: True if its server was up, so that alpha does not take it down."""
     standing = state.standings.get(server) if state is not None else None
     return True if standing is not None and standing.up else None

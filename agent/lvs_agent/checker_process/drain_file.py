@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import os
 from ipaddress import ip_address
-from typing import Any, Dict, FrozenSet, List
+from typing import Any
 
 HOSTS = "/etc/hosts"
 
@@ -38,7 +38,7 @@ def write(path: str, rows: Any) -> None:
         os.close(directory)
 
 
-def files(folder: str) -> FrozenSet[str]:
+def files(folder: str) -> frozenset[str]:
     """The names in a directory; none if it does not exist. Raises OSError if it cannot be read."""
     try:
         return frozenset(os.listdir(folder))
@@ -46,9 +46,9 @@ def files(folder: str) -> FrozenSet[str]:
         return frozenset()
 
 
-def hosts(path: str = HOSTS) -> Dict[str, List[str]]:
+def hosts(path: str = HOSTS) -> dict[str, list[str]]:
     """The host names by address in the file; no name server is queried."""
-    names: Dict[str, List[str]] = {}
+    names: dict[str, list[str]] = {}
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             lines = file.read().splitlines()

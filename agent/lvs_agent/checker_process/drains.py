@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import itertools
 import logging
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, Dict, FrozenSet, Iterable, Iterator, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..control import events
 from ..ipvs.connections import QUICK
@@ -43,9 +44,9 @@ class Drains:
     def __init__(self, loop: Loop, clock: Callable[[], float], changed: Callable[[Back], None]) -> None:
         self.loop, self.clock, self._changed = loop, clock, changed
         self.path = ""
-        self.drains: Tuple[drain.Drain, ...] = ()
-        self.folder: Optional[str] = None
-        self.files: FrozenSet[str] = frozenset()
+        self.drains: tuple[drain.Drain, ...] = ()
+        self.folder: str | None = None
+        self.files: frozenset[str] = frozenset()
         self._hosts: Mapping[str, Any] = {}
         self._trouble = ""
 
@@ -62,7 +63,7 @@ class Drains:
             log.info("%s is drained, as the journal says", each.text)
         self._set_timer()
 
-    def watch(self, folder: Optional[str]) -> None:
+    def watch(self, folder: str | None) -> None:
         """Watch this maintenance directory; None: the file sets none."""
         self.folder = folder
         self.files = self._files()
@@ -76,7 +77,7 @@ class Drains:
                 log.info("maintenance: %s %s", name, "is there" if name in files else "is gone")
             self._replace_drains(self.drains, files)
 
-    def _files(self) -> FrozenSet[str]:
+    def _files(self) -> frozenset[str]:
         if self.folder is None:
             return frozenset()
         try:
@@ -99,7 +100,7 @@ class Drains:
     def _deadline(self, _now: float) -> None:
         self._replace_drains(self.drains, self.files)
 
-    def _replace_drains(self, drains: Tuple[drain.Drain, ...], files: FrozenSet[str]) -> None:
+    def _replace_drains(self, drains: tuple[drain.Drain, ...], files: frozenset[str]) -> None:
         """Replace the drains and maintenance files, and report the change."""
         before = (self.drains, self.files)
         self.drains, self.files = drains, files
@@ -110,7 +111,7 @@ class Drains:
 
         self._changed(back)
 
-    def _is_drained(self, drains: Tuple[drain.Drain, ...], files: FrozenSet[str], address: str, port: int) -> bool:
+    def _is_drained(self, drains: tuple[drain.Drain, ...], files: frozenset[str], address: str, port: int) -> bool:
         asked = any(each.names(address, port) for each in drains)
         return asked or drain.maintained(files, self._hosts, address, port)
 
@@ -140,7 +141,7 @@ class Drains:
         elif not out:
             yield replace(destination, weight=0)
 
-    def out(self, address: str, port: int, now: float) -> Optional[bool]:
+    def out(self, address: str, port: int, now: float) -> bool | None:
         """None: it serves. False: it gets no new connections. True: its deadline is over, and it leaves the table."""
         out = drain.out(self.drains, address, port, now)
         if out is None and drain.maintained(self.files, self._hosts, address, port):
@@ -150,8 +151,8 @@ class Drains:
     # requests
 
     def ask(
-        self, words: Tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, state.State]
-    ) -> Dict[str, Any]:
+        self, words: tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, state.State]
+    ) -> dict[str, Any]:
         """Drain or undrain a server, and return the answer for the client."""
         kind, address, port, seconds, floor = words
         now = self.clock()
@@ -192,7 +193,7 @@ class Drains:
 
     def status(
         self, connections: Iterable[Connection] = (), stats: Callable[[], Iterable[ServiceStats]] = tuple
-    ) -> List[Dict[str, Any]]:
+    ) -> list[dict[str, Any]]:
         """All drains; given the kernel's connections, also how many are left and from how many clients.
 
         With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
@@ -202,7 +203,7 @@ class Drains:
         many = sum(one.active + one.inactive + one.persistent for one in servers) > QUICK
         listed = list(itertools.islice(connections, QUICK + 1)) if self.drains and not many else []
 
-        def left(each: drain.Drain) -> Dict[str, Optional[int]]:
+        def left(each: drain.Drain) -> dict[str, int | None]:
             if many or len(listed) > QUICK:
                 count = sum(one.active + one.inactive for one in servers if each.names(*one.destination.key))
                 return {"connections": count, "clients": None}

@@ -9,8 +9,9 @@ waits for the next delay_loop interval.
 from __future__ import annotations
 
 import logging
+from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable, FrozenSet, Mapping, Optional
+from typing import TYPE_CHECKING, Callable
 
 from ..link import state as link
 from ..link.netlink_io import Monitor
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 log = logging.getLogger("checker")
 
 _READ = 0x001  # EPOLLIN
-Resume = Callable[[FrozenSet[str]], None]
+Resume = Callable[[frozenset[str]], None]
 """Called with the names of virtual servers whose checks run again."""
 
 
@@ -29,13 +30,13 @@ class Presence:
     """The suspended virtual servers, by the host's addresses. Without ha_suspend in the file nothing is watched."""
 
     def __init__(self, loop: Loop, resume: Resume) -> None:
-        self.resting: FrozenSet[str] = frozenset()
+        self.resting: frozenset[str] = frozenset()
         self._loop, self._resume = loop, resume
-        self._awaits: Mapping[str, FrozenSet[str]] = {}
+        self._awaits: Mapping[str, frozenset[str]] = {}
         self._links: link.Links = {}
-        self._monitor: Optional[Monitor] = None
+        self._monitor: Monitor | None = None
 
-    def configure(self, awaits: Mapping[str, FrozenSet[str]]) -> None:
+    def configure(self, awaits: Mapping[str, frozenset[str]]) -> None:
         """Set the addresses of each virtual server with ha_suspend."""
         self._awaits = awaits
         if awaits and self._monitor is None:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, List, Optional, Set, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipvs.diff import Verb
@@ -25,22 +25,22 @@ RECONCILE = 10.0
 class KernelTable:
     """The socket to IPVS, which `dump` opens when there is none."""
 
-    def __init__(self, namespace: Callable[[], Optional[str]]) -> None:
+    def __init__(self, namespace: Callable[[], str | None]) -> None:
         """namespace: returns the name of the table's network namespace, None for that of the process."""
         self._namespace = namespace
-        self.ipvs: Optional[Ipvs] = None
+        self.ipvs: Ipvs | None = None
         self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
-        self.refused: Tuple[str, ...] = ()
+        self.refused: tuple[str, ...] = ()
         """What the kernel refused at the last update, one text per change."""
         self.away = ""
         """Why the table cannot be accessed; '' when it can."""
         self.on_reach: Callable[[str], None] = lambda _error: None
         """Called with the error when the table proves to be out of reach, and with '' when it is in reach."""
         self._reported: str | None = None
-        self.to_remove: Set[ServiceKey] = set()
+        self.to_remove: set[ServiceKey] = set()
         """Services that only an earlier configuration has, until the kernel has removed them."""
 
-    def apply(self, changes: Tuple[Change, ...]) -> int:
+    def apply(self, changes: tuple[Change, ...]) -> int:
         """Send these changes; return how many the kernel accepted. A refusal is logged once."""
         if self.ipvs is None or not changes:
             self.refused = ()
@@ -62,7 +62,7 @@ class KernelTable:
         self.counters["refused"] += len(failures)
         return len(changes) - len(failures)
 
-    def dump(self, keys: Optional[List[ServiceKey]] = None) -> Optional[Table]:
+    def dump(self, keys: list[ServiceKey] | None = None) -> Table | None:
         """The kernel's table, or only these services; None if it cannot be accessed, which is logged once."""
         is_new = self.ipvs is None
         try:

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ..control import events
 from ..plan.checks import has_agent
@@ -27,7 +28,7 @@ class Loads:
     """The load of each real server that has an agent, by virtual server and server."""
 
     def __init__(self) -> None:
-        self._known: Dict[Tuple[str, str], weights.Load] = {}
+        self._known: dict[tuple[str, str], weights.Load] = {}
 
     def resume(
         self, service: Service, state: pool_state.State, shares: Mapping[str, int], now: float
@@ -58,7 +59,7 @@ class Loads:
 
     def hear(
         self, service: Service, state: pool_state.State, server: str, answer: Any, now: float
-    ) -> Optional[pool_state.State]:
+    ) -> pool_state.State | None:
         """The pool after an agent's answer, () if it timed out; None if the answer changes no weight."""
         following = service.pool.following
         if following is None:
@@ -84,7 +85,7 @@ class Loads:
         log.info(events.SERVER_WEIGHT, server, service.name, weight)
         return pool_state.with_load(state, server, applied)
 
-    def status(self, service: Service, server: str) -> Optional[Dict[str, Any]]:
+    def status(self, service: Service, server: str) -> dict[str, Any] | None:
         """The weight that a server has by its agent, its share in percent of the configured one, and the target of that
         share; None without an agent. In a dry run it is the weight that the server would have.
         """

@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import logging
 from dataclasses import astuple
-from typing import TYPE_CHECKING, Callable, Optional
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -29,7 +29,7 @@ class LvsTimeouts:
     """Sets and restores the kernel's timeouts."""
 
     def __init__(self) -> None:
-        self.before: Optional[Timeouts] = None
+        self.before: Timeouts | None = None
         """The values before the first change by this or an earlier process; None while nothing is changed."""
         self.changed: Callable[[], None] = lambda: None
         """Called when the result of `handover` changes."""

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import pwd
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -30,9 +31,9 @@ class _Pipe:
     """One FIFO: its path, its owner, and the command that reads it."""
 
     path: str
-    user: Optional[str]
-    group: Optional[str]
-    reader: Optional[Job]
+    user: str | None
+    group: str | None
+    reader: Job | None
 
 
 class Changed(NamedTuple):
@@ -50,12 +51,12 @@ class Notices:
     def __init__(self, start: Callable[[Job], None]) -> None:
         self._start = start
         self._secure = False
-        self._script_user: Optional[model.UserGroup] = None
-        self._document: Optional[model.Document] = None
-        self._mail_plan: Optional[plan_mail.MailPlan] = None
-        self._pipes: Dict[_Pipe, Fifo] = {}
+        self._script_user: model.UserGroup | None = None
+        self._document: model.Document | None = None
+        self._mail_plan: plan_mail.MailPlan | None = None
+        self._pipes: dict[_Pipe, Fifo] = {}
 
-    def configure(self, document: model.Document, script_user: Optional[model.UserGroup]) -> None:
+    def configure(self, document: model.Document, script_user: model.UserGroup | None) -> None:
         """Use this document's FIFOs and script user; unchanged FIFOs stay open."""
         glob = effective.global_defs(document)
         self._secure, self._script_user = bool(glob.enable_script_security), script_user
@@ -98,7 +99,7 @@ class Notices:
         service: Service,
         changes: Iterable[Changed],
         state: pool_state.State,
-        effects: Tuple[events.Effect, ...],
+        effects: tuple[events.Effect, ...],
     ) -> None:
         """Mail the changed checks. state, effects: the pool after these changes, and what changed in it."""
         moved = {each.server for each in effects if isinstance(each, (events.ServerUp, events.ServerDown))}
@@ -109,7 +110,7 @@ class Notices:
                 alive = state.standings[server].up
                 self._mail(plan_mail.check(self._mail_plan, service.told, server, check, text, up=up, alive=alive))
 
-    def removed(self, service: Service, effects: Tuple[events.Effect, ...], *, stopping: bool) -> None:
+    def removed(self, service: Service, effects: tuple[events.Effect, ...], *, stopping: bool) -> None:
         """Mail that servers went down because a reload removed them or the daemon stops."""
         for server in [str(each.server) for each in effects if isinstance(each, events.ServerDown)]:
             if self._mail_plan is not None and self._mail_enabled(service, server):
@@ -120,7 +121,7 @@ class Notices:
         document = self._document
         return block is not None and document is not None and effective.real_server_smtp_alert(document, block)
 
-    def _mail(self, mail: Optional[Mail]) -> None:
+    def _mail(self, mail: Mail | None) -> None:
         if mail is not None:
             self._start(Job((), mail=mail))
 
@@ -130,7 +131,7 @@ class Notices:
             pipe.close()
         self._pipes.clear()
 
-    def status(self) -> List[Dict[str, object]]:
+    def status(self) -> list[dict[str, object]]:
         """Ready for JSON."""
         return [{"path": pipe.path, "dropped": pipe.dropped} for pipe in self._pipes.values()]
 
@@ -138,7 +139,7 @@ class Notices:
         if told.reader is not None:
             self._start(told.reader)
 
-    def _job(self, script: model.Script, words: Tuple[str, ...], *, keep: bool = False) -> Job:
+    def _job(self, script: model.Script, words: tuple[str, ...], *, keep: bool = False) -> Job:
         user, group = script.user, script.group
         if user is None and self._script_user is not None:
             user, group = self._script_user.user, self._script_user.group
@@ -146,7 +147,7 @@ class Notices:
         return Job((*script.argv, *words), user, group, limit, secure=self._secure, keep=keep)
 
 
-def script_of(service: Service, effect: events.Effect) -> Optional[model.Script]:
+def script_of(service: Service, effect: events.Effect) -> model.Script | None:
     """The script configured for this change, if any."""
     if isinstance(effect, (events.ServerUp, events.ServerDown)):
         block = service.real_servers.get(str(effect.server))
@@ -160,7 +161,7 @@ def script_of(service: Service, effect: events.Effect) -> Optional[model.Script]
     return None
 
 
-def line_of(service: Service, effect: events.Effect) -> Optional[str]:
+def line_of(service: Service, effect: events.Effect) -> str | None:
     """The line for the FIFOs: RS for a server, VS for a quorum."""
     if isinstance(effect, (events.ServerUp, events.ServerDown)):
         return f"RS {effect.server} {service.told} {'UP' if isinstance(effect, events.ServerUp) else 'DOWN'}"
@@ -169,7 +170,7 @@ def line_of(service: Service, effect: events.Effect) -> Optional[str]:
     return None
 
 
-def default_user(document: model.Document) -> Optional[model.UserGroup]:
+def default_user(document: model.Document) -> model.UserGroup | None:
     """The user for scripts that name none; None for the daemon's own user."""
     named = effective.global_defs(document).script_user
     if named is not None:

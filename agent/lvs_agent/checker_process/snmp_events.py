@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ..ipc.events import Happened, QuorumMoved, ServerMoved
 from ..pool import events
@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 _SERVERS = (events.ServerUp, events.ServerDown)
 
 
-def changes(service: Service, state: Optional[pool_state.State], effects: Tuple[events.Effect, ...]) -> List[Happened]:
+def changes(service: Service, state: pool_state.State | None, effects: tuple[events.Effect, ...]) -> list[Happened]:
     """The changes of one step. state: the pool's after the step, None if the pool was removed."""
     up, whole = sum(each.up for each in state.standings.values()) if state else 0, len(service.pool.servers)
-    found: List[Happened] = []
+    found: list[Happened] = []
     for effect in reversed(effects):
         if isinstance(effect, _SERVERS):
             rose = isinstance(effect, events.ServerUp)
@@ -30,14 +30,14 @@ def changes(service: Service, state: Optional[pool_state.State], effects: Tuple[
     return found[::-1]
 
 
-def stop(service: Service, state: pool_state.State) -> List[Happened]:
+def stop(service: Service, state: pool_state.State) -> list[Happened]:
     """The changes reported when the daemon stops, as in keepalived: each server that was up, and the quorum.
 
     These do not depend on what scripts are told.
     """
     whole = len(service.pool.servers)
     up = [str(key) for key, standing in state.standings.items() if standing.up]
-    gone: List[Happened] = [
+    gone: list[Happened] = [
         ServerMoved(service.name, key, up=False, servers_up=left, servers=whole)
         for key, left in zip(up, range(len(up) - 1, -1, -1))
     ]

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable, Mapping
 from json.encoder import encode_basestring_ascii as _quoted
-from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 
@@ -26,8 +27,8 @@ _WORDS = {True: "true", False: "false"}
 
 
 def report(
-    pools: Iterable[Tuple[Service, pool_state.State]],
-    results: Iterable[Tuple[Any, State, Optional[Last]]],
+    pools: Iterable[tuple[Service, pool_state.State]],
+    results: Iterable[tuple[Any, State, Last | None]],
     loads: Loads,
     rest: Mapping[str, Any],
     *,
@@ -40,7 +41,7 @@ def report(
 
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
-    checks: Dict[Any, List[str]] = {}
+    checks: dict[Any, list[str]] = {}
     for key, state, last in results:
         checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now))
     services = ",".join(_service(service, state, checks, moment, loads) for service, state in pools)
@@ -52,7 +53,7 @@ def _json(value: Any) -> str:
 
 
 def _service(
-    service: Service, state: pool_state.State, checks: Mapping[Any, List[str]], now: float, loads: Loads
+    service: Service, state: pool_state.State, checks: Mapping[Any, list[str]], now: float, loads: Loads
 ) -> str:
     pool = service.pool
     weights = {entry.server: entry.weight for entry in pool_state.table_entries(pool, state, now) if not entry.sorry}
@@ -84,7 +85,7 @@ def _load(service: Service, server: str, loads: Loads) -> str:
     return "" if load is None else f'"load":{_json(load)},'
 
 
-def _check(check: Any, state: State, last: Optional[Last], now: float) -> str:
+def _check(check: Any, state: State, last: Last | None, now: float) -> str:
     row = (
         f'{{"check":"{check.name}","target":{_quoted(_target(check))},"up":{_WORDS[state.up]},'
         f'"has_run":{_WORDS[state.has_run]},"failures":{state.failures},"next":{state.due - now:.3f}'
@@ -108,7 +109,7 @@ def _target(check: Any) -> str:
     )
 
 
-def describe(service: Service, effect: pool_events.Effect) -> Tuple[object, ...]:
+def describe(service: Service, effect: pool_events.Effect) -> tuple[object, ...]:
     """The log event for a change of a pool, and its arguments."""
     name = service.name
     if isinstance(effect, pool_events.ServerUp):

@@ -15,7 +15,8 @@ daemon runs.
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Dict, List, Mapping, Optional, Tuple
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -42,7 +43,7 @@ def backup_only() -> bool:
 
 def wanted(
     document: model.Document, states: Mapping[str, str], only: Callable[[], bool] = backup_only
-) -> Optional[Tuple[Daemon, ...]]:
+) -> tuple[Daemon, ...] | None:
     """The daemons that should run while the instances are in these states; None if the file has no lvs_sync_daemon."""
     said = effective.global_defs(document).lvs_sync_daemon
     if said is None:
@@ -50,7 +51,7 @@ def wanted(
     numbers = {block.name: block.virtual_router_id or 0 for block in document.vrrp_instances}
     shared = {block.name for block in document.vrrp_instances if block.active_active}
     syncid = numbers.get(said.instance or "", 0) if said.id is None else said.id
-    roles: Tuple[int, ...] = (STATE_MASTER, STATE_BACKUP)
+    roles: tuple[int, ...] = (STATE_MASTER, STATE_BACKUP)
     if said.instance in shared:
         roles = (STATE_MASTER,) if only() else roles
     elif said.instance is not None:
@@ -62,7 +63,7 @@ def wanted(
     return tuple(Daemon(role, said.interface, syncid, *more) for role in roles)
 
 
-def steps(have: Tuple[Daemon, ...], want: Tuple[Daemon, ...]) -> Tuple[Tuple[int, ...], Tuple[Daemon, ...]]:
+def steps(have: tuple[Daemon, ...], want: tuple[Daemon, ...]) -> tuple[tuple[int, ...], tuple[Daemon, ...]]:
     """The roles to stop and then the daemons to start, to get from `have` to `want`. A 0 or '' in a wanted daemon
     leaves the value to the kernel and is no difference.
     """
@@ -72,7 +73,7 @@ def steps(have: Tuple[Daemon, ...], want: Tuple[Daemon, ...]) -> Tuple[Tuple[int
     return tuple(state for state in running if state not in leave), start
 
 
-def _fits(runs: Optional[Daemon], want: Daemon) -> bool:
+def _fits(runs: Daemon | None, want: Daemon) -> bool:
     if runs is None or (runs.interface, runs.syncid) != (want.interface, want.syncid):
         return False
     pairs = ((runs.maxlen, want.maxlen), (runs.group, want.group), (runs.port, want.port), (runs.ttl, want.ttl))
@@ -83,8 +84,8 @@ class SyncDaemons:
     """Runs the kernel's sync daemons by the document and the states of the instances."""
 
     def __init__(self) -> None:
-        self.states: Dict[str, str] = {}
-        self.running: Tuple[Daemon, ...] = ()
+        self.states: dict[str, str] = {}
+        self.running: tuple[Daemon, ...] = ()
         """The kernel's daemons at the last `look`."""
         self.refused = ""
         """Why the kernel refused a daemon; '' if it did not."""
@@ -107,7 +108,7 @@ class SyncDaemons:
         self.running = have
         return len(stop) + len(start)
 
-    def _change(self, ipvs: Ipvs, stop: Tuple[int, ...], start: Tuple[Daemon, ...]) -> None:
+    def _change(self, ipvs: Ipvs, stop: tuple[int, ...], start: tuple[Daemon, ...]) -> None:
         trouble = ""
         for state in stop:
             try:
@@ -130,7 +131,7 @@ class SyncDaemons:
         if self.asked:
             self._change(ipvs, tuple(daemon.state for daemon in ipvs.daemons()), ())
 
-    def status(self) -> List[Dict[str, object]]:
+    def status(self) -> list[dict[str, object]]:
         """The running daemons, ready for JSON."""
         return [
             {

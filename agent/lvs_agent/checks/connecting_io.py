@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import select
-from typing import TYPE_CHECKING, List, Optional, Protocol
+from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:
     import socket
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 class Attempt(Protocol):
     """A check that has started to connect."""
 
-    sock: Optional[socket.SocketType]
+    sock: socket.SocketType | None
 
     def ready(self, bits: int) -> None:
         """Handle an event of the socket."""
@@ -34,7 +34,7 @@ class Connecting:
 
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
-        self._tasks: List[Attempt] = []
+        self._tasks: list[Attempt] = []
 
     def add(self, task: Attempt) -> None:
         """Add a task that has started to connect."""

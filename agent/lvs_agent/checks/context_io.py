@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import errno
 import logging
-from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..system import open_files_io
 from ..system.watched_files_io import Texts
@@ -41,21 +42,21 @@ class Context:
         self.loop = loop
         self.told = told
         self.runs = 0
-        self.not_made: Dict[str, int] = {}
+        self.not_made: dict[str, int] = {}
         """The attempts that could not be made, by errno name; they gave no verdict."""
         self.failing: dict[Key, str] = {}
         """The checks whose last attempt could not be made, and why."""
         self.slots = Slots(open_files_io.read_limit())
-        self.forbidden: Optional[Callable[[str], Optional[str]]] = None
+        self.forbidden: Callable[[str], str | None] | None = None
         """Returns why root must not run a script, or None (enable_script_security); unset: root runs all scripts."""
         self.bfd_sessions: Mapping[str, int] = {}
         """The known states of BFD sessions, 1 or 0."""
-        self.suspended: Optional[Callable[[Key], bool]] = None
+        self.suspended: Callable[[Key], bool] | None = None
         """Returns whether a check is suspended (ha_suspend); its verdict stays unchanged. None: no check is."""
         self.on_attempt: Callable[[Key, State, Outcome], None] | None = None
         """Called after every attempt, for an owner that counts the results itself."""
-        self._contexts: Dict[Tls, ssl.SSLContext] = {}
-        self._warned: Dict[Key, float] = {}
+        self._contexts: dict[Tls, ssl.SSLContext] = {}
+        self._warned: dict[Key, float] = {}
         self.connecting = Connecting(loop)
         self.paths = Paths()
         self.texts = Texts()

@@ -9,7 +9,7 @@ import os
 import random
 import select
 import socket
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any
 
 from .outcome import Outcome
 from .stream_io import bind
@@ -32,8 +32,8 @@ class DatagramTask(Task):
     __slots__ = ("exchange", "sock")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
-        self.sock: Optional[socket.socket] = None
-        self.exchange: Optional[Exchange] = None
+        self.sock: socket.socket | None = None
+        self.exchange: Exchange | None = None
         super().__init__(context, key, schedule, check, state)
 
     def start(self, now: float) -> None:

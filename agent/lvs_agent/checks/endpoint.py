@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from socket import AF_INET, AF_INET6
-from typing import Optional
 
 
 @dataclass(frozen=True)
@@ -18,11 +17,11 @@ class Endpoint:
     address: str
     port: int
     timeout: float = 5.0
-    bindto: Optional[str] = None
+    bindto: str | None = None
     bind_port: int = 0
-    bind_if: Optional[str] = None
+    bind_if: str | None = None
     fwmark: int = 0
-    toward: Optional[str] = None
+    toward: str | None = None
 
     @property
     def family(self) -> int:

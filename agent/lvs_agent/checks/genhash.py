@@ -10,7 +10,7 @@ from __future__ import annotations
 import argparse
 import ipaddress
 import sys
-from typing import TYPE_CHECKING, List
+from typing import TYPE_CHECKING
 
 from .endpoint import Endpoint
 from .protocols.http import HttpConversation, Url, request
@@ -25,7 +25,7 @@ _RULE = "-----------------------"
 _PROTOCOLS = {"1.0": "1.0", "1.0c": "1.0C", "1.0C": "1.0C", "1.1": "1.1"}
 
 
-def main(arguments: List[str]) -> int:
+def main(arguments: list[str]) -> int:
     """Print the digest. Returns 0, or 1 without an answer to hash; argparse exits with 2 for wrong options."""
     options = _parser().parse_args(arguments)
     end = Endpoint(options.server, options.port, options.timeout, fwmark=options.fwmark)
@@ -84,7 +84,7 @@ def _title(text: str) -> str:
     return f"{_RULE}[{text}]{_RULE}"
 
 
-def _dump(data: bytes) -> List[str]:
+def _dump(data: bytes) -> list[str]:
     lines = []
     for start in range(0, len(data), 16):
         row = data[start : start + 16]

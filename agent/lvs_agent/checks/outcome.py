@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple, Optional, Tuple
+from typing import Any, NamedTuple, Optional
 
 
 class Outcome(NamedTuple):
@@ -17,13 +17,13 @@ class Outcome(NamedTuple):
 
     ok: bool
     text: str
-    weight: Optional[int] = None
-    delta: Optional[int] = None
+    weight: int | None = None
+    delta: int | None = None
     warning: str = ""
-    said: Optional[Tuple[Any, ...]] = None
+    said: tuple[Any, ...] | None = None
 
 
-Step = Tuple[bytes, Optional[Outcome]]
+Step = tuple[bytes, Optional[Outcome]]
 """Bytes to send (b"" for none) and the outcome once there is one."""
 
 
@@ -53,7 +53,7 @@ class Conversation:
         """Reading from the connection failed. text: the error."""
         return Outcome(False, f"reading: {text}")
 
-    def late(self) -> Optional[Outcome]:
+    def late(self) -> Outcome | None:
         """The time limit is over. Returns the outcome if it is known already; None means a failure."""
         return None
 
@@ -65,7 +65,7 @@ class Exchange:
         """The datagram to send."""
         raise NotImplementedError
 
-    def received(self, data: bytes) -> Optional[Outcome]:
+    def received(self, data: bytes) -> Outcome | None:
         """Evaluate a datagram; None if it does not belong to this attempt and the wait continues."""
         raise NotImplementedError
 

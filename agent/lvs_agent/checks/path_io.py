@@ -14,7 +14,7 @@ import logging
 import socket
 import struct
 from ipaddress import ip_address
-from typing import Callable, Dict
+from typing import Callable
 
 from ..system import netlink
 
@@ -30,7 +30,7 @@ class Paths:
     """Finds source addresses, and sets accept_local on the interfaces that one process's checks use."""
 
     def __init__(self) -> None:
-        self.opened: Dict[str, str] = {}
+        self.opened: dict[str, str] = {}
         """The original accept_local by interface, if this or an earlier process has changed it."""
         self.changed: Callable[[], None] = lambda: None
         """Called when an interface was added to `opened`."""

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Callable, Dict, Iterator, Mapping, Optional, Tuple, Type, Union, get_args
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Callable, Union, get_args
 
 from .agent_io import AgentTask
 from .context_io import Context, Key, Told
@@ -41,7 +42,7 @@ SecuredCheck = Union[HttpCheck, SimpletcpCheck, FtpCheck, ImapCheck, PopCheck, L
 StreamCheck = Union[SecuredCheck, TcpCheck, SmtpCheck, MysqlCheck, PgsqlCheck, AgentCheck]
 DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck]
 Check = Union[StreamCheck, DatagramCheck, MiscCheck, FileCheck, BfdCheck]
-TASKS: Dict[type, Type[Task]] = {
+TASKS: dict[type, type[Task]] = {
     **dict.fromkeys(get_args(StreamCheck), StreamTask),
     **dict.fromkeys(get_args(DatagramCheck), DatagramTask),
     AgentCheck: AgentTask,
@@ -59,12 +60,12 @@ class Runner:
         self.loop = loop
         self.context = Context(loop, told)
         self._share = share
-        self._tasks: Dict[Key, Task] = {}
+        self._tasks: dict[Key, Task] = {}
 
     def load(
         self,
-        wanted: Mapping[Key, Tuple[Schedule, Check]],
-        known: Callable[[Key], Optional[bool]],
+        wanted: Mapping[Key, tuple[Schedule, Check]],
+        known: Callable[[Key], bool | None],
         *,
         reloaded: bool = False,
     ) -> None:
@@ -107,12 +108,12 @@ class Runner:
             if task.check.__class__ is BfdCheck:
                 task.start(self.loop.now())
 
-    def state(self, key: Key) -> Optional[State]:
+    def state(self, key: Key) -> State | None:
         """The state of one check."""
         task = self._tasks.get(key)
         return task.state if task is not None else None
 
-    def results(self) -> Iterator[Tuple[Key, State, Optional[Last]]]:
+    def results(self) -> Iterator[tuple[Key, State, Last | None]]:
         """Every check with its state and its last attempt."""
         for key, task in self._tasks.items():
             yield key, task.state, task.last

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import partial
-from typing import NamedTuple, Optional
+from typing import NamedTuple
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ class State(NamedTuple):
     has_run: bool
     failures: int
     step: int
-    failed_step: Optional[int]
+    failed_step: int | None
     due: float
 
 
@@ -58,7 +58,7 @@ _make_state = partial(tuple.__new__, State)
 """Makes a State in a third of the time, because most runs make one."""
 
 
-def begin(schedule: Schedule, now: float, share: float, *, up: Optional[bool] = None, reloaded: bool = False) -> State:
+def begin(schedule: Schedule, now: float, share: float, *, up: bool | None = None, reloaded: bool = False) -> State:
     """The state of a new check. share: from 0 to 1, when in the warmup it first runs.
 
     Until its first run it counts as up, with alpha as down. up: its verdict if it is known already (adopted table).

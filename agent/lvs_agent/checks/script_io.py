@@ -9,7 +9,8 @@ import os
 import select
 import signal
 import subprocess
-from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ..system.processes_io import open_pidfd
 from ..system.run_as import run_as
@@ -41,7 +42,7 @@ class ScriptTask(Task):
     __slots__ = ("ending", "pidfd", "process")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
-        self.process: Optional[subprocess.Popen[bytes]] = None
+        self.process: subprocess.Popen[bytes] | None = None
         self.pidfd = -1
         self.ending = False
         super().__init__(context, key, schedule, check, state)
@@ -83,7 +84,7 @@ class ScriptTask(Task):
         else:
             self.ended(0)
 
-    def _forbidden(self, identity: Mapping[str, Any]) -> Optional[str]:
+    def _forbidden(self, identity: Mapping[str, Any]) -> str | None:
         """Why this script must not run as root; None if it may, or if another user runs it."""
         forbidden = self.context.forbidden
         if forbidden is None or os.geteuid() != 0 or identity.get("user", 0) != 0:
@@ -128,11 +129,11 @@ class ScriptTask(Task):
         self.process, self.pidfd = None, -1
 
 
-def _environment() -> Dict[str, str]:
+def _environment() -> dict[str, str]:
     return {"PATH": _PATH, **{name: value for name, value in os.environ.items() if name not in _NOT_INHERITED}}
 
 
-def _identity(user: Optional[str], group: Optional[str]) -> Dict[str, Any]:
+def _identity(user: str | None, group: str | None) -> dict[str, Any]:
     """Popen's arguments to run as another user. Raises KeyError for an unknown one."""
     if user is None or os.geteuid() != 0:
         return {}

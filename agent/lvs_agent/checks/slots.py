@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import Callable, Hashable
+from collections.abc import Hashable
+from typing import Callable
 
 RESERVED = 64
 """Descriptors that checks leave to the rest of the process: netlink, pipes, the journal of drains."""

@@ -9,7 +9,7 @@ import errno
 import os
 import select
 import socket
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any
 
 from ..text import octets
 from .outcome import Conversation, Outcome
@@ -50,8 +50,8 @@ class StreamTask(Task):
     __slots__ = ("accepted", "asks", "family", "heard", "limit", "outbox", "plain", "sock", "talk", "target", "timeout")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
-        self.sock: Optional[socket.SocketType] = None
-        self.talk: Optional[Conversation] = None
+        self.sock: socket.SocketType | None = None
+        self.talk: Conversation | None = None
         self.outbox = b""
         self.limit = self.heard = 0.0
         end = check.endpoint

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import math
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .protocols.tcp import CONNECTED
 from .scheduler import Schedule, State, judge, put_off
@@ -45,8 +45,8 @@ class Task:
         self.schedule = schedule
         self.check = check
         self.state = state
-        self.last: Optional[Last] = None
-        self.started: Optional[float] = None
+        self.last: Last | None = None
+        self.started: float | None = None
         self.wait()
 
     def start(self, now: float) -> None:

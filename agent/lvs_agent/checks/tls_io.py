@@ -11,7 +11,7 @@ import contextlib
 import ssl
 import sysconfig
 import time
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from .outcome import Conversation, Outcome, Step
 from .protocols.http import HttpConversation
@@ -31,7 +31,7 @@ class TlsConversation(Conversation):
 
     __slots__ = ("_expires", "_incoming", "_inner", "_object", "_open", "_outgoing", "_tls")
 
-    def __init__(self, context: ssl.SSLContext, sni: Optional[str], inner: Conversation, tls: Tls) -> None:
+    def __init__(self, context: ssl.SSLContext, sni: str | None, inner: Conversation, tls: Tls) -> None:
         self._tls = tls
         self._incoming = ssl.MemoryBIO()
         self._outgoing = ssl.MemoryBIO()
@@ -99,17 +99,17 @@ class TlsConversation(Conversation):
                 self._object.unwrap()
         return self._outgoing.read(), outcome
 
-    def _handshake(self) -> Optional[Outcome]:
+    def _handshake(self) -> Outcome | None:
         self._object.do_handshake()
         self._open = True
         if self._tls.expiry:  # now, because OpenSSL refuses it after an end without close_notify
             self._expires = (self._object.getpeercert() or {}).get("notAfter")
         return self._write(self._inner.opened())
 
-    def _take(self, data: bytes) -> Optional[Outcome]:
+    def _take(self, data: bytes) -> Outcome | None:
         return self._write(self._inner.received(data)) if data else self._inner.ended()
 
-    def _write(self, step: Step) -> Optional[Outcome]:
+    def _write(self, step: Step) -> Outcome | None:
         if step[0]:
             self._object.write(step[0])
         return step[1]

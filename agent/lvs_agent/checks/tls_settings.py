@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Optional
 
 
 @dataclass(frozen=True)
@@ -18,11 +17,11 @@ class Tls:
     """
 
     enable_sni: bool = False
-    sni_name: Optional[str] = None
-    ca: Optional[str] = None
-    certificate: Optional[str] = None
-    key: Optional[str] = None
-    password: Optional[str] = None
+    sni_name: str | None = None
+    ca: str | None = None
+    certificate: str | None = None
+    key: str | None = None
+    password: str | None = None
     verify: bool = False
     expiry: int = 0
     compliant: bool = False
@@ -31,8 +30,8 @@ class Tls:
 class Secured:
     """A check that can use TLS with one server name."""
 
-    tls: Optional[Tls]
+    tls: Tls | None
 
-    def server_name(self, _step: int) -> Optional[str]:
+    def server_name(self, _step: int) -> str | None:
         """The server name to send and to verify in the certificate, or None."""
         return self.tls.sni_name if self.tls is not None else None

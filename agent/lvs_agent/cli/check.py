@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any, List, Optional, Sequence
+from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import fold
 
@@ -27,7 +28,7 @@ def print_findings(config: Config, form: str) -> None:
         print(finding.render(colour), file=sys.stderr)
 
 
-def read(path: str, config_id: Optional[str] = None) -> Optional[Config]:
+def read(path: str, config_id: str | None = None) -> Config | None:
     """Read one file. If it cannot be read, print the reason and return None."""
     try:
         return load(path, config_id)
@@ -36,7 +37,7 @@ def read(path: str, config_id: Optional[str] = None) -> Optional[Config]:
         return None
 
 
-def check(arguments: List[str], complaint: int = OK) -> int:
+def check(arguments: list[str], complaint: int = OK) -> int:
     """Check configuration files; return the exit status.
 
     --cluster: of the directors of one cluster, compared as well. complaint: the status for mistakes that a start

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import sys
 from functools import partial
-from typing import Callable, Dict, List
+from typing import Callable
 
 
 class Command:
@@ -17,14 +17,14 @@ class Command:
     def __init__(self, module: str, function: str, arguments: str, text: str, *, shared: bool = False) -> None:
         self.module, self.function, self.arguments, self.text, self.shared = module, function, arguments, text, shared
 
-    def load(self, name: str) -> Callable[[List[str]], int]:
+    def load(self, name: str) -> Callable[[list[str]], int]:
         """Import the function, which takes the arguments and returns the exit status."""
         module = __import__(f"lvs_agent.{self.module}", fromlist=[self.function])
         function: Callable[..., int] = getattr(module, self.function)
         return partial(function, name) if self.shared else function
 
 
-COMMANDS: Dict[str, Command] = {
+COMMANDS: dict[str, Command] = {
     "run": Command("cli.run", "run", "-f FILE", "run the agent; takes keepalived's options."),
     "keepalived": Command(
         "cli.run", "keepalived", "...", "behave as the command `keepalived`, for monitoring and scripts that call it."

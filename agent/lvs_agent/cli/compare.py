@@ -6,14 +6,13 @@ from __future__ import annotations
 
 import json
 import sys
-from typing import List
 
 from ..control import unix
 from .check import ERRORS, OK, UNREADABLE, print_findings, read
 from .operate import asking, served_file
 
 
-def diff(arguments: List[str]) -> int:
+def diff(arguments: list[str]) -> int:
     """Show what loading FILE would change in the kernel's IPVS table now."""
     p = asking("diff", "What loading FILE would change in the kernel's IPVS table now.")
     p.add_argument("file", help="a keepalived.conf")
@@ -45,7 +44,7 @@ def diff(arguments: List[str]) -> int:
     return OK
 
 
-def segment(arguments: List[str]) -> int:
+def segment(arguments: list[str]) -> int:
     """Look for hosts that also have the virtual addresses; exit status 1 if there is a fault."""
     p = asking("segment", "What is wrong on the segments of the addresses.")
     p.add_argument("file", nargs="?", help="the one that the running agent serves, else keepalived's")

@@ -7,7 +7,6 @@ from __future__ import annotations
 import gc
 import os
 import sys
-from typing import List, Tuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, fold
 
@@ -19,7 +18,7 @@ from .parser import parser
 UNREADABLE = 3
 
 
-def main(arguments: List[str]) -> int:
+def main(arguments: list[str]) -> int:
     """Print the result to stdout and the findings to stderr. Exit status 0: converted completely, 1: with differences,
     2: refused, as by the old tool, 3: unreadable.
     """
@@ -71,7 +70,7 @@ def _opener(file: str) -> files_io.Opener:
     return files_io.Opener(os.path.abspath(file))
 
 
-def _checks(files: List[Tuple[str, str]], *, keepalived: bool) -> int:
+def _checks(files: list[tuple[str, str]], *, keepalived: bool) -> int:
     """Compare the old checks with the new ones; status 0 if they agree on every server."""
     from .convert_checks import compare  # noqa: PLC0415 - only a proof needs it
 

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import List, NamedTuple, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -21,13 +22,13 @@ from ..prove.run_once import once
 class Compared(NamedTuple):
     """The result: a line for each server, and whether any verdicts differ."""
 
-    lines: List[str]
+    lines: list[str]
     differ: bool
 
 
-def compare(files: Sequence[Tuple[str, str]], *, keepalived: bool) -> Compared:
+def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Compared:
     """Compare the checks of every ldirectord.cf among the files; files of other tools have no checks to run."""
-    lines: List[str] = []
+    lines: list[str] = []
     differ = False
     for file, text in files:
         if format_of(text) != "ldirectord":
@@ -50,5 +51,5 @@ def compare(files: Sequence[Tuple[str, str]], *, keepalived: bool) -> Compared:
     return Compared(lines or ["no file has checks that can be made"], differ)
 
 
-def _word(up: Optional[bool]) -> str:
+def _word(up: bool | None) -> str:
     return "not asked" if up is None else "up" if up else "down"

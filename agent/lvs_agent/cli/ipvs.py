@@ -12,8 +12,9 @@ from __future__ import annotations
 import contextlib
 import json
 import sys
+from collections.abc import Iterable
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, List, Optional
+from typing import TYPE_CHECKING, Callable
 
 from ..ipvs import listing, restore, save
 from ..ipvs.diff import diff
@@ -126,10 +127,10 @@ def _zero(ipvs: Ipvs, options: argparse.Namespace) -> int:
     return 0
 
 
-_VIEWS: Dict[str, Printer] = {"thresholds": listing.thresholds, "persistent-conn": listing.persistent}
+_VIEWS: dict[str, Printer] = {"thresholds": listing.thresholds, "persistent-conn": listing.persistent}
 
 
-_ACTIONS: Dict[str, Callable[[Ipvs, argparse.Namespace], int]] = {
+_ACTIONS: dict[str, Callable[[Ipvs, argparse.Namespace], int]] = {
     "list": _list,
     "stats": _stats,
     "rate": _rate,
@@ -140,7 +141,7 @@ _ACTIONS: Dict[str, Callable[[Ipvs, argparse.Namespace], int]] = {
 }
 
 
-def _one(options: argparse.Namespace) -> Optional[ServiceKey]:
+def _one(options: argparse.Namespace) -> ServiceKey | None:
     """The service in the options, or None. Raises ValueError."""
     given = {name: value for name, value in vars(options).items() if name.startswith("-") and value is not None}
     if not given:
@@ -150,7 +151,7 @@ def _one(options: argparse.Namespace) -> Optional[ServiceKey]:
     return restore.service_key(given)
 
 
-def main(arguments: List[str]) -> int:
+def main(arguments: list[str]) -> int:
     """Run the command; exit status 0, 2 if something was refused, 3 if the table cannot be read."""
     p = parser("ipvs", "Show or load the kernel's IPVS table, in ipvsadm's formats.")
     p.add_argument("action", choices=tuple(_ACTIONS), nargs="?", default="list", help="what to do (default: list)")

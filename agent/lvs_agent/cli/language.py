@@ -8,7 +8,6 @@ import os
 import stat
 import sys
 import tempfile
-from typing import List
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain as catalogue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, formatter, mapping, suggest, write
@@ -18,7 +17,7 @@ from .output import data
 from .parser import parser
 
 
-def explain(arguments: List[str]) -> int:
+def explain(arguments: list[str]) -> int:
     """Print the explanation of one code, or the list of all; status 2 for an unknown code."""
     p = parser("explain", "Explain a finding, with a wrong and a right example.")
     p.add_argument("code", nargs="?", help="the word in the brackets of a finding (default: list all)")
@@ -36,7 +35,7 @@ def explain(arguments: List[str]) -> int:
     return 0
 
 
-def fmt(arguments: List[str]) -> int:
+def fmt(arguments: list[str]) -> int:
     """Print files in the canonical layout, or replace them (-w); with --check status 1 if one would change."""
     p = parser("fmt", "Print files with uniform indentation; comments are kept.")
     p.add_argument("file", nargs="+", help="a keepalived.conf")
@@ -85,7 +84,7 @@ def _replace(path: str, text: str) -> None:
             raise
 
 
-def dump(arguments: List[str]) -> int:
+def dump(arguments: list[str]) -> int:
     """Convert a file to JSON or back; findings go to stderr. Status 2 with errors, 3 if it cannot be read."""
     p = parser("dump", "Print a file as the agent reads it.")
     p.add_argument("file", help="a keepalived.conf, or a .json from this command")

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import io
 import sys
-from typing import List, Optional
 
 from .. import __version__
 from .commands import COMMANDS, PORTABLE, is_available
@@ -27,7 +26,7 @@ def usage() -> str:
     )
 
 
-def main(arguments: Optional[List[str]] = None) -> int:
+def main(arguments: list[str] | None = None) -> int:
     """Run the command. A command line that begins with an option means `run`, as for keepalived."""
     try:
         return _dispatch(arguments)
@@ -38,7 +37,7 @@ def main(arguments: Optional[List[str]] = None) -> int:
         return 130
 
 
-def _dispatch(arguments: Optional[List[str]]) -> int:
+def _dispatch(arguments: list[str] | None) -> int:
     words = sys.argv[1:] if arguments is None else arguments
     for stream in (sys.stdout, sys.stderr):  # a file may hold any bytes; quoting them must not fail
         if isinstance(stream, io.TextIOWrapper):

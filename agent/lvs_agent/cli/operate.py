@@ -11,7 +11,8 @@ import os
 import socket
 import sys
 import time
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, TypeVar
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 from ..control import requests, unix
 from ..text import printable_within
@@ -42,7 +43,7 @@ def served_file(path: str) -> str:
         return "/etc/keepalived/keepalived.conf"
 
 
-def ask(request: Dict[str, Any], path: str, timeout: float = 10.0) -> Optional[Dict[str, Any]]:
+def ask(request: dict[str, Any], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
     """Send a request and return the answer, printing its error. Without an answer print why and return None."""
     answer = _answer_of(unix.ask, request, path, timeout)
     if answer is not None and not answer.get("ok") and "error" in answer:
@@ -51,8 +52,8 @@ def ask(request: Dict[str, Any], path: str, timeout: float = 10.0) -> Optional[D
 
 
 def _answer_of(
-    how: Callable[[Dict[str, Any], str, float], _T], request: Dict[str, Any], path: str, timeout: float = 10.0
-) -> Optional[_T]:
+    how: Callable[[dict[str, Any], str, float], _T], request: dict[str, Any], path: str, timeout: float = 10.0
+) -> _T | None:
     """The answer; without one print why and return None."""
     try:
         return how(request, path, timeout)
@@ -67,7 +68,7 @@ def _answer_of(
         return None
 
 
-def status(arguments: List[str]) -> int:
+def status(arguments: list[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
     p = asking("status", "Show the running agent's problems, virtual routers and servers.")
     p.add_argument("--json", action="store_true", help="print JSON; with --watch, one document on each line")
@@ -142,7 +143,7 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
         print(status_text.RESTORE if drawn else "", end="", flush=True)
 
 
-def reload(kind: str, arguments: List[str]) -> int:
+def reload(kind: str, arguments: list[str]) -> int:
     """Run reload or restart; exit status 2 and the findings if the file is refused."""
     text, done = {
         "reload": ("Read the file again; a file with errors changes nothing.", "reloaded"),
@@ -160,7 +161,7 @@ def reload(kind: str, arguments: List[str]) -> int:
     return DONE if answer["ok"] else REFUSED
 
 
-def mastership(kind: str, arguments: List[str]) -> int:
+def mastership(kind: str, arguments: list[str]) -> int:
     """Run takeover or standby, and wait for the switch; exit status 2 if it was refused or no other took over."""
     text = {
         "takeover": "Make this director MASTER without a gap, by advertising priority 254.",
@@ -187,7 +188,7 @@ def mastership(kind: str, arguments: List[str]) -> int:
     return DONE if answer["ok"] else REFUSED
 
 
-def drain(kind: str, arguments: List[str]) -> int:
+def drain(kind: str, arguments: list[str]) -> int:
     """Run drain or undrain; exit status 2 if it was refused, 1 if connections remained after --wait."""
     text = {
         "drain": "Send a server no new connections; existing ones continue. Without SERVER, list drained servers.",
@@ -219,7 +220,7 @@ def drain(kind: str, arguments: List[str]) -> int:
             help="wait this long at most for its connections to end; cuts nothing (default: 0)",
         )
     options = p.parse_args(arguments)
-    request: Dict[str, Any] = {"command": "drains"}
+    request: dict[str, Any] = {"command": "drains"}
     if options.server is not None:
         request = {"command": kind, "server": options.server}
         if kind == "drain":
@@ -244,7 +245,7 @@ QUIET = 1.0
 """Seconds without a packet after which the flows count as moved to other directors."""
 
 
-def announcement(kind: str, arguments: List[str]) -> int:
+def announcement(kind: str, arguments: list[str]) -> int:
     """Run withdraw or announce; exit status 2 if it was refused, 1 if packets still came after --wait."""
     text = {
         "withdraw": "Tell the routers to use other directors for all addresses. Packets that arrive are still served.",
@@ -280,7 +281,7 @@ def announcement(kind: str, arguments: List[str]) -> int:
     return LEFT if getattr(options, "wait", 0.0) and not quiet else DONE
 
 
-def _left(answer: Mapping[str, Any], server: Optional[str]) -> int:
+def _left(answer: Mapping[str, Any], server: str | None) -> int:
     """The number of remaining connections, of one server or of all."""
     try:
         wanted = None if server is None else requests.drain_server(server)

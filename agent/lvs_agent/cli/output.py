@@ -10,7 +10,8 @@ from __future__ import annotations
 import contextlib
 import re
 import sys
-from typing import Iterator, TextIO, cast
+from collections.abc import Iterator
+from typing import TextIO, cast
 
 from ..text import octets, printable
 

@@ -8,7 +8,8 @@ import argparse
 import json
 import os
 import sys
-from typing import Any, Dict, List, Sequence
+from collections.abc import Sequence
+from typing import Any
 
 from ..config.load import Unreadable, load
 from ..prove.checks_can_fail import Proof, described, mended, prove
@@ -19,7 +20,7 @@ SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 _MOST_SERVERS = 3
 
 
-def main(arguments: List[str]) -> int:
+def main(arguments: list[str]) -> int:
     """Run every check of FILE against simulated faulty servers, and print which ones still succeed."""
     p = argparse.ArgumentParser(
         prog="lvs-agent prove",
@@ -49,7 +50,7 @@ def main(arguments: List[str]) -> int:
     return STAYS_GREEN if any(proof.green for proof in proofs) else SEES_ALL
 
 
-def _as_json(proof: Proof) -> Dict[str, Any]:
+def _as_json(proof: Proof) -> dict[str, Any]:
     return {
         "check": described(proof.check),
         "servers": [{"real_server": server, "virtual_server": service} for server, service in proof.servers],
@@ -59,7 +60,7 @@ def _as_json(proof: Proof) -> Dict[str, Any]:
     }
 
 
-def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> List[str]:
+def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
     green = [proof for proof in proofs if proof.green]
     open_ = [proof for proof in proofs if proof.open]
     good = [proof for proof in proofs if not proof.green and not proof.open]

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List
+from typing import TYPE_CHECKING
 
 from ..checker_process import child as checker_child
 from ..ipc import handover_file
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 
-def main(arguments: List[str]) -> int:
+def main(arguments: list[str]) -> int:
     """Run `lvs-agent release`."""
     p = asking("release", "Take FILE's virtual addresses off this host, where no process of the agent serves them.")
     p.add_argument("file", help="a keepalived.conf")

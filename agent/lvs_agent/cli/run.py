@@ -9,7 +9,7 @@ from __future__ import annotations
 import contextlib
 import os
 import sys
-from typing import TYPE_CHECKING, List, Optional
+from typing import TYPE_CHECKING
 
 from .. import KEEPALIVED_VERSION, __version__
 from ..parent.run_options import GENHASH, OptionError, parse, split
@@ -28,7 +28,7 @@ configure options: --enable-snmp --enable-snmp-rfcv2 --enable-snmp-rfcv3 --enabl
 """
 
 
-def keepalived(arguments: List[str]) -> int:
+def keepalived(arguments: list[str]) -> int:
     """Answer -v as keepalived does, on stderr; pass everything else to `run`."""
     try:
         asked = any(option is not None and option.name == "version" for option, _value in split(arguments))
@@ -40,7 +40,7 @@ def keepalived(arguments: List[str]) -> int:
     return 0
 
 
-def run(arguments: List[str]) -> int:
+def run(arguments: list[str]) -> int:
     """Run the agent, or what the options request instead; return the exit status."""
     place = next((number for number, word in enumerate(arguments) if word in GENHASH), None)
     if place is not None:
@@ -87,7 +87,7 @@ def _serve(options: SimpleNamespace) -> int:
     return status
 
 
-def _test(path: str, config_id: Optional[str], log: str) -> int:
+def _test(path: str, config_id: str | None, log: str) -> int:
     """`run -t`: like `check`; findings go to the log file, if given."""
     from .check import check  # noqa: PLC0415 - `keepalived -v` answers without the language
 

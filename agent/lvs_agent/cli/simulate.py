@@ -8,8 +8,9 @@ import argparse
 import json
 import os
 import sys
+from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
-from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from typing import Any, NamedTuple
 
 from ..config.load import Unreadable, load
 from ..control.requests import drain_server
@@ -37,7 +38,7 @@ class Told(NamedTuple):
     outcomes: Mapping[str, Outcome]
 
 
-def main(arguments: List[str]) -> int:
+def main(arguments: list[str]) -> int:
     """Simulate the events, and print their effect with each scheduler."""
     options = _parser().parse_args(arguments)
     try:
@@ -95,14 +96,14 @@ def _parser() -> argparse.ArgumentParser:
     return p
 
 
-def _address(text: str) -> Tuple[str, Optional[int]]:
+def _address(text: str) -> tuple[str, int | None]:
     try:
         return drain_server(text)
     except ValueError:
         raise ValueError(f"--virtual-server {text}: write it as ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
 
 
-def _is(service: plan_checks.Service, address: str, port: Optional[int]) -> bool:
+def _is(service: plan_checks.Service, address: str, port: int | None) -> bool:
     return any(each.key.address == address and port in (None, each.key.port) for each in service.services)
 
 
@@ -119,7 +120,7 @@ def _network(text: str) -> str:
         raise argparse.ArgumentTypeError(f"{text!r} is no network: write it as 10.0.0.0/8") from None
 
 
-def _named(text: str) -> Tuple[str, str]:
+def _named(text: str) -> tuple[str, str]:
     name, sign, address = text.partition("=")
     try:
         found, port = drain_server(address)
@@ -176,7 +177,7 @@ def _tell(options: argparse.Namespace, changes: Sequence[simulated.Changed], nam
         print(_LEGEND if changes else f"{options.file}: no virtual_server")
 
 
-def _row(told: Told) -> Dict[str, Any]:
+def _row(told: Told) -> dict[str, Any]:
     return {
         "virtual_server": told.changed.service.told,
         "scheduler": told.changed.kernel.scheduler,
@@ -186,7 +187,7 @@ def _row(told: Told) -> Dict[str, Any]:
     }
 
 
-def _lines(told: Told, clients: int, names: Mapping[str, str]) -> List[str]:
+def _lines(told: Told, clients: int, names: Mapping[str, str]) -> list[str]:
     changed = told.changed
     own = changed.kernel.scheduler
     events = ", ".join(event.text for event in changed.events) or "as it is"

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import functools
 import re
-from typing import TYPE_CHECKING, Any, Iterator, List, Mapping, Optional, Sequence, Tuple
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from ..monitoring import problems, status_tracking
 
@@ -114,12 +115,12 @@ def _troubles(screen: Screen, status: Status) -> Iterator[str]:
         yield screen.paint("! ", "bad") + text
 
 
-def troubles(status: Status) -> List[str]:
+def troubles(status: Status) -> list[str]:
     """The problems to show first; empty if there are none."""
     return [problem.text for problem in problems.read(status)]
 
 
-def _instance(name: str, instance: Instance, request: Request | None) -> List[Any]:
+def _instance(name: str, instance: Instance, request: Request | None) -> list[Any]:
     state = instance["state"]
     priority = str(instance["effective_priority"])
     if instance["effective_priority"] != instance["priority"]:
@@ -135,7 +136,7 @@ def _instance(name: str, instance: Instance, request: Request | None) -> List[An
     ]
 
 
-def _share(address: str, share: Mapping[str, Any]) -> List[Any]:
+def _share(address: str, share: Mapping[str, Any]) -> list[Any]:
     """The part of the clients that this director accepts, and what each director is to have."""
     parts = ", ".join(f"{name} {100 * part:.0f} %" for name, part in share["directors"].items())
     here = (f"{100 * share['share']:.1f} % of the clients here", "good" if share["share"] else "doubt")
@@ -147,7 +148,7 @@ def _request_text(request: Request) -> str:
     return f"{request['asked']} as asked, {duration(request['seconds_left'])} left"
 
 
-def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) -> List[Any]:
+def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) -> list[Any]:
     members = group["members"]
     request = next((mastership_requests[member] for member in members if member in mastership_requests), None)
     last = "" if request is None else (_request_text(request), "doubt")
@@ -155,12 +156,12 @@ def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) 
     return [name, state, "", f"sync group of {' '.join(members)}", "", last]
 
 
-def _watcher(name: str, one: Mapping[str, str]) -> List[Any]:
+def _watcher(name: str, one: Mapping[str, str]) -> list[Any]:
     state = one.get("state", "starting")
     return [name, (state, "doubt" if state in ("away", "refused", "starting") else "good"), one.get("where", "")]
 
 
-def _drain(row: Mapping[str, Any]) -> List[Any]:
+def _drain(row: Mapping[str, Any]) -> list[Any]:
     if "maintenance" in row:
         return [row["server"], f"a file in {row['maintenance']}", ""]
     left, cut = row["connections"], row["seconds_left"]
@@ -169,7 +170,7 @@ def _drain(row: Mapping[str, Any]) -> List[Any]:
     return [row["server"], words, end]
 
 
-def _announced(screen: Screen, announced: Optional[Mapping[str, Any]]) -> List[str]:
+def _announced(screen: Screen, announced: Mapping[str, Any] | None) -> list[str]:
     """The addresses that the routers know from this director."""
     if not announced:
         return []
@@ -179,7 +180,7 @@ def _announced(screen: Screen, announced: Optional[Mapping[str, Any]]) -> List[s
     return ["", screen.paint(heading, "head"), *screen.table(rows)]
 
 
-def _table(screen: Screen, checker: Mapping[str, Any]) -> List[str]:
+def _table(screen: Screen, checker: Mapping[str, Any]) -> list[str]:
     """The changes to the kernel's table, including repairs after changes by others, and the sync daemons."""
     counters = checker.get("counters") or {}
     if not counters:
@@ -209,7 +210,7 @@ def _service(screen: Screen, service: Mapping[str, Any], drained: Mapping[str, A
     yield from screen.table(rows)
 
 
-def _server(server: Mapping[str, Any], drained: Mapping[str, Any]) -> List[Any]:
+def _server(server: Mapping[str, Any], drained: Mapping[str, Any]) -> list[Any]:
     weight = f"weight {server['weight']}" if server["weight"] is not None else "not in the table"
     load = server.get("load")
     if load and server["weight"] is not None:
@@ -228,7 +229,7 @@ def _server(server: Mapping[str, Any], drained: Mapping[str, Any]) -> List[Any]:
     return [server["name"], word, weight, "; ".join(said + waiting) or "no check"]
 
 
-def _names(server: str) -> Tuple[str, ...]:
+def _names(server: str) -> tuple[str, ...]:
     """The names that a drain may have for the server [ADDRESS]:PROTOCOL:PORT."""
     if not server.startswith("["):
         return (server,)

@@ -7,9 +7,10 @@ from __future__ import annotations
 import hashlib
 import os
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io
@@ -42,11 +43,11 @@ class Config:
 
     file: str
     document: Any
-    findings: Tuple[conf.Finding, ...]
+    findings: tuple[conf.Finding, ...]
     sha256: str
     refusal: str = ""
     """Why the file could not be read."""
-    config_id: Optional[str] = None
+    config_id: str | None = None
     """The value for the file's @ID lines, if one was given."""
     inputs: Mapping[str, str] = field(default_factory=dict, compare=False)
     """All files and folders that were read, as prepared_table asks about them."""
@@ -83,7 +84,7 @@ class Config:
         return self.errors or any(getattr(self.document, word) for word in words)
 
     @cached_property
-    def rendered(self) -> List[str]:
+    def rendered(self) -> list[str]:
         """The findings as plain text: only the errors if there are any, else the warnings; never notes."""
         if self.refusal:
             return [self.refusal]
@@ -92,7 +93,7 @@ class Config:
 
 
 def load(
-    path: str, config_id: Optional[str] = None, cache: Optional[Cache] = None, planner: Planner = planning.plans
+    path: str, config_id: str | None = None, cache: Cache | None = None, planner: Planner = planning.plans
 ) -> Config:
     """Read, check and plan one file with its includes. Raises Unreadable. cache: reuses unchanged parts."""
     try:
@@ -101,10 +102,10 @@ def load(
         raise Unreadable(f"{path}: there is not enough memory to read it (ulimit -v, MemoryMax of the unit)") from None
 
 
-def _load(path: str, config_id: Optional[str], cache: Optional[Cache], planner: Planner) -> Config:
+def _load(path: str, config_id: str | None, cache: Cache | None, planner: Planner) -> Config:
     try:
         text = files_io.read_text(path)
-        inputs: Dict[str, str] = {}
+        inputs: dict[str, str] = {}
         note = partial(_note, inputs)
         note("file", os.path.abspath(path), text)
         reading = files_io.read_file(path, config_id=config_id, cache=cache, text=text, noted=note)
@@ -126,7 +127,7 @@ def _load(path: str, config_id: Optional[str], cache: Optional[Cache], planner: 
     return config if config.starts_something else config.strictly()
 
 
-def _note(inputs: Dict[str, str], kind: str, path: str, content: Any) -> None:
+def _note(inputs: dict[str, str], kind: str, path: str, content: Any) -> None:
     """Note what was read, for the next start."""
     if kind == "folder":
         inputs[f"{prepared_table.FOLDER}{path}"] = "" if content is None else prepared_table.listing(content)
@@ -136,9 +137,9 @@ def _note(inputs: Dict[str, str], kind: str, path: str, content: Any) -> None:
         inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
 
 
-def unsupported(document: model.Document, path: str) -> List[conf.Finding]:
+def unsupported(document: model.Document, path: str) -> list[conf.Finding]:
     """Findings for settings of a valid document that this agent does not support."""
-    found: List[conf.Finding] = []
+    found: list[conf.Finding] = []
     if any(getattr(document, word) for word in VRRP_PARTS):
         from ..plan import vrrp_limits  # noqa: PLC0415 - it imports half of the agent
 
@@ -153,7 +154,7 @@ def unsupported(document: model.Document, path: str) -> List[conf.Finding]:
     return found + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
 
 
-def _placed(findings: List[conf.Finding], text: str, path: str, config_id: Optional[str]) -> List[conf.Finding]:
+def _placed(findings: list[conf.Finding], text: str, path: str, config_id: str | None) -> list[conf.Finding]:
     if not findings:
         return findings
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place  # noqa: PLC0415 - rarely needed
@@ -165,7 +166,7 @@ def _wrong(findings: Sequence[conf.Finding]) -> bool:
     return any(finding.level == "error" for finding in findings)
 
 
-def _plan_failure(path: str, text: str, config_id: Optional[str], error: Exception) -> conf.Finding:
+def _plan_failure(path: str, text: str, config_id: str | None, error: Exception) -> conf.Finding:
     """The finding for a file that passes all rules but whose plans fail."""
     whole = conf.read(text, path, opener=files_io.Opener(path), config_id=config_id, environ=dict(os.environ))
     tolerated = sum(one.tolerated for one in whole.findings)
@@ -213,7 +214,7 @@ def _check_regex(finding: conf.Finding) -> conf.Finding:
     return replace(finding, level="error") if finding.code == checks.BAD_REGEX else finding
 
 
-def cluster(configs: Sequence[Config]) -> Tuple[conf.Finding, ...]:
+def cluster(configs: Sequence[Config]) -> tuple[conf.Finding, ...]:
     """Findings about contradictions between the files of a cluster's directors, each without errors of its own."""
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster  # noqa: PLC0415 - rarely asked
 

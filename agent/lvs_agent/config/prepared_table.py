@@ -14,6 +14,7 @@ Nothing is imported here that the start does not need to send the table, not eve
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterable, Mapping, Sequence
 
 try:  # hashlib takes longer, because it loads OpenSSL; builds for FIPS mode have nothing else
     sha256 = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256").sha256
@@ -22,8 +23,6 @@ except ImportError:
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Iterable, List, Mapping, Optional, Sequence, Tuple
-
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..plan.checks import Plan
@@ -55,7 +54,7 @@ class Prepared:
         self.identity, self.inputs, self.left, self.report, self.batches = identity, inputs, left, report, batches
 
 
-def digest(content: Optional[bytes]) -> str:
+def digest(content: bytes | None) -> str:
     """The answer for a file with this content; None: there is no file."""
     return "" if content is None else str(sha256(content).hexdigest())
 
@@ -93,7 +92,7 @@ def unpack(data: bytes) -> Prepared:
 
 def prepare(
     document: model.Document, planned: Plan, inputs: Mapping[str, str]
-) -> Optional[Tuple[Mapping[str, str], str, List[bytes]]]:
+) -> tuple[Mapping[str, str], str, list[bytes]] | None:
     """(inputs, report, batches) of the prepared table of an accepted configuration; None if its first table depends on
     more than `inputs`.
     """

@@ -10,14 +10,13 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Sequence
 
 from .. import __version__
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
 from .prepared_table import FILE, FOLDER, MOST, Damaged, Prepared, digest, listing, pack, unpack
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Sequence
 
 _MORE = 1 << 16
 """Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""

@@ -8,7 +8,7 @@ fault, and the running configuration stays.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Callable, List, Optional
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -28,9 +28,9 @@ _FEW = 30
 
 def plans(
     document: model.Document,
-    script_user: Optional[model.UserGroup] = None,
-    before: Optional[plan_checks.Plan] = None,
-) -> Optional[plan_checks.Plan]:
+    script_user: model.UserGroup | None = None,
+    before: plan_checks.Plan | None = None,
+) -> plan_checks.Plan | None:
     """Make all plans of a valid document; exceptions are passed on.
 
     Returns the checker's plan if there are virtual servers, so that the forked child need not make it again.
@@ -80,7 +80,7 @@ def _refuse_md5(planned: plan_checks.Plan) -> None:
             md5.require("digest")
 
 
-def ignored(document: model.Document) -> List[str]:
+def ignored(document: model.Document) -> list[str]:
     """Warnings for settings that are invalid and ignored, as in keepalived."""
     glob = effective.global_defs(document)
     found = []
@@ -114,10 +114,10 @@ def line_at_fault(text: str, fails: Fails) -> int:
         first, last = part.start + 1, part.stop - 1
 
 
-def _at_fault(lines: List[str], parts: List[range], fails: Fails, *, known: bool) -> Optional[range]:
+def _at_fault(lines: list[str], parts: list[range], fails: Fails, *, known: bool) -> range | None:
     """The part without which nothing fails. known: the fault is certainly in one of the parts."""
 
-    def without(some: List[range]) -> str:
+    def without(some: list[range]) -> str:
         gone = {number for part in some for number in part}
         return "\n".join("" if number in gone else line for number, line in enumerate(lines))
 
@@ -129,9 +129,9 @@ def _at_fault(lines: List[str], parts: List[range], fails: Fails, *, known: bool
     return next((part for part in parts if not fails(without([part]))), None)
 
 
-def _parts(lines: List[str], first: int, last: int) -> List[range]:
+def _parts(lines: list[str], first: int, last: int) -> list[range]:
     """The single lines and whole blocks between two lines, without empty ones."""
-    found: List[range] = []
+    found: list[range] = []
     depth, start = 0, first
     for number in range(first, last):
         line = lines[number].partition("#")[0].partition("!")[0]

@@ -13,7 +13,7 @@ import json
 import select
 import socket
 import struct
-from typing import TYPE_CHECKING, Any, Callable, Dict, Union
+from typing import TYPE_CHECKING, Any, Callable, Union
 
 from ..text import octets
 
@@ -31,8 +31,8 @@ _SEND_BUFFER = 8 << 20
 _SO_SNDBUFFORCE = 32
 _CREDENTIALS = struct.Struct("=iII")  # struct ucred: pid, uid, gid
 
-Answer = Callable[[Union[Dict[str, Any], str]], None]
-Handler = Callable[[Dict[str, Any], Answer], None]
+Answer = Callable[[Union[dict[str, Any], str]], None]
+Handler = Callable[[dict[str, Any], Answer], None]
 """Called with the request and a function that it passes the answer to, once, at once or later."""
 
 
@@ -67,7 +67,7 @@ class Client:
         self._loop.watch(self.number, events, self.ready)
         self._due(None if self.waits and not self.outbox else IDLE)
 
-    def _due(self, seconds: Union[float, None]) -> None:
+    def _due(self, seconds: float | None) -> None:
         when = None if seconds is None else self._loop.now() + seconds
         self._loop.wake(("control idle", self.number), when, lambda _now: self._drop(self))
 
@@ -135,7 +135,7 @@ class Client:
             self.sock.send(octets(json.dumps({"ok": False, "error": why}) + "\n"))
         self._drop(self)
 
-    def answer(self, document: Union[Dict[str, Any], str]) -> None:
+    def answer(self, document: dict[str, Any] | str) -> None:
         """Send an answer. document: an object, or text that is already JSON."""
         if self.sock.fileno() < 0:
             return  # the client has closed the connection

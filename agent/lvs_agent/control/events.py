@@ -9,8 +9,8 @@ LVS_EVENT=vrrp-state LVS_TO=MASTER`. Names, identifiers and fields are stable.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Dict, Mapping, Tuple
 
 
 @dataclass(frozen=True)
@@ -20,13 +20,13 @@ class Event:
     name: str
     identifier: str
     line: str
-    fields: Tuple[str, ...]
+    fields: tuple[str, ...]
 
     def __str__(self) -> str:
         """The format string, which `logging` gets from str()."""
         return self.line
 
-    def told(self, arguments: object) -> Dict[str, str]:
+    def told(self, arguments: object) -> dict[str, str]:
         """The journal fields for these arguments."""
         values = arguments if isinstance(arguments, tuple) else (arguments,)
         own = {f"LVS_{field.upper()}": str(value) for field, value in zip(self.fields, values)}

@@ -19,7 +19,8 @@ import socket
 import stat
 import struct
 import sys
-from typing import Callable, Iterator, List, Optional
+from collections.abc import Iterator
+from typing import Callable
 
 from ..text import octets, printable, printable_lines
 from .events import Event
@@ -217,9 +218,9 @@ def _stderr_is_journal() -> bool:
     return os.environ.get("JOURNAL_STREAM") == f"{there.st_dev}:{there.st_ino}"
 
 
-def set_up(*, console: bool, detail: bool, facility: Optional[int], file: Optional[str] = None) -> None:
+def set_up(*, console: bool, detail: bool, facility: int | None, file: str | None = None) -> None:
     """Configure the root logger. facility: syslog's, None for neither syslog nor journal; file: one more log."""
-    handlers: List[logging.Handler] = []
+    handlers: list[logging.Handler] = []
     if facility is not None or console:
         handlers.append(_default_handler(console=console, facility=facility))
     if file is not None:
@@ -231,7 +232,7 @@ def set_up(*, console: bool, detail: bool, facility: Optional[int], file: Option
     root.setLevel(logging.DEBUG if detail else logging.INFO)
 
 
-def _default_handler(*, console: bool, facility: Optional[int]) -> logging.Handler:
+def _default_handler(*, console: bool, facility: int | None) -> logging.Handler:
     """The journal if it reads stderr, else the console if requested, else syslog."""
     handler: logging.Handler
     if facility is not None and _stderr_is_journal() and os.path.exists(JOURNAL):

@@ -11,11 +11,11 @@ import json
 import logging
 import os
 import time
-from typing import Mapping, Tuple
+from collections.abc import Mapping
 
 log = logging.getLogger("lvs-agent")
 
-MastershipRequests = Mapping[str, Tuple[str, float]]
+MastershipRequests = Mapping[str, tuple[str, float]]
 
 
 class RequestsFile:

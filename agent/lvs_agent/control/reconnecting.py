@@ -9,7 +9,7 @@ import logging
 import os
 import select
 import socket
-from typing import TYPE_CHECKING, Callable, Optional, Tuple, Union
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -39,7 +39,7 @@ class Connection:
         self._loop, self._what, self._begin = loop, what, connect
         self._ready, self._take, self._lost = ready, take, lost
         self._text = ""
-        self._socket: Optional[socket.socket] = None
+        self._socket: socket.socket | None = None
         self._outbox = bytearray()
         self.stands = False
         self.trouble = ""
@@ -131,7 +131,7 @@ class Connection:
             self._lost()
 
 
-def begin(address: Union[str, Tuple[str, int]], family: int) -> socket.socket:
+def begin(address: str | tuple[str, int], family: int) -> socket.socket:
     """Start a non-blocking connection and return its stream socket. Raises OSError."""
     made = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
     refused = made.connect_ex(address)

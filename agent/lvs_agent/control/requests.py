@@ -9,10 +9,11 @@ with a text for the operator.
 from __future__ import annotations
 
 import functools
+from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import Any, Callable, Dict, Mapping, Optional, Tuple
+from typing import Any, Callable
 
-Message = Tuple[str, Tuple[object, ...]]
+Message = tuple[str, tuple[object, ...]]
 
 LONGEST = 7 * 86400.0
 """The longest duration of an operator's request in seconds; permanent changes belong in the file."""
@@ -47,7 +48,7 @@ def _drain(kind: str, request: Mapping[str, Any]) -> Message:
     return "drain", (kind, address, port, deadline, floor)
 
 
-def drain_server(text: str) -> Tuple[str, Optional[int]]:
+def drain_server(text: str) -> tuple[str, int | None]:
     """Parse ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT. Raises ValueError with a text for the operator."""
     address, port = text, None
     if text.startswith("["):
@@ -64,7 +65,7 @@ def drain_server(text: str) -> Tuple[str, Optional[int]]:
     return str(packed), number
 
 
-CHILDREN: Dict[str, Tuple[str, Callable[[Mapping[str, Any]], Message]]] = {
+CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, Any]], Message]]] = {
     "takeover": ("vrrp", functools.partial(_mastership, "takeover")),
     "standby": ("vrrp", functools.partial(_mastership, "standby")),
     "end": ("vrrp", functools.partial(_mastership, "end")),

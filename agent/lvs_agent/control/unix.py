@@ -17,7 +17,7 @@ import select
 import socket
 import stat
 import struct
-from typing import TYPE_CHECKING, Any, Dict, Optional
+from typing import TYPE_CHECKING, Any
 
 from ..text import octets
 from .client import Client, Handler
@@ -40,7 +40,7 @@ class Server:
     def __init__(self, loop: Loop, path: str, handler: Handler) -> None:
         self.loop, self.path, self.handler = loop, path, handler
         self.clients: set[Client] = set()
-        self.group: Optional[str] = None
+        self.group: str | None = None
         self._listen()
 
     def _listen(self) -> None:
@@ -73,7 +73,7 @@ class Server:
         self.admit(group)
         return True
 
-    def admit(self, group: Optional[str]) -> None:
+    def admit(self, group: str | None) -> None:
         """Allow this group besides root; None, or a group that cannot be set, leaves only root."""
         if group == self.group:
             return
@@ -134,15 +134,15 @@ def _since(client: Client) -> float:
     return client.since
 
 
-def ask(request: Dict[str, Any], path: str = PATH, timeout: float = 10.0) -> Dict[str, Any]:
+def ask(request: dict[str, Any], path: str = PATH, timeout: float = 10.0) -> dict[str, Any]:
     """Send one request to a running agent and return its answer. Raises OSError if none runs, TimeoutError."""
-    answer: Optional[Dict[str, Any]] = json.loads(ask_text(request, path, timeout))
+    answer: dict[str, Any] | None = json.loads(ask_text(request, path, timeout))
     if not isinstance(answer, dict):
         raise ConnectionError("the agent's answer is not an object")
     return answer
 
 
-def ask_text(request: Dict[str, Any], path: str = PATH, timeout: float = 10.0) -> str:
+def ask_text(request: dict[str, Any], path: str = PATH, timeout: float = 10.0) -> str:
     """Like `ask`, but return the answer as received: a line of JSON."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as sock:
         # With settimeout, connect fails at once if the backlog is full; with SO_SNDTIMEO it waits.

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, strictly, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
@@ -24,7 +25,7 @@ HIGHEST, STEP = 110, 10
 WHOLE, DIFFERENT, REFUSED = 0, 1, 2
 """Exit statuses: converted completely, converted with differences, refused."""
 _AUTHKEYS = re.compile(r"^auth\s+\d+\s*\n(?:.*\n)*?^\d+\s+(?:crc|md5|sha1)\b", re.MULTILINE)
-_MARKS: Tuple[Tuple[str, str], ...] = (
+_MARKS: tuple[tuple[str, str], ...] = (
     (
         "keepalived",
         r"^\s*(?:@\S+\s+)?(?:vrrp_(?:instance|script|sync_group)|virtual_server(?:_group)?|global_defs)\b(?!\s*=)",
@@ -55,10 +56,10 @@ class Conversion(NamedTuple):
     first director. directors: the names of the directors whose keepalived.conf was converted.
     """
 
-    description: Optional[Dict[str, Any]]
-    findings: Tuple[Finding, ...]
+    description: dict[str, Any] | None
+    findings: tuple[Finding, ...]
     first: File = File("", None)
-    directors: Tuple[str, ...] = ()
+    directors: tuple[str, ...] = ()
 
     @property
     def status(self) -> int:
@@ -66,7 +67,7 @@ class Conversion(NamedTuple):
         levels = {finding.level for finding in self.findings}
         return REFUSED if ERROR in levels or self.description is None else DIFFERENT if WARNING in levels else WHOLE
 
-    def nodes(self) -> Tuple[str, ...]:
+    def nodes(self) -> tuple[str, ...]:
         """The directors in the files, beginning with the owner of the first addresses."""
         return self.directors or _nodes(self.description or {})
 
@@ -97,18 +98,18 @@ def format_of(text: str) -> str:
 
 
 def convert(
-    files: Sequence[Tuple[str, str]],
+    files: Sequence[tuple[str, str]],
     names: Names,
     *,
     keepalived: bool = False,
     describe: bool = False,
-    opener: Optional[OpenerOf] = None,
+    opener: OpenerOf | None = None,
     node: str = "",
 ) -> Conversion:
     """Convert all files of one site. keepalived: use only keywords that keepalived knows; describe: accept a
     keepalived.conf too, because only the description is wanted. opener: for its includes. node: its director's name.
     """
-    findings: List[Finding] = []
+    findings: list[Finding] = []
     files = [(file, text.removeprefix("\ufeff")) for file, text in files]
     sources = [(format_of(text), Source(file, text, findings)) for file, text in files]
     for _name, source in sources:
@@ -118,8 +119,8 @@ def convert(
         if "\r" in source.text.strip() and "\n" not in source.text.strip():
             source.refuse(1, "the lines end with CR only", "convert the file: tr '\\r' '\\n'")
             return Conversion(None, tuple(findings))
-    found: Dict[str, Any] = {}
-    named: List[str] = []
+    found: dict[str, Any] = {}
+    named: list[str] = []
     current = [source for name, source in sources if name == "keepalived" and describe]
     try:
         if current:
@@ -140,12 +141,12 @@ def convert(
     return Conversion(found, tuple(dict.fromkeys(findings)), first, tuple(named))
 
 
-def _nodes(description: Mapping[str, Any]) -> Tuple[str, ...]:
+def _nodes(description: Mapping[str, Any]) -> tuple[str, ...]:
     routers = description.get("vrrp_instances", [])
     return tuple(dict.fromkeys(name for router in routers for name in router.get("directors", ())))
 
 
-def _write_conf(description: Mapping[str, Any]) -> Tuple[Optional[str], Tuple[mapping.PathFinding, ...]]:
+def _write_conf(description: Mapping[str, Any]) -> tuple[str | None, tuple[mapping.PathFinding, ...]]:
     """(the file's text, None if there are errors; the findings)."""
     document, findings = mapping.from_mapping(description)
     try:
@@ -154,7 +155,7 @@ def _write_conf(description: Mapping[str, Any]) -> Tuple[Optional[str], Tuple[ma
         return None, mapping.described(description).findings
 
 
-def _first_file(description: Mapping[str, Any], sources: List[Source], node: str) -> File:
+def _first_file(description: Mapping[str, Any], sources: list[Source], node: str) -> File:
     """The first director's file. Raises RefusedError, with a finding, for what keepalived.conf cannot express."""
     text, said = _write_conf(_of_node(description, node))
     reading = None if text is None else read(text, "converted")
@@ -171,7 +172,7 @@ def _first_file(description: Mapping[str, Any], sources: List[Source], node: str
     return File(text or "", reading.document if reading else None)
 
 
-def _one(name: str, source: Source, names: Names, keepalived: bool) -> Dict[str, Any]:
+def _one(name: str, source: Source, names: Names, keepalived: bool) -> dict[str, Any]:
     if name == "ldirectord":
         from . import ldirectord, ldirectord_services  # noqa: PLC0415 - only this format needs them
 
@@ -199,8 +200,8 @@ def _one(name: str, source: Source, names: Names, keepalived: bool) -> Dict[str,
 
 
 def _heartbeat(
-    clusters: List[Source], resources: List[Source], found: Mapping[str, Any], names: Names
-) -> Dict[str, Any]:
+    clusters: list[Source], resources: list[Source], found: Mapping[str, Any], names: Names
+) -> dict[str, Any]:
     from . import heartbeat, heartbeat_routers  # noqa: PLC0415 - only this format needs them
 
     cluster = heartbeat.read_cluster(clusters[0]) if clusters else heartbeat.Cluster()
@@ -220,7 +221,7 @@ def _heartbeat(
     return heartbeat_routers.description(groups, cluster, list(owned), names)
 
 
-def _merge(into: Dict[str, Any], more: Mapping[str, Any]) -> None:
+def _merge(into: dict[str, Any], more: Mapping[str, Any]) -> None:
     for key, value in more.items():
         if isinstance(value, dict):
             into[key] = {**into.get(key, {}), **value}
@@ -228,7 +229,7 @@ def _merge(into: Dict[str, Any], more: Mapping[str, Any]) -> None:
             into[key] = [*into.get(key, []), *value]
 
 
-def _of_node(description: Mapping[str, Any], node: str) -> Dict[str, Any]:
+def _of_node(description: Mapping[str, Any], node: str) -> dict[str, Any]:
     """The description for one director, with its priority in place of `directors`."""
     found = dict(directors.select(description, node)[0] if node else description)
     if "vrrp_instances" in found:
@@ -236,7 +237,7 @@ def _of_node(description: Mapping[str, Any], node: str) -> Dict[str, Any]:
     return found
 
 
-def _with_priority(router: Mapping[str, Any], node: str) -> Dict[str, Any]:
+def _with_priority(router: Mapping[str, Any], node: str) -> dict[str, Any]:
     order = list(router.get("directors", ()))
     rest = {key: value for key, value in router.items() if key != "directors" and value != PEERS}
     peers = router.get("unicast_peer")
@@ -245,7 +246,7 @@ def _with_priority(router: Mapping[str, Any], node: str) -> Dict[str, Any]:
     return {**rest, "priority": HIGHEST - STEP * order.index(node)} if node in order else rest
 
 
-def _without_secrets(value: Any, count: List[int], *, secret: bool = False) -> Any:
+def _without_secrets(value: Any, count: list[int], *, secret: bool = False) -> Any:
     """Replace each secret by a variable. secret: everything within this value is secret."""
     if isinstance(value, dict):
         hidden = masking.keys()
@@ -259,6 +260,6 @@ def _without_secrets(value: Any, count: List[int], *, secret: bool = False) -> A
     return value
 
 
-def _variable(count: List[int]) -> str:
+def _variable(count: list[int]) -> str:
     count[0] += 1
     return f"{{{{ lvs_check_secret_{count[0]} }}}}"

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
-from typing import Dict, List, Tuple
 
 from .names import is_address
 from .source import LOST, MEANING, UNUSED, Source
@@ -36,17 +35,17 @@ ADDRESSES = {"IPaddr", "IPaddr2", "IPv6addr"}
 class Cluster:
     """The settings in ha.cf. times: in seconds. failback: whether addresses return to their owner."""
 
-    nodes: List[str] = field(default_factory=list)
-    times: Dict[str, float] = field(default_factory=dict)
-    interfaces: List[str] = field(default_factory=list)
+    nodes: list[str] = field(default_factory=list)
+    times: dict[str, float] = field(default_factory=dict)
+    interfaces: list[str] = field(default_factory=list)
     """The interfaces with broadcast or multicast."""
-    ucasts: List[Tuple[str, str]] = field(default_factory=list)
+    ucasts: list[tuple[str, str]] = field(default_factory=list)
     """Interface and peer of each unicast line."""
-    pings: List[Tuple[str, ...]] = field(default_factory=list)
+    pings: list[tuple[str, ...]] = field(default_factory=list)
     """The ping nodes; addresses of one tuple count as one node."""
     ipfail: bool = False
     failback: bool = True
-    lines: Dict[str, int] = field(default_factory=dict)
+    lines: dict[str, int] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -54,7 +53,7 @@ class Resource:
     """One resource of a group: a script's name and its arguments."""
 
     name: str
-    arguments: Tuple[str, ...]
+    arguments: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -63,7 +62,7 @@ class Group:
 
     line: int
     node: str
-    resources: Tuple[Resource, ...]
+    resources: tuple[Resource, ...]
 
 
 def read_cluster(source: Source) -> Cluster:
@@ -106,7 +105,7 @@ def read_cluster(source: Source) -> Cluster:
     return found
 
 
-def _take(found: Cluster, word: str, values: List[str]) -> None:
+def _take(found: Cluster, word: str, values: list[str]) -> None:
     if word == "node":
         found.nodes += [value.lower() for value in values]
     elif word in ("bcast", "udp"):
@@ -130,9 +129,9 @@ def _seconds(source: Source, at: int, word: str, value: str) -> float:
     return float(found[1]) * {"ms": 1e-3, "us": 1e-6}.get((found[2] or "").lower(), 1)
 
 
-def read_groups(source: Source, nodes: List[str]) -> Tuple[Group, ...]:
+def read_groups(source: Source, nodes: list[str]) -> tuple[Group, ...]:
     """Read haresources. nodes: those in ha.cf, empty if that is missing."""
-    groups: List[Group] = []
+    groups: list[Group] = []
     text, begin = "", 0
     for at, line in enumerate(source.lines, 1):
         begin = begin or at

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from typing import Any, Dict, List, Optional
+from typing import Any
 
 from .heartbeat import ADDRESSES, Cluster, Group, Resource
 from .names import Names, is_address
@@ -30,7 +30,7 @@ LOST_TIME = 3.5
 EVERY_SECOND = 4
 
 
-def description(source: Source, cluster: Cluster, groups: List[Group], names: Names) -> Dict[str, Any]:
+def description(source: Source, cluster: Cluster, groups: list[Group], names: Names) -> dict[str, Any]:
     """The virtual routers, each with its `directors`: the owner first."""
     pings = cluster.pings[:MOST_PINGS] if cluster.ipfail else []
     if cluster.ipfail and len(cluster.pings) > MOST_PINGS:
@@ -43,7 +43,7 @@ def description(source: Source, cluster: Cluster, groups: List[Group], names: Na
         _router(source, cluster, group, at, [str(script["name"]) for script in scripts], names)
         for at, group in enumerate(groups)
     ]
-    found: Dict[str, Any] = {}
+    found: dict[str, Any] = {}
     if scripts:
         found["vrrp_scripts"] = scripts
     found["vrrp_instances"] = [router for router in routers if router is not None]
@@ -53,7 +53,7 @@ def description(source: Source, cluster: Cluster, groups: List[Group], names: Na
     return found
 
 
-def _ping(group: Any) -> List[str]:
+def _ping(group: Any) -> list[str]:
     """The command of a check that succeeds while one of these addresses answers."""
     asked = " || ".join(f"ping -c 1 -W 1 -q {shlex.quote(address)}" for address in group)
     if len(group) == 1:
@@ -62,8 +62,8 @@ def _ping(group: Any) -> List[str]:
 
 
 def _router(
-    source: Source, cluster: Cluster, group: Group, at: int, tracked: List[str], names: Names
-) -> Optional[Dict[str, Any]]:
+    source: Source, cluster: Cluster, group: Group, at: int, tracked: list[str], names: Names
+) -> dict[str, Any] | None:
     addresses = [_address(resource, names) for resource in group.resources if resource.name in ADDRESSES]
     if not addresses:
         source.warn(LOST, group.line, "a group without an address is nothing for a virtual router")
@@ -83,7 +83,7 @@ def _router(
         OPEN, group.line, f"virtual_router_id {number} is taken, as heartbeat has none",
         "no other virtual router of the segment may have it: lvs-agent segment shows them",
     )  # fmt: skip
-    found: Dict[str, Any] = {"name": f"VI_{at + 1}", "interface": interface, "virtual_router_id": number}
+    found: dict[str, Any] = {"name": f"VI_{at + 1}", "interface": interface, "virtual_router_id": number}
     found["directors"] = [group.node, *(name for name in cluster.nodes if name != group.node)]
     deadtime = cluster.times.get("deadtime", 30)
     found["advert_int"] = max(1, int(deadtime / LOST_TIME))
@@ -109,7 +109,7 @@ def _is_ipv6(line: str) -> bool:
     return ":" in line.partition(" ")[0]
 
 
-def _transport(source: Source, cluster: Cluster, group: Group, found: Dict[str, Any], names: Names) -> None:
+def _transport(source: Source, cluster: Cluster, group: Group, found: dict[str, Any], names: Names) -> None:
     """Send adverts by unicast if heartbeat had only that on the interface, and report what changes."""
     interface, six = found["interface"], _is_ipv6(found["virtual_ipaddress"][0])
     if interface in cluster.interfaces or not (cluster.interfaces or cluster.ucasts):
@@ -161,9 +161,9 @@ def _address(resource: Resource, names: Names) -> str:
     return " ".join([*words, "dev", link[0]] if link and "dev" not in words else words)
 
 
-def _others(source: Source, group: Group, found: Dict[str, Any]) -> None:
+def _others(source: Source, group: Group, found: dict[str, Any]) -> None:
     """Convert other resources to notify scripts; those that need fencing are not converted."""
-    scripts: List[List[str]] = []
+    scripts: list[list[str]] = []
     for resource in group.resources:
         if resource.name in ADDRESSES or resource.name == "ldirectord":
             continue

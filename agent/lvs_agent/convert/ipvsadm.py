@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 import shlex
 from socket import AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
-from typing import TYPE_CHECKING, Any, Dict, List
+from typing import TYPE_CHECKING, Any
 
 from ..ipvs.restore import SaveError
 from ..ipvs.restore import read as read_table
@@ -24,9 +24,9 @@ _NUMERIC = re.compile(r"-[Aa] -[tu] [\d.]+:\d+ (?:-s \w+(?: -p \d+)?|-r [\d.]+:\
 """A fast path for the form of most lines, for tables with tens of thousands of them."""
 
 
-def description(source: Source, names: Names) -> Dict[str, Any]:
+def description(source: Source, names: Names) -> dict[str, Any]:
     """Convert the services. Raises RefusedError at the first line that ipvsadm would refuse."""
-    global_defs: Dict[str, Any] = {}
+    global_defs: dict[str, Any] = {}
     lines, places = source.lines, list(range(1, len(source.lines) + 1))
     if not all(_NUMERIC.fullmatch(line) for line in lines if line):
         from .ipvsadm_commands import rules  # noqa: PLC0415 - a plain saved table does not need it
@@ -61,11 +61,11 @@ def _is_checked(entry: Entry) -> bool:
     return entry.service.key.protocol == IPPROTO_TCP and bool(entry.service.key.port)
 
 
-def _service(entry: Entry) -> Dict[str, Any]:
+def _service(entry: Entry) -> dict[str, Any]:
     """One virtual_server."""
     service = entry.service
     key = service.key
-    found: Dict[str, Any] = {"fwmark": key.fwmark} if key.fwmark else {"address": key.address, "port": key.port}
+    found: dict[str, Any] = {"fwmark": key.fwmark} if key.fwmark else {"address": key.address, "port": key.port}
     if key.fwmark and key.family == AF_INET6:
         found["ip_family"] = "inet6"
     if not key.fwmark:
@@ -84,10 +84,10 @@ def _service(entry: Entry) -> Dict[str, Any]:
         found["ops"] = True
     found.update({name.replace("-", "_"): True for name in flag_names(service).split(",") if name})
     checked = _is_checked(entry)
-    checks: List[Dict[str, Any]] = [{"TCP_CHECK": {}}]
+    checks: list[dict[str, Any]] = [{"TCP_CHECK": {}}]
     servers = []
     for destination, way in zip(entry.destinations, ways):
-        server: Dict[str, Any] = {"address": destination.address, "weight": destination.weight}
+        server: dict[str, Any] = {"address": destination.address, "weight": destination.weight}
         if destination.port:  # only NAT can change the port
             server["port"] = destination.port if way == "NAT" or not key.port else key.port
         if way != usual:

@@ -9,9 +9,9 @@ here.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address
-from typing import Dict, List, Mapping, Optional, Tuple
 
 from .names import Names, is_address, number
 from .source import MEANING, Source, without_secret
@@ -66,10 +66,10 @@ class Section:
     port: int
     mark: int = 0
     six: bool = False
-    options: Dict[str, str] = field(default_factory=dict)
-    lines: Dict[str, int] = field(default_factory=dict)
-    servers: List[Server] = field(default_factory=list)
-    fallback: Optional[Server] = None
+    options: dict[str, str] = field(default_factory=dict)
+    lines: dict[str, int] = field(default_factory=dict)
+    servers: list[Server] = field(default_factory=list)
+    fallback: Server | None = None
 
     @property
     def protocol(self) -> str:
@@ -100,9 +100,9 @@ class Configuration:
     lines: Mapping[str, int]
     fallbacks: Mapping[int, Server]
     """The global fallback servers by address family."""
-    sections: Tuple[Section, ...]
+    sections: tuple[Section, ...]
 
-    def timeouts(self, section: Section) -> Tuple[int, int]:
+    def timeouts(self, section: Section) -> tuple[int, int]:
         """(checktimeout, negotiatetimeout) in seconds; each is the default for the other."""
         own, all_ = section.options.get, self.options.get
         check = own("checktimeout") or own("negotiatetimeout") or all_("checktimeout") or all_("negotiatetimeout")
@@ -129,13 +129,13 @@ class _Reader:
 
     def __init__(self, source: Source, names: Names) -> None:
         self.source, self.names = source, names
-        self.options: Dict[str, str] = {}
-        self.lines: Dict[str, int] = {}
-        self.fallbacks: Dict[int, Server] = {}
-        self.sections: List[Section] = []
+        self.options: dict[str, str] = {}
+        self.lines: dict[str, int] = {}
+        self.fallbacks: dict[int, Server] = {}
+        self.sections: list[Section] = []
 
     def read(self) -> Configuration:
-        section: Optional[Section] = None
+        section: Section | None = None
         for at, line in enumerate(self.source.lines, 1):
             if line.lstrip().startswith("#"):
                 continue
@@ -157,14 +157,14 @@ class _Reader:
         return Configuration(self.options, self.lines, self.fallbacks, tuple(self.sections))
 
     def _refuse_repeated(self) -> None:
-        first: Dict[Tuple[object, ...], int] = {}
+        first: dict[tuple[object, ...], int] = {}
         for each in self.sections:
             line = first.setdefault((each.protocol, each.address, each.port, each.mark, each.six), each.line)
             if line != each.line:
                 mend = "put the real servers of both into one section"
                 raise self.source.refuse(each.line, f"line {line} has the same virtual service", mend)
 
-    def _global(self, at: int, line: str) -> Optional[Section]:
+    def _global(self, at: int, line: str) -> Section | None:
         word, equals, value = line.partition("=")
         word, value = word.strip(), value.lstrip(" \t")
         if equals and word in ("virtual", "virtual6"):
@@ -212,7 +212,7 @@ class _Reader:
             mend = "# begins a comment for ldirectord, also between quotes: use a value without it"
         return self.source.refuse(at, f"ldirectord knows no '{without_secret(line.strip())[:60]}'", mend)
 
-    def _take(self, at: int, word: str, value: str, into: Dict[str, str], kinds: Tuple[object, ...]) -> bool:
+    def _take(self, at: int, word: str, value: str, into: dict[str, str], kinds: tuple[object, ...]) -> bool:
         """Store a directive's value if it has a valid form; return whether it has."""
         numbers, choices, quoted, texts = (kind if isinstance(kind, set) else set() for kind in kinds)
         if word in numbers:
@@ -290,7 +290,7 @@ class _Reader:
             raise self.source.refuse(at, f"'{port}' is no port")
         return found
 
-    def _servers(self, at: int, value: str, section: Section) -> List[Server]:
+    def _servers(self, at: int, value: str, section: Section) -> list[Server]:
         first, arrow, rest = value.partition("->")
         if not arrow or section.six:
             return [self._server(at, value, section)]
@@ -334,14 +334,14 @@ class _Reader:
         own = self._own(at, rest[len(forward) :].strip()) if not fallback else {}
         return Server(at, address, number_, forward or "gate", has_port=bool(port and number_), **own)  # type: ignore[arg-type]
 
-    def _own(self, at: int, rest: str) -> Dict[str, object]:
+    def _own(self, at: int, rest: str) -> dict[str, object]:
         """The weight, request and thresholds of one server."""
         outside = re.sub(r'"[^"]*"', " ", rest)
         weight = re.match(r"(?:-w\s*)?(\d+)", outside)
         texts = re.findall(r'"([^"]*)"', rest)
         if not weight and any(re.search(r"\s\d", text) for text in texts):
             raise self.source.refuse(at, "ldirectord takes a number in the quotes for the weight", "write the weight")
-        own: Dict[str, object] = {"weight": int(weight[1]) if weight else 1}
+        own: dict[str, object] = {"weight": int(weight[1]) if weight else 1}
         if texts and texts[0].startswith("/"):
             self.source.warn(
                 MEANING, at, "ldirectord drops a server's own request that begins with '/', and what stands behind it",
@@ -371,7 +371,7 @@ def _unread(words: str) -> str:
     return words.strip()
 
 
-def _split(value: str) -> Tuple[str, Optional[str]]:
+def _split(value: str) -> tuple[str, str | None]:
     """Split HOST:PORT or [HOST]:PORT; the port is None if missing. ldirectord ignores what follows."""
     found = re.match(r"(?:\[([^\]]+)\]|([\w.+-]+)):([\w-]+)", value)
     return (found[1] or found[2], found[3]) if found else (value, None)

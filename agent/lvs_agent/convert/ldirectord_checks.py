@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, Dict, List
+from typing import TYPE_CHECKING, Any
 
 from ..text import octets
 from .names import is_address
@@ -15,7 +15,7 @@ from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 if TYPE_CHECKING:
     from .ldirectord import Configuration, Section, Server
 
-Check = Dict[str, Dict[str, Any]]
+Check = dict[str, dict[str, Any]]
 
 DNS_ID = "4c56"
 OWN = {
@@ -38,7 +38,7 @@ TAKES = {
 }
 
 
-def command_of(section: Section, server: Server) -> List[str]:
+def command_of(section: Section, server: Server) -> list[str]:
     """The command line of an external check for a server."""
     command = section.options.get("checkcommand", "/bin/true")
     words = ["/usr/bin/perl", command] if section.checktype == "external-perl" else [command]
@@ -52,10 +52,10 @@ class Checks:
     def __init__(self, source: Source, configuration: Configuration, section: Section, *, keepalived: bool) -> None:
         self.source, self.configuration, self.section, self.keepalived = source, configuration, section, keepalived
         self.check_time, self.whole_time = configuration.timeouts(section)
-        self._said: List[str] = []
-        self.port: Dict[str, int] = {}
+        self._said: list[str] = []
+        self.port: dict[str, int] = {}
 
-    def of(self, server: Server) -> List[Check]:
+    def of(self, server: Server) -> list[Check]:
         """The checks of one server; none if ldirectord always counts it as up."""
         kind = self.section.checktype
         connects = re.match(r"\d+", kind)
@@ -82,7 +82,7 @@ class Checks:
             self._said.append(message)
             self.source.warn(code, self.section.lines.get(directive, self.section.line), message, mend)
 
-    def _times(self, timeout: int) -> Dict[str, Any]:
+    def _times(self, timeout: int) -> dict[str, Any]:
         failures = int(self.configuration.option(self.section, "failurecount", "1"))
         interval = self.configuration.interval(self.section)
         return {"connect_timeout": timeout, "retry": failures - 1, "delay_before_retry": interval}
@@ -105,7 +105,7 @@ class Checks:
             )
         return bool(port or implied)
 
-    def _dns(self, options: Dict[str, str], base: Dict[str, Any]) -> Check:
+    def _dns(self, options: dict[str, str], base: dict[str, Any]) -> Check:
         name = options.get("request", "").strip("/")
         self._say(DIFFERENT, "receive", "the address or name that the answer has is not compared")
         if self.section.protocol == "tcp":
@@ -125,7 +125,7 @@ class Checks:
         timeout = times.pop("connect_timeout")
         return {"MISC_CHECK": {"misc_path": command_of(self.section, server), "misc_timeout": timeout, **times}}
 
-    def _negotiated(self, server: Server, connects: int) -> List[Check]:
+    def _negotiated(self, server: Server, connects: int) -> list[Check]:
         service = self.section.service
         options = {**self.section.options}
         if server.request or server.receive:
@@ -168,16 +168,16 @@ class Checks:
             return [found]
         return self._in_turn(found, connects)
 
-    def _in_turn(self, whole: Check, connects: int) -> List[Check]:
+    def _in_turn(self, whole: Check, connects: int) -> list[Check]:
         """For N connects followed by one full check: two checks, the full one at every N+1st interval."""
         interval = self.configuration.interval(self.section)
         for words in whole.values():
             words["delay_loop"] = interval * (connects + 1)
         return [{"TCP_CHECK": {**self.port, **self._times(self.check_time)}}, whole]
 
-    def _page(self, service: str, options: Dict[str, str], base: Dict[str, Any]) -> Check:
+    def _page(self, service: str, options: dict[str, str], base: dict[str, Any]) -> Check:
         request = options.get("request", "")
-        url: Dict[str, Any] = {"path": request if service == "http_proxy" else "/" + request.lstrip("/")}
+        url: dict[str, Any] = {"path": request if service == "http_proxy" else "/" + request.lstrip("/")}
         url["status_code"] = "200-299"
         if options.get("receive"):
             url["regex"] = options["receive"]
@@ -195,7 +195,7 @@ class Checks:
         )  # fmt: skip
         return {"SSL_GET" if service == "https" else "HTTP_GET": {**base, "urls": [url]}}
 
-    def _own(self, service: str, options: Dict[str, str], base: Dict[str, Any], connects: int) -> Check:
+    def _own(self, service: str, options: dict[str, str], base: dict[str, Any], connects: int) -> Check:
         name = OWN[service]
         words = {word: options[word] for word in TAKES[name] if options.get(word)}
         if "request" in words and name != "FTP_CHECK":
@@ -206,7 +206,7 @@ class Checks:
             words["tls"] = "true"
         if name == "SIMPLETCP_CHECK":
             words.setdefault("receive", ".")
-        extra: Dict[str, Any] = {**words, **base}
+        extra: dict[str, Any] = {**words, **base}
         if "tls" in extra:
             extra["tls"] = True
         if connects and name != "RADIUS_CHECK":

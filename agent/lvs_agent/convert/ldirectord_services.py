@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from .ldirectord_checks import Checks
 from .source import DIFFERENT, LOST, MEANING, UNUSED, Source
@@ -29,7 +30,7 @@ NOTHING_DOES_IT = {
 WITHOUT_LOSS = {"supervised", "fork", "logfile"}
 
 
-def description(source: Source, configuration: Configuration, *, keepalived: bool) -> Dict[str, Any]:
+def description(source: Source, configuration: Configuration, *, keepalived: bool) -> dict[str, Any]:
     """The document as a mapping."""
     for word, at in configuration.lines.items():
         if word in WITHOUT_LOSS:
@@ -38,7 +39,7 @@ def description(source: Source, configuration: Configuration, *, keepalived: boo
             source.warn(LOST, at, f"nothing here does what {word} does", NOTHING_DOES_IT[word])
         elif word == "cleanstop" and configuration.options[word] == "no":
             source.warn(DIFFERENT, at, "a stop removes the services here", "a reload or restart keeps them")
-    found: Dict[str, Any] = _mails(source, configuration)
+    found: dict[str, Any] = _mails(source, configuration)
     for section in (each for each in configuration.sections if not each.servers):
         source.warn(LOST, section.line, "this service has no real servers, so it is left out", "add its servers")
     found["virtual_servers"] = [
@@ -47,7 +48,7 @@ def description(source: Source, configuration: Configuration, *, keepalived: boo
     return found
 
 
-def _mails(source: Source, configuration: Configuration) -> Dict[str, Any]:
+def _mails(source: Source, configuration: Configuration) -> dict[str, Any]:
     options = configuration.options
     recipients = [
         address.strip()
@@ -62,7 +63,7 @@ def _mails(source: Source, configuration: Configuration) -> Dict[str, Any]:
     if any(each.options.get("emailalert") for each in configuration.sections):
         at = next(each.lines["emailalert"] for each in configuration.sections if each.options.get("emailalert"))
         source.warn(DIFFERENT, at, "mails of all services go to all recipients", "there is one list for the whole file")
-    words: Dict[str, Any] = {"notification_email": list(dict.fromkeys(recipients))}
+    words: dict[str, Any] = {"notification_email": list(dict.fromkeys(recipients))}
     if options.get("emailalertfrom"):
         words["notification_email_from"] = options["emailalertfrom"]
     words["smtp_server"] = options.get("smtp", "127.0.0.1")
@@ -70,9 +71,9 @@ def _mails(source: Source, configuration: Configuration) -> Dict[str, Any]:
     return {"global_defs": words}
 
 
-def _service(source: Source, configuration: Configuration, section: Section, keepalived: bool) -> Dict[str, Any]:
+def _service(source: Source, configuration: Configuration, section: Section, keepalived: bool) -> dict[str, Any]:
     options = section.options
-    found: Dict[str, Any] = {"fwmark": section.mark} if section.mark else {"address": section.address}
+    found: dict[str, Any] = {"fwmark": section.mark} if section.mark else {"address": section.address}
     if not section.mark:
         found["port"] = section.port
     elif section.six:
@@ -119,9 +120,9 @@ def _service(source: Source, configuration: Configuration, section: Section, kee
 
 
 def _fallback(
-    source: Source, configuration: Configuration, section: Section, found: Dict[str, Any], usual: str
+    source: Source, configuration: Configuration, section: Section, found: dict[str, Any], usual: str
 ) -> None:
-    fallback: Optional[Server] = section.fallback or configuration.fallbacks.get(6 if section.six else 4)
+    fallback: Server | None = section.fallback or configuration.fallbacks.get(6 if section.six else 4)
     if fallback is not None and section.mark and section.fallback is None:
         source.warn(LOST, section.line, "the fallback of all services has no effect on a firewall mark in ldirectord")
     elif fallback is not None:
@@ -136,8 +137,8 @@ def _fallback(
         found["quorum_up"] = [command, "stop", where, protocol]
 
 
-def _server(server: Server, section: Section, usual: str, checks: Checks) -> Dict[str, Any]:
-    found: Dict[str, Any] = {"address": server.address, "port": server.port or section.port}
+def _server(server: Server, section: Section, usual: str, checks: Checks) -> dict[str, Any]:
+    found: dict[str, Any] = {"address": server.address, "port": server.port or section.port}
     found["weight"] = 0 if section.checktype == "off" else server.weight
     if server.forward != usual:
         found["lvs_method"] = METHODS[server.forward]
@@ -145,7 +146,7 @@ def _server(server: Server, section: Section, usual: str, checks: Checks) -> Dic
         found["uthreshold"] = server.upper
     if server.lower and server.upper:
         found["lthreshold"] = server.lower
-    made: List[Mapping[str, Any]] = list(checks.of(server))
+    made: list[Mapping[str, Any]] = list(checks.of(server))
     if made:
         found["checks"] = made
     return found

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ipaddress import ip_address
-from typing import Callable, NamedTuple, Optional
+from typing import Callable, NamedTuple
 
 
 class Names(NamedTuple):
@@ -13,9 +13,9 @@ class Names(NamedTuple):
     where there is none. link: the interface and prefix length of the director's network that contains an address.
     """
 
-    host: Callable[[str, int], Optional[str]]
-    port: Callable[[str, str], Optional[int]]
-    link: Optional[Callable[[str], Optional[tuple[str, int]]]] = None
+    host: Callable[[str, int], str | None]
+    port: Callable[[str, str], int | None]
+    link: Callable[[str], tuple[str, int] | None] | None = None
 
 
 NOWHERE = Names(lambda _name, _family: None, lambda _name, _protocol: None)
@@ -31,6 +31,6 @@ def is_address(text: str) -> bool:
     return True
 
 
-def number(text: str) -> Optional[int]:
+def number(text: str) -> int | None:
     """Parse a numeric port from 0 to 65535, else None."""
     return int(text) if text.isascii() and text.isdigit() and int(text) <= 0xFFFF else None

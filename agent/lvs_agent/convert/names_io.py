@@ -5,12 +5,11 @@
 from __future__ import annotations
 
 import socket
-from typing import Optional
 
 from .names import Names
 
 
-def _host(name: str, family: int) -> Optional[str]:
+def _host(name: str, family: int) -> str | None:
     try:
         found = socket.getaddrinfo(name, None, socket.AF_INET6 if family == 6 else socket.AF_INET, socket.SOCK_STREAM)
     except (OSError, UnicodeError):
@@ -18,7 +17,7 @@ def _host(name: str, family: int) -> Optional[str]:
     return str(found[0][4][0]) if found else None
 
 
-def _port(name: str, protocol: str) -> Optional[int]:
+def _port(name: str, protocol: str) -> int | None:
     try:
         return socket.getservbyname(name, protocol)
     except OSError:

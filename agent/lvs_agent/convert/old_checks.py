@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List, NamedTuple, Tuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from .ldirectord_checks import command_of
 
@@ -25,10 +25,10 @@ class Question(NamedTuple):
     passwd: str = ""
     host: str = ""
     method: str = "GET"
-    command: Tuple[str, ...] = ()
+    command: tuple[str, ...] = ()
 
 
-def questions(configuration: Configuration) -> List[List[Question]]:
+def questions(configuration: Configuration) -> list[list[Question]]:
     """For every section the checks of its servers, in the file's order."""
     return [
         [_question(configuration, section, server) for server in section.servers] for section in configuration.sections

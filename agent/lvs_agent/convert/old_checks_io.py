@@ -16,8 +16,9 @@ import smtplib
 import socket
 import ssl
 import subprocess
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Callable, Dict, List, NamedTuple, Optional, Sequence
+from typing import TYPE_CHECKING, Callable, NamedTuple
 from urllib.parse import urljoin, urlsplit
 
 if TYPE_CHECKING:
@@ -29,7 +30,7 @@ REDIRECTS, AT_ONCE = 7, 32
 class Answer(NamedTuple):
     """The result. ok: None if the check was not run; text: why, or the server's answer."""
 
-    ok: Optional[bool]
+    ok: bool | None
     text: str
 
 
@@ -155,7 +156,7 @@ def _simpletcp(question: Question) -> Answer:
     return Answer(good, f"{'a' if good else 'no'} line has '{question.receive}'")
 
 
-_KINDS: Dict[str, Callable[[Question], Answer]] = {
+_KINDS: dict[str, Callable[[Question], Answer]] = {
     "none": lambda _question: Answer(True, "not checked"),
     "connect": _connect,
     "ping": _ping,
@@ -169,7 +170,7 @@ _KINDS: Dict[str, Callable[[Question], Answer]] = {
 }
 
 
-def ask_all(questions: Sequence[Question]) -> List[Answer]:
+def ask_all(questions: Sequence[Question]) -> list[Answer]:
     """Run all checks, many at the same time; return their results in order."""
     with ThreadPoolExecutor(AT_ONCE) as pool:
         return list(pool.map(ask, questions))

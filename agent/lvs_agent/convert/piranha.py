@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import shlex
 from dataclasses import dataclass, field
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any
 
 from .names import Names, is_address
 from .source import DIFFERENT, LOST, MEANING, OPEN, Source
@@ -37,9 +37,9 @@ class Block:
     kind: str
     name: str
     line: int
-    words: Dict[str, str] = field(default_factory=dict)
-    lines: Dict[str, int] = field(default_factory=dict)
-    blocks: List[Block] = field(default_factory=list)
+    words: dict[str, str] = field(default_factory=dict)
+    lines: dict[str, int] = field(default_factory=dict)
+    blocks: list[Block] = field(default_factory=list)
 
     def has(self, word: str) -> bool:
         """Whether a setting is a number other than 0."""
@@ -52,7 +52,7 @@ class Block:
             return default
         return int(text, 16 if text.startswith("0x") else 8 if re.fullmatch(r"0[0-7]+", text) else 10)
 
-    def of(self, kind: str) -> List[Block]:
+    def of(self, kind: str) -> list[Block]:
         """The active blocks of this kind."""
         return [block for block in self.blocks if block.kind == kind and block.has("active")]
 
@@ -95,7 +95,7 @@ def _take(source: Source, at: int, text: str, block: Block) -> None:
     block.words[word], block.lines[word] = value, at
 
 
-def description(source: Source, whole: Block, names: Names, *, keepalived: bool) -> Dict[str, Any]:
+def description(source: Source, whole: Block, names: Names, *, keepalived: bool) -> dict[str, Any]:
     """The document as a mapping, with `directors` if there are two. keepalived: use only keywords that it knows."""
     _resolve(source, whole, names)
     words = whole.words
@@ -111,13 +111,13 @@ def description(source: Source, whole: Block, names: Names, *, keepalived: bool)
     if words.get("service", "lvs") != "lvs":
         source.warn(MEANING, whole.lines["service"], "piranha ran the virtual services only with service = lvs")
     served = [_service(source, each, method, keepalived=keepalived) for each in services if each.of("server")]
-    found: Dict[str, Any] = {"virtual_servers": served}
+    found: dict[str, Any] = {"virtual_servers": served}
     timeouts = [
         f"{name} {words[word]}"
         for name, word in (("tcp", "tcp_timeout"), ("tcpfin", "tcpfin_timeout"), ("udp", "udp_timeout"))
         if whole.has(word)
     ]
-    defs: Dict[str, Any] = {"lvs_timeouts": " ".join(timeouts)} if timeouts else {}
+    defs: dict[str, Any] = {"lvs_timeouts": " ".join(timeouts)} if timeouts else {}
     addresses = _addresses(whole, services)
     if addresses:
         found["vrrp_instances"] = [_router(source, whole, addresses)]
@@ -128,9 +128,9 @@ def description(source: Source, whole: Block, names: Names, *, keepalived: bool)
     return found
 
 
-def _addresses(whole: Block, services: List[Block]) -> List[str]:
+def _addresses(whole: Block, services: list[Block]) -> list[str]:
     """The lines of virtual_ipaddress: the services' addresses and the servers' gateway."""
-    found: List[str] = []
+    found: list[str] = []
     for text, mask in (
         *((each.words.get("address", ""), each.words.get("vip_nmask", "")) for each in services),
         (whole.words.get("nat_router", ""), whole.words.get("nat_nmask", "")),
@@ -150,7 +150,7 @@ def _length(mask: str) -> int:
     return sum(bin(int(byte)).count("1") for byte in mask.split(".") if byte.isdigit())
 
 
-def _router(source: Source, whole: Block, addresses: List[str]) -> Dict[str, Any]:
+def _router(source: Source, whole: Block, addresses: list[str]) -> dict[str, Any]:
     words = whole.words
     devices = [found[1] for found in (re.search(r" dev (\S+)", line) for line in addresses) if found]
     source.warn(
@@ -161,7 +161,7 @@ def _router(source: Source, whole: Block, addresses: List[str]) -> Dict[str, Any
         source.warn(OPEN, 1, "no address names its interface: eth0 is taken", "set interface")
     if words.get("primary_private"):
         source.warn(DIFFERENT, whole.lines["primary_private"], "the adverts use one network, that of the first address")
-    found: Dict[str, Any] = {"name": "VI_1", "interface": (devices or ["eth0"])[0], "virtual_router_id": ROUTER_ID}
+    found: dict[str, Any] = {"name": "VI_1", "interface": (devices or ["eth0"])[0], "virtual_router_id": ROUTER_ID}
     found["advert_int"] = max(1, int(whole.number("deadtime", 5) / 3.5))
     directors = [words[word] for word in ("primary", "backup") if words.get(word) not in (None, "", "0.0.0.0")]
     if whole.has("backup_active") and len(directors) > 1:
@@ -173,9 +173,9 @@ def _router(source: Source, whole: Block, addresses: List[str]) -> Dict[str, Any
     return found
 
 
-def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> Dict[str, Any]:
+def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> dict[str, Any]:
     words = block.words
-    found: Dict[str, Any] = {}
+    found: dict[str, Any] = {}
     if block.has("fwmark"):
         found["fwmark"] = block.number("fwmark", 0)
         source.warn(OPEN, block.lines["fwmark"], "the rules that set the mark stay with the packet filter")
@@ -205,7 +205,7 @@ def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> 
         port = server.number("port", found.get("port", 0))
         if method != "NAT" and port != found.get("port", port):
             raise source.refuse(server.line, f"{method} keeps the service's port, and this server has another one")
-        made: Dict[str, Any] = {"address": server.words.get("address", ""), "weight": server.number("weight", 1)}
+        made: dict[str, Any] = {"address": server.words.get("address", ""), "weight": server.number("weight", 1)}
         if port:
             made["port"] = port
         check = _check(source, block, (made["address"], port or block.number("port", 80)), keepalived=keepalived)
@@ -216,7 +216,7 @@ def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> 
     return found
 
 
-def _check(source: Source, block: Block, server: Tuple[str, int], *, keepalived: bool) -> Optional[Dict[str, Any]]:
+def _check(source: Source, block: Block, server: tuple[str, int], *, keepalived: bool) -> dict[str, Any] | None:
     """The check of the server at this address and port."""
     words, (address, port), timeout = block.words, server, block.number("timeout", 10)
     times = {"connect_timeout": timeout, "retry": 0, **({"connect_port": port} if block.has("fwmark") else {})}
@@ -248,7 +248,7 @@ def _check(source: Source, block: Block, server: Tuple[str, int], *, keepalived:
     return {"SIMPLETCP_CHECK": {**({"request": send} if send else {}), "receive": receive, **times}}
 
 
-def _url(send: str, expect: str) -> Optional[Dict[str, str]]:
+def _url(send: str, expect: str) -> dict[str, str] | None:
     """The url of an HTTP_GET, if `send` asks for a page and `expect` is the beginning of a status line."""
     request = re.match(r"(?:GET|HEAD) +([^\s\\]+)", send)
     status = re.fullmatch(r"HTTP(?:/(?:1(?:\.[01]?)?)?)?(?: (?:([1-5]\d{0,2})(?: .*)?)?)?", expect)

@@ -8,10 +8,8 @@ What only a run can tell, such as the output of a command, becomes a text betwee
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, NamedTuple
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from collections.abc import Mapping
+from typing import NamedTuple
 
 UNKNOWN = "\0"
 MAX_WORDS = 4096

@@ -9,7 +9,6 @@ tool or from what the line says; note, nothing is lost.
 from __future__ import annotations
 
 import re
-from typing import List
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
 
@@ -35,7 +34,7 @@ class RefusedError(Exception):
 class Source:
     """One file. Lines are counted from 1. Lines with passwords and keys are never shown."""
 
-    def __init__(self, file: str, text: str, findings: List[Finding]) -> None:
+    def __init__(self, file: str, text: str, findings: list[Finding]) -> None:
         """findings: the list to which findings about this file are added."""
         self.file = file
         self.text = text

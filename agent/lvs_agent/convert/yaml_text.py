@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any, Iterator
+from collections.abc import Iterator
+from typing import Any
 
 _PLAIN = re.compile(r"[A-Za-z_/][\w./-]*(?: [\w./][\w./-]*)*|\d+(?:\.\d+){3}(?:/\d+)?(?: dev [\w.]+)?", re.ASCII)
 _WORDS = {"true", "false", "yes", "no", "on", "off", "null", "y", "n", "none"}

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import json
 import logging
-from typing import TYPE_CHECKING, Any, Dict, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from jeepney.auth import AuthenticationError, Authenticator
 from jeepney.bus_messages import DBus
@@ -69,14 +70,14 @@ class Service:
         self._connection = reconnecting.Connection(loop, "D-Bus", connect, self._connected, self._take, self._lost)
         self._there = objects.Objects("", {})
         self._name = ""
-        self._states: Dict[str, str] = {}
-        self._authenticator: Optional[Authenticator] = None
+        self._states: dict[str, str] = {}
+        self._authenticator: Authenticator | None = None
         self._parser = Parser()
         self._serial = 0
-        self._asked: Dict[int, str] = {}
+        self._asked: dict[int, str] = {}
         """Our unanswered calls to the bus, by serial number."""
         self._number = 0
-        self._waiting: Dict[int, Any] = {}
+        self._waiting: dict[int, Any] = {}
         """Clients' calls that the parent is handling, by number."""
         self._serves = False
 

@@ -8,7 +8,8 @@ Messages are jeepney's types.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Tuple, Union
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -129,7 +130,7 @@ def _part(text: str) -> str:
     return re.sub("[^A-Za-z0-9]", "_", text)
 
 
-def answer(call: Any, there: Objects, states: Mapping[str, str], machine: str) -> Union[Any, Request]:
+def answer(call: Any, there: Objects, states: Mapping[str, str], machine: str) -> Any | Request:
     """The answer to a method call, or the request to the agent. states: the agent's states of the virtual routers."""
     fields = call.header.fields
     path, member = str(fields[HeaderFields.path]), str(fields[HeaderFields.member])
@@ -162,14 +163,14 @@ def _no_object(call: Any, path: str) -> Any:
     return new_error(call, f"{_ERROR}.UnknownMethod", "s", (text,))
 
 
-def _properties(kind: str, router: str, states: Mapping[str, str]) -> Dict[str, Tuple[str, Any]]:
+def _properties(kind: str, router: str, states: Mapping[str, str]) -> dict[str, tuple[str, Any]]:
     if kind == DAEMON:
         return {}
     # keepalived declares Name as s and sends (s)
     return {"Name": ("(s)", (router,)), "State": ("(us)", STATES.get(states.get(router, "INIT"), (4, "Unknown")))}
 
 
-def _property(call: Any, member: str, found: Mapping[str, Tuple[str, Any]], kind: str) -> Any:
+def _property(call: Any, member: str, found: Mapping[str, tuple[str, Any]], kind: str) -> Any:
     if member == "GetAll" and len(call.body) == 1:
         return new_method_return(call, "a{sv}", (dict(found) if call.body[0] == kind else {},))
     name = call.body[1] if len(call.body) > 1 else ""
@@ -187,7 +188,7 @@ def introspect(path: str, there: Objects) -> str:
     below = sorted({each[len(above) :].partition("/")[0] for each in everything if each.startswith(above)})
     if path not in everything and not below:
         return ""
-    lines: List[str] = [_HEAD, "<node>\n"]
+    lines: list[str] = [_HEAD, "<node>\n"]
     if path in everything:
         lines += [_STANDARD, _INTERFACES[everything[path]]]
     lines += [f" <node name={quoteattr(each)}/>\n" for each in below]
@@ -199,7 +200,7 @@ def signal(there: Objects, name: str) -> Any:
     return new_signal(DBusAddress(there.daemon, interface=DAEMON), name)
 
 
-def changed(there: Objects, router: str, state: str) -> List[Any]:
+def changed(there: Objects, router: str, state: str) -> list[Any]:
     """Make the signals VrrpStatusChange for a virtual router."""
     number = STATES.get(state, (4, ""))[0]
     paths = [path for path, name in there.routers.items() if name == router]

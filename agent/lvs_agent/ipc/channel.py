@@ -18,8 +18,9 @@ import pickle
 import select
 import socket
 import struct
+from collections.abc import Collection
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, Collection, List, NamedTuple, Tuple, Union
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from .messages import Message, Ping, Pong, Reload, Send
 
@@ -33,7 +34,7 @@ class DocumentDelta(NamedTuple):
     """rest: the document without its virtual servers; virtual_servers: each, or its index in the previous document."""
 
     rest: Document
-    virtual_servers: Tuple[Union[int, VirtualServer], ...]
+    virtual_servers: tuple[int | VirtualServer, ...]
 
 
 def delta(before: Document, document: Document) -> DocumentDelta:
@@ -68,7 +69,7 @@ class Channel:
         self._document = document
         self._inbox = bytearray()
         self._outbox = bytearray()
-        self._early: List[Message] = []
+        self._early: list[Message] = []
         self._loop: Loop | None = None
         self._on_ready: Callable[[int], None] = lambda _events: None
         self.kept = ""
@@ -106,7 +107,7 @@ class Channel:
         if self._loop is not None and self.fileno() >= 0:
             self._loop.watch(self.fileno(), select.EPOLLIN | (select.EPOLLOUT if self._outbox else 0), self._on_ready)
 
-    def receive(self) -> List[Message]:
+    def receive(self) -> list[Message]:
         """All complete messages that have arrived. Raises EOFError if the peer has closed the connection."""
         try:
             while True:
@@ -120,14 +121,14 @@ class Channel:
             raise EOFError from None
         return self._complete()
 
-    def unread(self) -> List[Message]:
+    def unread(self) -> list[Message]:
         """The messages of a closed peer that were not read yet."""
         with contextlib.suppress(EOFError, OSError):
             return self.receive()
         return self._complete()
 
-    def _complete(self) -> List[Message]:
-        messages: List[Message] = []
+    def _complete(self) -> list[Message]:
+        messages: list[Message] = []
         while len(self._inbox) >= _LENGTH.size:
             end = _LENGTH.size + _LENGTH.unpack_from(self._inbox)[0]
             if len(self._inbox) < end:
@@ -153,7 +154,7 @@ class Channel:
     def attach(self, loop: Loop, on_message: Send, on_gone: Callable[[], None]) -> None:
         """Read the channel on this event loop. Ping is answered here, so an answer proves that the loop runs."""
 
-        def hand(messages: List[Message]) -> None:
+        def hand(messages: list[Message]) -> None:
             for message in messages:
                 if isinstance(message, Ping):
                     self.send(Pong())
@@ -200,7 +201,7 @@ class Channel:
         self._socket.close()
 
 
-def pair(document: Any = None) -> Tuple[Channel, Channel]:
+def pair(document: Any = None) -> tuple[Channel, Channel]:
     """The parent's end and the child's end. document: the one that the child starts with."""
     ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
     return Channel(ours, document), Channel(theirs, document)

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import gc
 import signal
-from typing import TYPE_CHECKING, Any, Callable, Collection, Iterable, Mapping, Optional
+from collections.abc import Collection, Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Callable
 
 from .messages import AskStatusPart, Message, Reload, Reloaded, StatusPart, Stop
 
@@ -23,12 +24,12 @@ def follow_parent(
     channel: Channel,
     loop: Loop,
     reload: Callable[[Any], object],
-    status: Optional[Callable[[], object]] = None,
+    status: Callable[[], object] | None = None,
     *,
     problems: Callable[[], Iterable[Problem]] = tuple,
-    handlers: Optional[Handlers] = None,
+    handlers: Handlers | None = None,
     first: Collection[type] = (),
-    without_parent: Optional[Callable[[], None]] = None,
+    without_parent: Callable[[], None] | None = None,
 ) -> None:
     """Handle the parent's messages on this loop; Stop and SIGTERM end the loop.
 

@@ -12,8 +12,9 @@ from __future__ import annotations
 import json
 import os
 import signal
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..system import processes_io
 
@@ -97,7 +98,7 @@ def serves(name: str, path: str) -> bool:
         return False
 
 
-def read(path: str, sha256: str) -> Dict[str, Orphan]:
+def read(path: str, sha256: str) -> dict[str, Orphan]:
     """The orphaned children that this process can take over; none if their parent still runs or the file is unreadable.
     Of a VRRP process that served another configuration, only the changed sysctls (keys that are paths) are kept.
     """
@@ -115,7 +116,7 @@ def read(path: str, sha256: str) -> Dict[str, Orphan]:
     return alive
 
 
-def last_report(name: str, path: str) -> Dict[str, str]:
+def last_report(name: str, path: str) -> dict[str, str]:
     """The last report of the child of that name, running or not; empty if the file is unreadable."""
     try:
         states = _load(path)["children"][name][2]
@@ -129,7 +130,7 @@ def _load(path: str) -> Any:
         return json.load(file)
 
 
-def _alive(told: Any) -> Dict[str, Orphan]:
+def _alive(told: Any) -> dict[str, Orphan]:
     """The children in the file's data that still run."""
     found = {
         str(name): Orphan(int(pid), int(start), {str(key): str(value) for key, value in states.items()})

@@ -8,8 +8,9 @@ A child sends all its messages to the parent. The parent passes each on to the o
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 if TYPE_CHECKING:
     from ..problem import Problem
@@ -74,7 +75,7 @@ class Request(Message):
 
     number: int
     kind: str
-    words: Tuple[Any, ...]
+    words: tuple[Any, ...]
 
 
 @dataclass(frozen=True)
@@ -82,7 +83,7 @@ class Answer(Message):
     """The answer for the client of the control socket."""
 
     number: int
-    document: Dict[str, Any]
+    document: dict[str, Any]
 
 
 @dataclass(frozen=True)
@@ -193,7 +194,7 @@ class Quorums(Message):
 class MastershipRequests(Fact):
     """By virtual router: `takeover` or `standby`, and when that ends, in monotonic seconds."""
 
-    requests: Mapping[str, Tuple[str, float]]
+    requests: Mapping[str, tuple[str, float]]
 
 
 # -- between the VRRP process, the peers process and the checker -----------------------

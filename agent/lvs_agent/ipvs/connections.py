@@ -12,11 +12,9 @@ open files take turns, and each read repeats half of the one before. A read with
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
-from typing import TYPE_CHECKING, BinaryIO, Iterator, List, NamedTuple, Sequence, Set
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+from typing import BinaryIO, NamedTuple
 
 QUICK = 10_000
 """The lines that a process can read without a pause. The time grows with their square: for each 4 KiB the kernel walks
@@ -96,9 +94,9 @@ MOST_GAPS = 1000
 """After so many gaps the rest is taken as it comes, so that the reading ends."""
 
 
-def read_in_pieces(files: Sequence[BinaryIO]) -> Iterator[List[str]]:
+def read_in_pieces(files: Sequence[BinaryIO]) -> Iterator[list[str]]:
     """For each read, the lines that are new. files: the list, opened twice without a buffer."""
-    seen: Set[str] = set()
+    seen: set[str] = set()
     turn, back, gaps = 0, BACK, 0
     while True:
         file = files[turn % 2]

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import enum
 from dataclasses import dataclass
-from typing import Optional
 
 from lvs_agent.ipvs import save
 from lvs_agent.ipvs.table import Destination, Entry, Service, Table
@@ -47,7 +46,7 @@ class Change:
 
     verb: Verb
     service: Service
-    destination: Optional[Destination] = None
+    destination: Destination | None = None
     before: Service | Destination | None = None
 
     def describe(self) -> str:

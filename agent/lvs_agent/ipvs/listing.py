@@ -7,6 +7,7 @@ The text functions give lines without line ends, in ipvsadm's order and columns.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
 from socket import AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
 from typing import TYPE_CHECKING, Any, Callable
@@ -16,8 +17,6 @@ from lvs_agent.ipvs.stats import STATE_MASTER, Counters, Daemon, DestinationStat
 from lvs_agent.ipvs.table import F_ONEPACKET, Forward, ServiceKey
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
     from lvs_agent.ipvs.connections import Connection
 
 PROTOCOLS = {IPPROTO_TCP: "TCP", IPPROTO_UDP: "UDP", IPPROTO_SCTP: "SCTP"}

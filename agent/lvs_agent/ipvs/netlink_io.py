@@ -11,7 +11,8 @@ from __future__ import annotations
 import errno
 import logging
 import os
-from typing import TYPE_CHECKING, Optional
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
 
 from lvs_agent.ipvs import connections, decode, genl, wire
 from lvs_agent.ipvs.diff import Change, Verb
@@ -24,8 +25,6 @@ from lvs_agent.ipvs.wire import Command
 from ..system import netlink
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
     from lvs_agent.ipvs.stats import Daemon, Info, Timeouts
 
 log = logging.getLogger("checker")
@@ -46,7 +45,7 @@ COMMANDS = {
 class Ipvs(IpvsSocket):
     """The kernel's table and settings. ``apply`` returns failures; the other methods raise OSError."""
 
-    def dump(self, keys: Optional[Iterable[ServiceKey]] = None) -> Table:
+    def dump(self, keys: Iterable[ServiceKey] | None = None) -> Table:
         """The whole table, or only these services if they exist; destinations are in the order of their creation."""
         table: dict[ServiceKey, Entry] = {}
         for service in self._services() if keys is None else self._named(keys):
@@ -113,7 +112,7 @@ class Ipvs(IpvsSocket):
                 refused[bodies[sequence - first][0]] = number
         return [failure(changes[place], number) for place, number in sorted(refused.items())]
 
-    def zero(self, key: Optional[ServiceKey] = None) -> None:
+    def zero(self, key: ServiceKey | None = None) -> None:
         """Set the counters of one service and its destinations, or of everything, to 0."""
         self._do(wire.of_service(Command.ZERO, key) if key else genl.payload(Command.ZERO))
 

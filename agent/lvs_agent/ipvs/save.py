@@ -10,10 +10,11 @@ from __future__ import annotations
 
 import re
 import struct
+from collections.abc import Iterator
 from functools import cmp_to_key
 from ipaddress import IPv4Address
 from socket import AF_INET, AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP, inet_pton
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from lvs_agent.ipvs.table import (
     F_ONEPACKET,
@@ -30,9 +31,6 @@ from lvs_agent.ipvs.table import (
     Table,
     Tunnel,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 PROTOCOLS = {IPPROTO_TCP: "-t", IPPROTO_UDP: "-u", IPPROTO_SCTP: "--sctp-service"}
 FORWARDS = {Forward.MASQ: "-m", Forward.TUN: "-i", Forward.DR: "-g", Forward.LOCALNODE: "-g", Forward.BYPASS: "-g"}

@@ -12,15 +12,14 @@ import _socket as socket  # the module socket adds names and enums, which take t
 import errno
 import os
 import struct
+from collections.abc import Iterable, Iterator
 
 from ..system import netlink
 from . import genl
 
 TYPE_CHECKING = False  # as in genl.py
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
     from types import TracebackType
-    from typing import Optional
 
     from typing_extensions import Self
 
@@ -65,7 +64,7 @@ class IpvsSocket:
         return self
 
     def __exit__(
-        self, kind: Optional[type[BaseException]], error: Optional[BaseException], traceback: Optional[TracebackType]
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self.close()
 
@@ -112,7 +111,7 @@ class IpvsSocket:
         """
         self._ask(netlink.DUMP, body)
         bodies: list[memoryview] = []
-        end: Optional[int] = None
+        end: int | None = None
         while end is None:
             more, end = netlink.answers(self._receive(), self._sequence)
             bodies += more

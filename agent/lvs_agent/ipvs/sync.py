@@ -15,14 +15,12 @@ Version 0 is not supported. The file has no socket and no pacing, and does not c
 from __future__ import annotations
 
 import struct
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
-from typing import TYPE_CHECKING, NamedTuple, Optional
+from typing import NamedTuple
 
 from ..text import octets
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 # Connection flags in the messages (IP_VS_CONN_F_*); the lowest three bits are table.Forward.
 F_NOOUTPUT = 0x0080
@@ -67,7 +65,7 @@ class Record:
     state: int = 0
     fwmark: int = 0
     timeout: int = 0
-    sequences: Optional[Sequences] = None
+    sequences: Sequences | None = None
     pe_name: str = ""
     pe_data: bytes = b""
 

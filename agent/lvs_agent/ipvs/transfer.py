@@ -10,8 +10,9 @@ helper (FTP through NAT) cannot be transferred.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from socket import AF_INET, AF_INET6, inet_pton
-from typing import TYPE_CHECKING, Dict, Iterable, Iterator, NamedTuple, Optional, Tuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from . import sync
 from .table import Forward, ServiceKey
@@ -31,7 +32,7 @@ _STATES = {
 _ACTIVE = {("TCP", name) for name in ("ESTABLISHED", "SYN_SENT", "SYN_RECV", "SYNACK")} | {("SCTP", "ESTABLISHED")}
 """The states in which a connection counts as active (ip_vs_proto_tcp.c, ip_vs_proto_sctp.c); for UDP all do."""
 
-Key = Tuple[int, str, int, str, int]
+Key = tuple[int, str, int, str, int]
 """The fields that identify a connection: protocol, client and virtual address with their ports."""
 
 
@@ -45,13 +46,13 @@ class Ways:
 
     def __init__(self, table: Table) -> None:
         self._table = table
-        self._by_mark: Dict[Tuple[int, str, int], _Way] = {}
+        self._by_mark: dict[tuple[int, str, int], _Way] = {}
         for key, entry in table.items():
             if key.fwmark:
                 for one in entry.destinations:
                     self._by_mark.setdefault((key.family, one.address, one.port), _Way(one.forward, key.fwmark))
 
-    def find(self, found: Connection) -> Optional[_Way]:
+    def find(self, found: Connection) -> _Way | None:
         """The method and mark of a connection; None if its service is not in the table."""
         family = AF_INET6 if ":" in found.client else AF_INET
         if found.protocol == "IP":
@@ -68,7 +69,7 @@ class Ways:
                 return way
         return None
 
-    def _of(self, key: ServiceKey, found: Connection, mark: int) -> Optional[_Way]:
+    def _of(self, key: ServiceKey, found: Connection, mark: int) -> _Way | None:
         entry = self._table.get(key)
         if entry is None or not entry.destinations:
             return None
@@ -117,7 +118,7 @@ def key_of(one: sync.Record) -> Key:
     return one.protocol, one.client, one.client_port, one.virtual, one.virtual_port
 
 
-def missing(sent: Iterable[sync.Record], have: Iterable[Connection]) -> Tuple[sync.Record, ...]:
+def missing(sent: Iterable[sync.Record], have: Iterable[Connection]) -> tuple[sync.Record, ...]:
     """The records in `sent` that the receiver's connections (`have`) lack."""
     here = {key(one) for one in have}
     return tuple(one for one in sent if key_of(one) not in here)

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from typing import Dict, Mapping, Optional
 
 from .state import IFF_RUNNING, IFF_UP, Links, Snapshot, named
 
@@ -23,7 +23,7 @@ class Steady:
     """The debounced state, and since when the real state has differed."""
 
     up: bool
-    since: Optional[float] = None
+    since: float | None = None
 
 
 Steadies = Mapping[str, Steady]
@@ -31,9 +31,9 @@ Steadies = Mapping[str, Steady]
 Delays = Mapping[str, Delay]
 
 
-def steadied(before: Steadies, links: Links, delays: Delays, now: float) -> Dict[str, Steady]:
+def steadied(before: Steadies, links: Links, delays: Delays, now: float) -> dict[str, Steady]:
     """The debounced states after an update. A new, re-created or removed interface counts at once."""
-    after: Dict[str, Steady] = {}
+    after: dict[str, Steady] = {}
     for name, delay in delays.items():
         interface, old = named(links, name), before.get(name)
         if interface is None:
@@ -60,7 +60,7 @@ def view(links: Links, steadies: Steadies) -> Links:
     return seen
 
 
-def wake_at(steadies: Steadies, delays: Delays) -> Optional[float]:
+def wake_at(steadies: Steadies, delays: Delays) -> float | None:
     """When the next pending change counts, or None."""
     moments = [
         steady.since + (delays[name].down if steady.up else delays[name].up)

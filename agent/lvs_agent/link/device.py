@@ -9,7 +9,7 @@ They refer to interfaces by name, so that they can be encoded before the interfa
 from __future__ import annotations
 
 import struct
-from typing import List, Mapping, Tuple
+from collections.abc import Mapping
 
 from ..system.netlink import CREATE, EXCL, REQUEST, attribute, frame, nested
 from ..text import octets
@@ -76,7 +76,7 @@ def raised(link: Raised, sequence: int, *, down: bool = False) -> bytes:
     return _message(RTM_NEWLINK, REQUEST, link.interface, b"", sequence, flags=(0 if down else IFF_UP, IFF_UP))
 
 
-def _message(kind: int, how: int, name: str, body: bytes, sequence: int, flags: Tuple[int, int] = (0, 0)) -> bytes:
-    parts: List[bytes] = [struct.pack("=BxHiII", 0, 0, 0, *flags), attribute(_IFNAME, octets(name) + b"\0"), body]
+def _message(kind: int, how: int, name: str, body: bytes, sequence: int, flags: tuple[int, int] = (0, 0)) -> bytes:
+    parts: list[bytes] = [struct.pack("=BxHiII", 0, 0, 0, *flags), attribute(_IFNAME, octets(name) + b"\0"), body]
     payload = b"".join(parts)
     return frame(kind, how, sequence, payload)

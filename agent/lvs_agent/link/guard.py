@@ -10,14 +10,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from ipaddress import ip_address
-from typing import FrozenSet
 
 
 @dataclass(frozen=True)
 class Guard:
     """The packed addresses to protect, and the nft table, priority and counters to use."""
 
-    addresses: FrozenSet[bytes] = frozenset()
+    addresses: frozenset[bytes] = frozenset()
     table: str = "lvs_agent"
     priority: int = -1
     counters: bool = False

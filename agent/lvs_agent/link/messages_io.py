@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import socket
 import struct
+from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import Any, ClassVar, Dict, List, Mapping, Tuple
+from typing import Any, ClassVar
 
 from pyroute2.netlink.rtnl.fibmsg import fibmsg
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
@@ -29,14 +30,14 @@ class _Hop(nh):  # type: ignore[misc]
     """A next hop whose tunnel is given as bytes."""
 
     __slots__ = ()
-    encaps: ClassVar[Dict[int, type]] = {}
+    encaps: ClassVar[dict[int, type]] = {}
 
 
 class _Route(rtmsg):  # type: ignore[misc]
     """A route whose tunnel is given as bytes: pyroute2 knows only some tunnels."""
 
     __slots__ = ()
-    encaps: ClassVar[Dict[int, type]] = {}
+    encaps: ClassVar[dict[int, type]] = {}
 
     @staticmethod
     def get_nh(*_arguments: object, **_data: object) -> type:
@@ -70,7 +71,7 @@ def _address_message(address: Address, indexes: Mapping[str, int], *, remove: bo
     message["prefixlen"], message["index"] = address.prefixlen, indexes[address.interface]
     message["scope"] = address.scope
     local = str(ip_address(address.address))
-    attributes: List[Tuple[str, object]] = [("IFA_LOCAL", local)]
+    attributes: list[tuple[str, object]] = [("IFA_LOCAL", local)]
     attributes.append(("IFA_ADDRESS", str(ip_address(address.peer)) if address.peer else local))
     if not remove:
         if address.broadcast:
@@ -101,7 +102,7 @@ def _route_message(route: Route, indexes: Mapping[str, int], *, remove: bool) ->
         gateways = any(hop.gateway for hop in route.hops)
         scope = _NOWHERE if remove else _LINK if route.kind == 1 and not gateways and message["family"] == 2 else 0
     message["scope"] = scope
-    attributes: List[Tuple[str, object]] = [("RTA_TABLE", route.table)]
+    attributes: list[tuple[str, object]] = [("RTA_TABLE", route.table)]
     if route.prefixlen:
         attributes.append(("RTA_DST", str(ip_address(route.destination))))
     if route.source:
@@ -127,8 +128,8 @@ def _route_message(route: Route, indexes: Mapping[str, int], *, remove: bool) ->
     return message
 
 
-def _hop_attributes(hop: Hop, indexes: Mapping[str, int]) -> List[Tuple[str, object]]:
-    attributes: List[Tuple[str, object]] = []
+def _hop_attributes(hop: Hop, indexes: Mapping[str, int]) -> list[tuple[str, object]]:
+    attributes: list[tuple[str, object]] = []
     if hop.gateway:
         attributes.append(("RTA_GATEWAY", str(ip_address(hop.gateway))))
     if hop.interface:
@@ -136,12 +137,12 @@ def _hop_attributes(hop: Hop, indexes: Mapping[str, int]) -> List[Tuple[str, obj
     return attributes + _tunnel(hop)
 
 
-def _tunnel(hop: Hop) -> List[Tuple[str, object]]:
+def _tunnel(hop: Hop) -> list[tuple[str, object]]:
     return [] if hop.encap is None else [("RTA_ENCAP_TYPE", hop.encap[0]), ("RTA_ENCAP", hop.encap[1])]
 
 
-def _nexthop(hop: Hop, indexes: Mapping[str, int]) -> Dict[str, object]:
-    gateway: List[Tuple[str, object]] = [("RTA_GATEWAY", str(ip_address(hop.gateway)))] if hop.gateway else []
+def _nexthop(hop: Hop, indexes: Mapping[str, int]) -> dict[str, object]:
+    gateway: list[tuple[str, object]] = [("RTA_GATEWAY", str(ip_address(hop.gateway)))] if hop.gateway else []
     if hop.realms is not None:
         gateway.append(("RTA_FLOW", hop.realms))
     oif = indexes[hop.interface] if hop.interface else 0
@@ -153,7 +154,7 @@ def _rule_message(rule: Rule) -> Any:
     message["family"] = socket.AF_INET if rule.family == 4 else socket.AF_INET6
     message["table"] = rule.table if rule.table < 256 else 0
     message["action"], message["tos"], message["flags"] = rule.action, rule.tos, 0x2 * rule.invert
-    attributes: List[Tuple[str, object]] = [
+    attributes: list[tuple[str, object]] = [
         ("FRA_PRIORITY", rule.priority),
         ("FRA_TABLE", rule.table),
         ("FRA_PROTOCOL", rule.protocol),

@@ -13,9 +13,11 @@ import logging
 import os
 import socket
 import struct
+from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from ipaddress import ip_address
-from typing import AbstractSet, Any, Callable, Dict, FrozenSet, Iterator, List, Mapping, Optional, Sequence, Tuple
+from typing import Any, Callable
 
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
 
@@ -70,9 +72,9 @@ class Failure:
 class Batch:
     """Encoded messages; the sequence number of each is its index in `things`. tolerated: errnos that are no failure."""
 
-    things: Tuple[Thing, ...]
-    messages: Tuple[bytes, ...]
-    tolerated: FrozenSet[int]
+    things: tuple[Thing, ...]
+    messages: tuple[bytes, ...]
+    tolerated: frozenset[int]
 
 
 def batch(things: Sequence[Thing], indexes: Mapping[str, int], *, remove: bool = False) -> Batch:
@@ -127,9 +129,9 @@ class Netlink:
         self._socket.setblocking(False)
         self._socket.bind((0, 0))
 
-    def apply(self, wanted: Batch) -> Tuple[Failure, ...]:
+    def apply(self, wanted: Batch) -> tuple[Failure, ...]:
         """Send the messages and return the failures. The kernel has processed all when this returns."""
-        failures: List[Failure] = []
+        failures: list[Failure] = []
         for start in range(0, len(wanted.messages), _PER_SEND):
             try:
                 self._socket.send(b"".join(wanted.messages[start : start + _PER_SEND]))
@@ -142,7 +144,7 @@ class Netlink:
             ]
         return tuple(failures)
 
-    def _errors(self) -> Iterator[Tuple[int, int]]:
+    def _errors(self) -> Iterator[tuple[int, int]]:
         """(sequence, errno) of every refused message; without NLM_F_ACK the kernel answers only those."""
         while True:
             try:
@@ -181,9 +183,9 @@ class Monitor:
         for group in _ROUTE_GROUPS:
             self._socket.setsockopt(_SOL_NETLINK, option, group)
 
-    def dump(self) -> List[LinkEvent]:
+    def dump(self) -> list[LinkEvent]:
         """All links, then all addresses, requested on a separate socket."""
-        messages: List[LinkEvent] = []
+        messages: list[LinkEvent] = []
         with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, socket.NETLINK_ROUTE) as asking:
             asking.settimeout(5.0)  # the kernel normally answers at once
             for kind in (RTM_GETLINK, RTM_GETADDR):
@@ -195,12 +197,12 @@ class Monitor:
                         messages += _messages_of(answer.kind, bytes(answer.body))
         return messages
 
-    def messages(self) -> List[LinkEvent]:
+    def messages(self) -> list[LinkEvent]:
         """A limited number of the messages that have arrived. Raises OverflowError if the kernel dropped some.
 
         The caller then needs a `dump`. The waiting messages are discarded, because they are older than the lost ones.
         """
-        found: List[LinkEvent] = []
+        found: list[LinkEvent] = []
         for _message in range(_PER_TURN):
             try:
                 data = self._socket.recv(65536)
@@ -230,8 +232,8 @@ class Monitor:
         self._socket.close()
 
 
-def _messages_of(kind: int, body: bytes) -> List[LinkEvent]:
-    decode: Optional[Callable[[int, bytes], Optional[LinkEvent]]] = _DECODERS.get(kind)
+def _messages_of(kind: int, body: bytes) -> list[LinkEvent]:
+    decode: Callable[[int, bytes], LinkEvent | None] | None = _DECODERS.get(kind)
     found = decode(kind, body) if decode else None
     return [found] if found else []
 
@@ -249,7 +251,7 @@ def link_message_class() -> Any:
     return ifinfmsg
 
 
-def _link(kind: int, body: bytes) -> Optional[LinkEvent]:
+def _link(kind: int, body: bytes) -> LinkEvent | None:
     if body[0] != socket.AF_UNSPEC:  # bridge ports are reported a second time with AF_BRIDGE
         return None
     message = _decoded(link_message_class(), kind, body)
@@ -270,7 +272,7 @@ def _link(kind: int, body: bytes) -> Optional[LinkEvent]:
     )
 
 
-def _address(kind: int, body: bytes) -> Optional[LinkEvent]:
+def _address(kind: int, body: bytes) -> LinkEvent | None:
     message = _decoded(ifaddrmsg, kind, body)
     text = message.get_attr("IFA_LOCAL") or message.get_attr("IFA_ADDRESS")
     if text is None:
@@ -282,17 +284,17 @@ def _address(kind: int, body: bytes) -> Optional[LinkEvent]:
     return AddressSeen(message["index"], held)
 
 
-def _route(kind: int, body: bytes) -> Optional[LinkEvent]:
+def _route(kind: int, body: bytes) -> LinkEvent | None:
     """A removed rule, or a removed route that the kernel had not made itself (rtm_protocol, rtmsg's sixth byte)."""
     return RouteGone() if kind == RTM_DELRULE or body[5] != _BY_KERNEL else None
 
 
-def _setting(_kind: int, body: bytes) -> Optional[LinkEvent]:
+def _setting(_kind: int, body: bytes) -> LinkEvent | None:
     """The first attribute after netconfmsg is NETCONFA_IFINDEX."""
     return SettingChanged(struct.unpack_from("=i", body, 8)[0])
 
 
-_DECODERS: Dict[int, Callable[[int, bytes], Optional[LinkEvent]]] = {
+_DECODERS: dict[int, Callable[[int, bytes], LinkEvent | None]] = {
     RTM_NEWLINK: _link,
     RTM_DELLINK: _link,
     RTM_NEWADDR: _address,

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import socket
 import struct
+from collections.abc import Iterator
 from ipaddress import ip_address
-from typing import Iterator, List, NamedTuple
+from typing import NamedTuple
 
 from ..system import netlink
 
@@ -37,9 +38,9 @@ class Routes:
         except OSError:
             pass  # an older kernel sends all routes, and the others are left out here
 
-    def read(self, protocol: int) -> List[Found]:
+    def read(self, protocol: int) -> list[Found]:
         """The routes of this protocol to single addresses. Raises OSError."""
-        found: List[Found] = []
+        found: list[Found] = []
         for family in (socket.AF_INET, socket.AF_INET6):
             body = _ROUTE.pack(family, 0, 0, 0, 0, protocol, 0, 0, 0)
             self._socket.send(netlink.frame(_RTM_GETROUTE, netlink.REQUEST | netlink.DUMP, 1, body))

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import logging
 import os
+from collections.abc import Iterable, Mapping
 from contextlib import closing
-from typing import Dict, Iterable, Mapping, Tuple
 
 from . import device
 from .netlink_io import Batch, Netlink
@@ -20,14 +20,14 @@ from .state import Raised
 log = logging.getLogger("lvs-agent")
 
 _ROOT = "/proc/sys/net"
-Originals = Dict[str, Tuple[int, int]]
+Originals = dict[str, tuple[int, int]]
 """By path below /proc/sys/net: the original value, and the one it was raised to."""
 
 
 class Settings:
     """originals: the sysctls that the previous process raised."""
 
-    def __init__(self, originals: Mapping[str, Tuple[int, int]]) -> None:
+    def __init__(self, originals: Mapping[str, tuple[int, int]]) -> None:
         self.originals: Originals = dict(originals)
         self.problems: dict[str, str] = {}
         """By path: why a sysctl is below its minimum."""

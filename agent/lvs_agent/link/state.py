@@ -7,9 +7,11 @@ Addresses are packed. netlink_io.py receives the messages.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import AbstractSet, Dict, Iterable, Mapping, Optional, Tuple, Union
+from typing import Union
 
 IFF_UP, IFF_LOOPBACK, IFF_RUNNING, IFF_NOARP = 0x1, 0x8, 0x40, 0x80
 IFA_F_SECONDARY, IFA_F_DADFAILED, IFA_F_TENTATIVE = 0x01, 0x08, 0x40
@@ -28,10 +30,10 @@ class Address:
     interface: str
     scope: int = 0
     label: str = ""
-    broadcast: Optional[bytes] = None
-    peer: Optional[bytes] = None
+    broadcast: bytes | None = None
+    peer: bytes | None = None
     flags: int = 0
-    preferred: Optional[int] = None
+    preferred: int | None = None
 
 
 @dataclass(frozen=True)
@@ -41,12 +43,12 @@ class Hop:
     `encap` is the tunnel for its packets: LWTUNNEL_ENCAP_* and the packed attributes of linux/lwtunnel.h.
     """
 
-    gateway: Optional[bytes] = None
+    gateway: bytes | None = None
     interface: str = ""
     weight: int = 1
     onlink: bool = False
-    realms: Optional[int] = None
-    encap: Optional[Tuple[int, bytes]] = None
+    realms: int | None = None
+    encap: tuple[int, bytes] | None = None
 
 
 @dataclass(frozen=True)
@@ -59,19 +61,19 @@ class Route:
 
     destination: bytes
     prefixlen: int
-    hops: Tuple[Hop, ...] = ()
+    hops: tuple[Hop, ...] = ()
     table: int = 254
     kind: int = 1
-    scope: Optional[int] = None
+    scope: int | None = None
     protocol: int = 18
-    source: Optional[bytes] = None
-    priority: Optional[int] = None
+    source: bytes | None = None
+    priority: int | None = None
     tos: int = 0
-    metrics: Tuple[Tuple[str, Union[int, str]], ...] = ()
-    realms: Optional[int] = None
-    expires: Optional[int] = None
-    preference: Optional[int] = None
-    sources: Optional[Tuple[bytes, int]] = None
+    metrics: tuple[tuple[str, int | str], ...] = ()
+    realms: int | None = None
+    expires: int | None = None
+    preference: int | None = None
+    sources: tuple[bytes, int] | None = None
 
 
 @dataclass(frozen=True)
@@ -85,24 +87,24 @@ class Rule:
     priority: int
     table: int = 254
     action: int = 1
-    source: Optional[Tuple[bytes, int]] = None
-    destination: Optional[Tuple[bytes, int]] = None
+    source: tuple[bytes, int] | None = None
+    destination: tuple[bytes, int] | None = None
     iif: str = ""
     oif: str = ""
-    mark: Optional[Tuple[int, int]] = None
+    mark: tuple[int, int] | None = None
     tos: int = 0
     invert: bool = False
-    ipproto: Optional[int] = None
-    sport: Optional[Tuple[int, int]] = None
-    dport: Optional[Tuple[int, int]] = None
-    suppress_prefixlength: Optional[int] = None
+    ipproto: int | None = None
+    sport: tuple[int, int] | None = None
+    dport: tuple[int, int] | None = None
+    suppress_prefixlength: int | None = None
     protocol: int = 18
-    suppress_group: Optional[int] = None
-    realms: Optional[int] = None
-    tunnel: Optional[int] = None
-    users: Optional[Tuple[int, int]] = None
+    suppress_group: int | None = None
+    realms: int | None = None
+    tunnel: int | None = None
+    users: tuple[int, int] | None = None
     l3mdev: bool = False
-    goto: Optional[int] = None
+    goto: int | None = None
 
 
 @dataclass(frozen=True)
@@ -158,7 +160,7 @@ class Interface:
     flags: int
     mac: bytes
     mtu: int
-    addresses: Tuple[KernelAddress, ...] = ()
+    addresses: tuple[KernelAddress, ...] = ()
     kind: str = ""
     base: int = 0
     master: int = 0
@@ -233,7 +235,7 @@ Links = Mapping[int, Interface]
 """Interfaces by index."""
 
 
-class Snapshot(Dict[int, Interface]):
+class Snapshot(dict[int, Interface]):
     """Links that no longer change, so that `named` need not search them."""
 
     @cached_property
@@ -265,7 +267,7 @@ def lacks_routes(links: Links, message: LinkEvent) -> bool:
     return isinstance(message, (RouteGone, AddressGone))
 
 
-def apply(links: Links, message: LinkEvent) -> Dict[int, Interface]:
+def apply(links: Links, message: LinkEvent) -> dict[int, Interface]:
     """`links` after one message. Messages about addresses of an unknown interface are ignored."""
     changed = Snapshot(links)
     old = changed.get(message.index)
@@ -298,18 +300,18 @@ def apply(links: Links, message: LinkEvent) -> Dict[int, Interface]:
     return changed
 
 
-def _key(held: KernelAddress) -> Tuple[bytes, int]:
+def _key(held: KernelAddress) -> tuple[bytes, int]:
     return held.address, held.prefixlen
 
 
-def named(links: Links, name: str) -> Optional[Interface]:
+def named(links: Links, name: str) -> Interface | None:
     """The interface of that name, if there is one now."""
     if isinstance(links, Snapshot):
         return links.by_name.get(name)
     return next((interface for interface in links.values() if interface.name == name), None)
 
 
-def places(links: Links, addresses: Iterable[Address] = ()) -> Dict[str, int]:
+def places(links: Links, addresses: Iterable[Address] = ()) -> dict[str, int]:
     """Interface indexes by name. A renamed interface is found under its old name by one of these addresses on it."""
     found = {interface.name: interface.index for interface in links.values()}
     for address in addresses:
@@ -345,7 +347,7 @@ def has_address(links: Links, address: bytes) -> bool:
     )
 
 
-def primary(interface: Interface, family: int, virtual: AbstractSet[bytes]) -> Optional[bytes]:
+def primary(interface: Interface, family: int, virtual: AbstractSet[bytes]) -> bytes | None:
     """The source address for adverts (RFC 9568 7.2), never a virtual one.
 
     IPv4: the first one that is not secondary. IPv6: a usable link-local one. None if there is none.

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Mapping, Tuple
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -30,7 +31,7 @@ COUNTED = {
     "priority_zero_received_total": ("pri_zero_rcvd", "Packets with priority 0 received."),
     "priority_zero_sent_total": ("pri_zero_sent", "Packets with priority 0 sent."),
 }
-Samples = List[Tuple[Dict[str, str], int]]
+Samples = list[tuple[dict[str, str], int]]
 
 
 def render(document: model.Document, status: Mapping[str, Any], cluster: str = "") -> str:
@@ -46,8 +47,8 @@ def render(document: model.Document, status: Mapping[str, Any], cluster: str = "
     return "".join(f"{line}\n" for line in lines)
 
 
-def _families(document: model.Document, status: Mapping[str, Any]) -> Dict[str, Tuple[str, str, Samples]]:
-    found: Dict[str, Tuple[str, str, Samples]] = {"up": ("gauge", "keepalived, here lvs-agent, runs.", [({}, 1)])}
+def _families(document: model.Document, status: Mapping[str, Any]) -> dict[str, tuple[str, str, Samples]]:
+    found: dict[str, tuple[str, str, Samples]] = {"up": ("gauge", "keepalived, here lvs-agent, runs.", [({}, 1)])}
     running = vrrp.instances(document, status)
     for name, excluded in (("vrrp_state", False), ("vrrp_excluded_state", True)):
         text = "State of the instance: 0 init, 1 backup, 2 master, 3 fault."
@@ -71,11 +72,11 @@ def _families(document: model.Document, status: Mapping[str, Any]) -> Dict[str, 
     return found
 
 
-def _labels(one: vrrp.Running) -> Dict[str, str]:
+def _labels(one: vrrp.Running) -> dict[str, str]:
     return {"iname": one.block.name, "intf": one.interface, "vrid": str(one.now["virtual_router_id"])}
 
 
-def _states(running: List[vrrp.Running], *, excluded: bool) -> Iterator[Tuple[Dict[str, str], int]]:
+def _states(running: list[vrrp.Running], *, excluded: bool) -> Iterator[tuple[dict[str, str], int]]:
     """A sample for each address with its own interface; a virtual router without addresses has one with none."""
     for one in running:
         state = vrrp.STATES.get(one.now["state"], 0)

@@ -12,7 +12,7 @@ import logging
 import select
 import socket
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable, Dict, List, Optional, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ..text import octets
 
@@ -92,12 +92,12 @@ class Listener:
 
     def __init__(self, loop: Loop, fetch: Fetch) -> None:
         self.loop, self.fetch = loop, fetch
-        self.place: Optional[Tuple[str, int]] = None
-        self.sock: Optional[socket.socket] = None
-        self.clients: Dict[int, _Client] = {}
-        self._waiting: List[_Client] = []
+        self.place: tuple[str, int] | None = None
+        self.sock: socket.socket | None = None
+        self.clients: dict[int, _Client] = {}
+        self._waiting: list[_Client] = []
 
-    def configure(self, place: Optional[Tuple[str, int]]) -> None:
+    def configure(self, place: tuple[str, int] | None) -> None:
         """Listen on this address and port; None: do not listen."""
         if place == self.place and (self.sock is not None or place is None):
             return

@@ -7,8 +7,9 @@ A virtual router with use_vmac or use_ipvlan is shown on its own interface, not 
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..plan import address as plan_address
 from ..plan import devices
@@ -33,7 +34,7 @@ def interface(own: devices.Own, block: model.VrrpInstance) -> str:
     return dict(own.by_place).get((base, 0), base)
 
 
-def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) -> List[Shown]:
+def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) -> list[Shown]:
     """The advertised or the excluded addresses of a virtual router."""
     base = block.interface or block.vrf or ""
     found = []
@@ -43,7 +44,7 @@ def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) ->
     return found
 
 
-def script_command(script: Optional[model.Script]) -> Optional[str]:
+def script_command(script: model.Script | None) -> str | None:
     """A script with quoted arguments as in keepalived; a first word that begins with < or > is not quoted."""
     if script is None or not script.argv:
         return None
@@ -51,7 +52,7 @@ def script_command(script: Optional[model.Script]) -> Optional[str]:
     return " ".join([first if first[:1] in ("<", ">") else f"'{first}'", *(f"'{word}'" for word in rest)])
 
 
-def script_path(script: Optional[model.Script]) -> Optional[str]:
+def script_path(script: model.Script | None) -> str | None:
     """The program of a script."""
     return script.argv[0] if script is not None and script.argv else None
 
@@ -62,7 +63,7 @@ def weight(now: Mapping[str, Any]) -> int:
     return found
 
 
-def last_address(m: model.GroupMember) -> Optional[bytes]:
+def last_address(m: model.GroupMember) -> bytes | None:
     """The last address of a range in a virtual_server_group, None for other members."""
     if m.address is None or m.end is None:
         return None

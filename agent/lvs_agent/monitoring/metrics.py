@@ -8,9 +8,10 @@ Alert rules and the dashboard are generated from these declarations and tested a
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from operator import itemgetter
-from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
+from typing import Any, Callable
 
 from ..problem import SEVERITIES
 from ..text import printable
@@ -26,7 +27,7 @@ FINDINGS = (
 )
 STATES = ("INIT", "BACKUP", "MASTER", "FAULT")
 Status = Mapping[str, Any]
-Sample = Tuple[Tuple[str, ...], float]
+Sample = tuple[tuple[str, ...], float]
 """The values of the labels, in the order of the declaration, and the sample's value."""
 
 
@@ -37,7 +38,7 @@ class Family:
     name: str
     kind: str
     text: str
-    labels: Tuple[str, ...]
+    labels: tuple[str, ...]
     read: Callable[[Status], Iterator[Sample]]
 
     @property
@@ -51,12 +52,12 @@ def _instances(status: Status) -> Mapping[str, Any]:
     return found
 
 
-def _services(status: Status) -> List[Any]:
-    found: List[Any] = (status.get("checker") or {}).get("services") or []
+def _services(status: Status) -> list[Any]:
+    found: list[Any] = (status.get("checker") or {}).get("services") or []
     return found
 
 
-def _one(read: Callable[[Status], Optional[float]]) -> Callable[[Status], Iterator[Sample]]:
+def _one(read: Callable[[Status], float | None]) -> Callable[[Status], Iterator[Sample]]:
     """A reader for a family with one sample; None gives no sample."""
 
     def samples(status: Status) -> Iterator[Sample]:
@@ -91,7 +92,7 @@ def _child(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]
     return lambda status: (((name,), read(each)) for name, each in status["processes"].items())
 
 
-def _servers(read: Callable[[Any], Optional[float]]) -> Callable[[Status], Iterator[Sample]]:
+def _servers(read: Callable[[Any], float | None]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
         for service in _services(status):
             for server in service["servers"]:
@@ -102,7 +103,7 @@ def _servers(read: Callable[[Any], Optional[float]]) -> Callable[[Status], Itera
     return samples
 
 
-def _checks(read: Callable[[Any], Optional[float]]) -> Callable[[Status], Iterator[Sample]]:
+def _checks(read: Callable[[Any], float | None]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
         for service in _services(status):
             for server in service["servers"]:
@@ -115,7 +116,7 @@ def _checks(read: Callable[[Any], Optional[float]]) -> Callable[[Status], Iterat
 
 
 def _traffic(
-    of: Callable[[Status], Iterator[Tuple[Tuple[str, ...], Any]]], *keys: str
+    of: Callable[[Status], Iterator[tuple[tuple[str, ...], Any]]], *keys: str
 ) -> Callable[[Status], Iterator[Sample]]:
     """A reader for IPVS counters. Of two keys the first is for direction `in`, the second for `out`."""
     ways = (("in",), ("out",)) if len(keys) > 1 else ((),)
@@ -130,15 +131,15 @@ def _traffic(
     return samples
 
 
-def _of_services(status: Status) -> Iterator[Tuple[Tuple[str, ...], Any]]:
+def _of_services(status: Status) -> Iterator[tuple[tuple[str, ...], Any]]:
     return (((each["name"],), each) for each in _services(status))
 
 
-def _of_servers(status: Status) -> Iterator[Tuple[Tuple[str, ...], Any]]:
+def _of_servers(status: Status) -> Iterator[tuple[tuple[str, ...], Any]]:
     return (((each["name"], server["name"]), server) for each in _services(status) for server in each["servers"])
 
 
-def _totals(what: str, whose: str, labels: Tuple[str, ...], of: Any) -> Iterator[Family]:
+def _totals(what: str, whose: str, labels: tuple[str, ...], of: Any) -> Iterator[Family]:
     """Counters since the kernel's entry was created; use rate() for values per second."""
     way = (*labels, "direction")
     yield Family(f"{what}_connections_total", "counter", f"Connections to {whose}.", labels, _traffic(of, "conns"))
@@ -146,14 +147,14 @@ def _totals(what: str, whose: str, labels: Tuple[str, ...], of: Any) -> Iterator
     yield Family(f"{what}_bytes_total", "counter", f"Bytes of {whose}.", way, _traffic(of, "inbytes", "outbytes"))
 
 
-def _rates(what: str, labels: Tuple[str, ...], of: Any) -> Iterator[Family]:
+def _rates(what: str, labels: tuple[str, ...], of: Any) -> Iterator[Family]:
     way, text = (*labels, "direction"), "a second, as the kernel estimates it"
     yield Family(f"{what}_connections_per_second", "gauge", f"Connections {text}.", labels, _traffic(of, "cps"))
     yield Family(f"{what}_packets_per_second", "gauge", f"Packets {text}.", way, _traffic(of, "inpps", "outpps"))
     yield Family(f"{what}_bytes_per_second", "gauge", f"Bytes {text}.", way, _traffic(of, "inbps", "outbps"))
 
 
-def _checker(key: str) -> Callable[[Status], Optional[float]]:
+def _checker(key: str) -> Callable[[Status], float | None]:
     return lambda status: (status.get("checker") or {}).get("counters", {}).get(key)
 
 
@@ -209,14 +210,14 @@ def _problems(status: Status) -> Iterator[Sample]:
     return ((each, 1.0) for each in dict.fromkeys(labels))
 
 
-def _kernel(status: Status) -> Optional[float]:
+def _kernel(status: Status) -> float | None:
     checker = status.get("checker")
     return None if not checker else float(checker["kernel"] == "ok")
 
 
 _SERVER = ("virtual_server", "real_server")
 _CHECK = (*_SERVER, "check", "number")
-FAMILIES: Tuple[Family, ...] = (
+FAMILIES: tuple[Family, ...] = (
     Family("info", "gauge", "The version, always 1.", ("version",), lambda s: iter([((s["version"],), 1.0)])),
     Family("problems", "gauge", "How many problems the status lists.", ("level",), _problem_counts),
     Family("problem", "gauge", "1 for each problem that the status lists.", ("code", "subject", "level"), _problems),
@@ -420,14 +421,14 @@ FAMILIES: Tuple[Family, ...] = (
         _one(_checker("lateness")),
     ),
 )
-BY_NAME: Dict[str, Family] = {family.full: family for family in FAMILIES}
+BY_NAME: dict[str, Family] = {family.full: family for family in FAMILIES}
 
 
 def render(status: Status, cluster: str = "") -> str:
     """All metrics as text. cluster: a label for every sample, if the file sets one."""
-    lines: List[str] = []
+    lines: list[str] = []
     first = f'cluster="{escaped(cluster)}",' if cluster else ""
-    known: Dict[Tuple[str, ...], Dict[Tuple[str, ...], str]] = {}
+    known: dict[tuple[str, ...], dict[tuple[str, ...], str]] = {}
     """Formatted labels by their names and values, cached because 10,000 servers each have the same in 20 families."""
     for family in FAMILIES:
         samples = list(family.read(status))

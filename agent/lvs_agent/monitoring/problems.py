@@ -8,7 +8,8 @@ of the status. The second also serves for the status of an earlier agent, which 
 
 from __future__ import annotations
 
-from typing import Any, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
 
 from ..problem import CRITICAL, SEVERITIES, WARNING, Problem
 from . import status_tracking

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Iterable, Mapping, NamedTuple, Tuple
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..ipvs.stats import Counters
 
@@ -18,7 +19,7 @@ class Counted(NamedTuple):
     """The counters of the services and of their destinations."""
 
     services: Mapping[ServiceKey, Counters]
-    destinations: Mapping[Tuple[ServiceKey, Tuple[str, int]], DestinationStats]
+    destinations: Mapping[tuple[ServiceKey, tuple[str, int]], DestinationStats]
 
 
 def counted(table: Iterable[ServiceStats]) -> Counted:
@@ -42,7 +43,7 @@ def of_service(table: Counted, service: Service) -> Counters:
     return summed(each for each in found if each is not None)
 
 
-def of_server(table: Counted, service: Service, server: str) -> Tuple[Counters, int, int, int]:
+def of_server(table: Counted, service: Service, server: str) -> tuple[Counters, int, int, int]:
     """The counters of a real server, and its active, inactive and persistent connections."""
     wanted = service.destinations.get(server)
     if wanted is None:

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..ipvs.netlink_io import Ipvs
 from ..system.namespaces_io import inside
 from .traffic import Counted, counted
@@ -15,12 +13,12 @@ class Statistics:
     """The kernel's IPVS counters, cached for as long as the caller allows."""
 
     def __init__(self) -> None:
-        self._ipvs: Optional[Ipvs] = None
-        self._namespace: Optional[str] = None
+        self._ipvs: Ipvs | None = None
+        self._namespace: str | None = None
         self._at = float("-inf")
         self._found = Counted({}, {})
 
-    def look(self, namespace: Optional[str], now: float = 0.0, oldest: float = 0.0) -> Counted:
+    def look(self, namespace: str | None, now: float = 0.0, oldest: float = 0.0) -> Counted:
         """Counters at most `oldest` seconds old. now: from any monotonic clock. Empty if IPVS cannot be accessed."""
         if now - self._at < oldest and namespace == self._namespace:
             return self._found

@@ -12,7 +12,6 @@ import logging
 import os
 import pwd
 import stat
-from typing import Optional
 
 from ..text import octets
 
@@ -22,7 +21,7 @@ log = logging.getLogger("lvs-agent")
 class Fifo:
     """One pipe. It is created if it does not exist, and opened read-write, so that a missing reader is no error."""
 
-    def __init__(self, path: str, user: Optional[str] = None, group: Optional[str] = None) -> None:
+    def __init__(self, path: str, user: str | None = None, group: str | None = None) -> None:
         self.path, self.dropped = path, 0
         self._made = False
         self._descriptor = -1
@@ -31,7 +30,7 @@ class Fifo:
         except (OSError, KeyError) as error:
             log.error("notify pipe %s cannot be used: %s", path, error)
 
-    def _open(self, user: Optional[str], group: Optional[str]) -> None:
+    def _open(self, user: str | None, group: str | None) -> None:
         try:
             os.mkfifo(self.path, 0o600)  # a second reader would take lines away from the intended one
             self._made = True

@@ -22,8 +22,9 @@ import socket
 import subprocess
 import time
 from collections import deque
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, Callable, Deque, Dict, List, Mapping, Optional, Tuple
+from typing import Any, Callable, Optional
 
 from ..system.run_as import run_as
 from ..system.signal_numbers import REPORTS
@@ -64,14 +65,14 @@ class Job:
     script. `trouble`: why it cannot run, reported as for any script that was not started.
     """
 
-    argv: Tuple[str, ...]
-    user: Optional[str] = None
-    group: Optional[str] = None
+    argv: tuple[str, ...]
+    user: str | None = None
+    group: str | None = None
     timeout: float = 0.0
     ident: str = ""
     secure: bool = False
     keep: bool = False
-    mail: Optional[Mail] = None
+    mail: Mail | None = None
     queue: str = ""
     trouble: str = ""
 
@@ -89,11 +90,11 @@ class Helper:
 
     def __init__(self, owner: socket.socket, forbidden: Forbidden) -> None:
         self._owner, self._forbidden = owner, forbidden
-        self._running: Dict[int, _Running] = {}
-        self._queues: Dict[str, Deque[Job]] = {}  # the first one is running
-        self._heads: Dict[str, int] = {}  # the process of each queue
+        self._running: dict[int, _Running] = {}
+        self._queues: dict[str, deque[Job]] = {}  # the first one is running
+        self._heads: dict[str, int] = {}  # the process of each queue
         self._behind = self._dropped = 0  # scripts waiting in all queues; scripts dropped since none waited
-        self._deadlines: List[Tuple[float, int]] = []  # a heap; after a change the old entry remains and is ignored
+        self._deadlines: list[tuple[float, int]] = []  # a heap; after a change the old entry remains and is ignored
         self._outbox = Outbox()
         self._open, self._end = True, float("inf")
         signal.set_wakeup_fd(-1)
@@ -261,7 +262,7 @@ class Helper:
             running.told_to_end, running.deadline = True, float("inf")
             self._set_deadline(pid, now + (TERM_PATIENCE if self._open else _KILL_SOON))
 
-    def _poll_timeout(self) -> Optional[float]:
+    def _poll_timeout(self) -> float | None:
         """Milliseconds until the next time limit, None without one."""
         return max(0.0, (self._deadlines[0][0] - time.monotonic()) * 1000 + 1) if self._deadlines else None
 
@@ -271,12 +272,12 @@ class Helper:
                 self._owner.send(pickle.dumps((job.ident, status)))
 
 
-def environment(ours: Mapping[str, str]) -> Dict[str, str]:
+def environment(ours: Mapping[str, str]) -> dict[str, str]:
     """The part of the agent's environment that scripts get."""
     return {"PATH": _PATH, **{name: value for name, value in ours.items() if name not in _NOT_INHERITED}}
 
 
-def _identity(user: Optional[str], group: Optional[str], *, secure: bool) -> Dict[str, Any]:
+def _identity(user: str | None, group: str | None, *, secure: bool) -> dict[str, Any]:
     """Popen's arguments to run as this user, by default DEFAULT_USER. Raises KeyError for an unknown user."""
     if os.geteuid() != 0:
         return {}

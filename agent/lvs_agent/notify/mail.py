@@ -16,8 +16,9 @@ import os
 import signal
 import socket
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Dict, List, Sequence, Tuple
+from typing import TYPE_CHECKING
 
 from ..text import octets
 
@@ -59,7 +60,7 @@ class Mail:
 
     server: Server
     sender: str
-    recipients: Tuple[str, ...]
+    recipients: tuple[str, ...]
     subject: str
     body: str
 
@@ -82,7 +83,7 @@ def message(mail: Mail, date: str) -> bytes:
 
 def folded(line: str, most: int) -> str:
     """Fold a header line at blanks into lines of at most `most` characters, if possible (RFC 5322, 2.2.3)."""
-    lines: List[str] = []
+    lines: list[str] = []
     for word in line.split(" ") if len(line) > most else [line]:
         if lines and len(lines[-1]) + 1 + len(word) <= most:
             lines[-1] += f" {word}"
@@ -116,12 +117,12 @@ def date_of(now: float) -> str:
     return time.strftime(f"{day}, %d {month} %Y %H:%M:%S %z", local)
 
 
-def deliver(mails: Sequence[Tuple[Mail, float]]) -> Dict[str, int]:
+def deliver(mails: Sequence[tuple[Mail, float]]) -> dict[str, int]:
     """Send mails, each with its time of writing, over one connection to their server; return {error: number of mails}.
 
     Raises OSError, which includes smtplib's errors, if the session with the server fails.
     """
-    refused: Dict[str, int] = {}
+    refused: dict[str, int] = {}
     if any(HERE in mail.server.helo + mail.sender + mail.subject for mail, _written in mails):
         host = canonical_name()
         mails = [(named(mail, host), written) for mail, written in mails]
@@ -199,7 +200,7 @@ class Outbox:
     """The waiting mails, and the process that sends some of them. The owner calls `look` when a child has ended."""
 
     def __init__(self) -> None:
-        self._waiting: List[Tuple[Mail, float]] = []
+        self._waiting: list[tuple[Mail, float]] = []
         self._pid = 0
         self._dropped = 0
 
@@ -245,7 +246,7 @@ class Outbox:
             self._dropped = 0
 
 
-def _send_batch(batch: Sequence[Tuple[Mail, float]]) -> None:
+def _send_batch(batch: Sequence[tuple[Mail, float]]) -> None:
     server = batch[0][0].server
     os.setsid()
     os.closerange(3, 1 << 16)

@@ -15,7 +15,6 @@ import pickle
 import socket
 from collections import deque
 from dataclasses import dataclass, replace
-from typing import Deque, List, Tuple
 
 from ..system import processes_io
 from .helper import (
@@ -54,7 +53,7 @@ class Scripts:
         late: do not start the helper before `launch`; jobs wait until then.
         """
         self._forbidden = forbidden
-        self._waiting: Deque[Tuple[bytes, bool]] = deque()  # and whether its result is awaited
+        self._waiting: deque[tuple[bytes, bool]] = deque()  # and whether its result is awaited
         self._dropped = 0
         self.pid = 0
         self.supervised = False
@@ -164,12 +163,12 @@ class Scripts:
                 self._unread.append(data)
         self._dropped = 0
 
-    def results(self) -> List[Tuple[str, int]]:
+    def results(self) -> list[tuple[str, int]]:
         """(ident, status) of ended jobs; the status is subprocess's returncode, TIMED_OUT or NOT_STARTED.
 
         Raises EOFError if the helper has ended: call `revive`.
         """
-        found: List[Tuple[str, int]] = []
+        found: list[tuple[str, int]] = []
         with contextlib.suppress(BlockingIOError):
             while True:
                 try:

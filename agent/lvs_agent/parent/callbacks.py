@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..plan.parent import ParentSettings
 
@@ -19,22 +20,22 @@ if TYPE_CHECKING:
 class Callbacks:
     """The functions of other packages that the parent calls; tests replace them."""
 
-    kinds: Tuple[ChildKind, ...]
+    kinds: tuple[ChildKind, ...]
     """The child processes."""
     sweep: Callable[[Any, Any, Mapping[str, str]], None]
     """Removes what a document set whose VRRP child has ended, except what another document, if given, sets too. Without
     another one it also restores the sysctls that the child reported."""
-    places: Callable[[Any], List[Any]]
+    places: Callable[[Any], list[Any]]
     """A document's services and servers in the kernel's table."""
-    metrics: Callable[[Any], Optional[Tuple[str, int]]] = lambda _document: None
+    metrics: Callable[[Any], tuple[str, int] | None] = lambda _document: None
     """The address and port on which a document enables metrics, or None."""
     services: Callable[[], Mapping[str, Service]] = dict
     """The latest plans of the virtual servers, by their names in the status."""
     add_traffic: Callable[[Any, Any], str] = lambda _document, _status: ""
     """Adds the IPVS counters to a status; returns the name of the document's cluster."""
-    socket_group: Callable[[Any], Optional[str]] = lambda _document: None
+    socket_group: Callable[[Any], str | None] = lambda _document: None
     """The group that may use the control socket besides root."""
     life: Callable[[Any], ParentSettings] = lambda _document: ParentSettings()
     """A document's settings for the parent process itself."""
-    prepare_table: Optional[Callable[[Config], None]] = None
+    prepare_table: Callable[[Config], None] | None = None
     """Writes the table of an accepted configuration for the next start. It may take seconds."""

@@ -11,8 +11,9 @@ import logging
 import os
 import signal
 import sys
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, List, Mapping, Optional, Tuple, Type
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..control import events
 from ..ipc.channel import Channel, pair
@@ -48,9 +49,9 @@ class ChildKind:
     """Its main function."""
     wanted: Callable[[Any, Options], bool]
     """Whether a document and the options need it."""
-    hears: Tuple[Type[Message], ...] = ()
+    hears: tuple[type[Message], ...] = ()
     """The types of other children's messages that it gets. It gets the facts among them before it starts, too."""
-    states_as: Optional[Callable[[Mapping[str, str]], Fact]] = None
+    states_as: Callable[[Mapping[str, str]], Fact] | None = None
     """Makes a fact for other children of its states."""
     advertises: bool = False
     """It holds the virtual addresses: it says Prepared and waits for Begin, and its addresses are removed if it ends
@@ -71,7 +72,7 @@ class Child:
         self._loop, self.kind, self.name, self._umask = loop, kind, kind.name, scripts_umask
         self.record = Respawn()
         self.pid = 0
-        self.channel: Optional[Channel] = None
+        self.channel: Channel | None = None
         self.prepared = False
         """It has said Prepared and waits for Begin."""
         self.ready = False
@@ -81,11 +82,11 @@ class Child:
         self.kept = False
         """It was told to leave its addresses or table in the kernel."""
         self.started = 0.0
-        self.states: Dict[str, str] = {}
+        self.states: dict[str, str] = {}
         """Its last report (vrrp: states and sysctls, checker: services), from which the next child continues."""
         self.served: Any = None
         """The last document that it confirmed."""
-        self._unconfirmed: List[Any] = []
+        self._unconfirmed: list[Any] = []
 
     @property
     def fresh(self) -> bool:
@@ -100,7 +101,7 @@ class Child:
     def fork(
         self,
         document: Any,
-        states: Dict[str, str],
+        states: dict[str, str],
         first: Iterable[Message],
         handover_path: str,
         after_fork: Callable[[], None],
@@ -156,9 +157,9 @@ class Child:
         else:
             self.send(Stop(keep))
 
-    def close(self) -> List[Message]:
+    def close(self) -> list[Message]:
         """Forget the process, which has ended; return its messages that were not read yet."""
-        unread: List[Message] = []
+        unread: list[Message] = []
         if self.channel is not None:
             unread = self.channel.unread()
             self.channel.close()

@@ -8,8 +8,9 @@ that does not need them starts faster.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import cache, partial
-from typing import TYPE_CHECKING, Callable, Mapping, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
@@ -30,7 +31,7 @@ if TYPE_CHECKING:
     from .options import Options
 
 
-def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> Tuple[ChildKind, ...]:
+def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKind, ...]:
     """The agent's child processes. planned: gives the latest plan of the virtual servers."""
 
     def checker(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:

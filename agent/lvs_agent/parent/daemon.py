@@ -19,7 +19,7 @@ import os
 import signal
 import sys
 import time
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional
+from typing import TYPE_CHECKING, Any, Callable
 
 from .. import __version__
 from ..config.revision_io import read_revision
@@ -72,14 +72,14 @@ class Parent:
         self.options, self.config, self._reread, self._callbacks = options, config, reread, callbacks
         self.loop = Loop()
         self.children = {kind.name: Child(self.loop, kind, options.scripts_umask) for kind in callbacks.kinds}
-        self.server: Optional[unix.Server] = None
+        self.server: unix.Server | None = None
         self.relay = Relay()
         self.exposition = Listener(self.loop, self._expose)
         self.mastership_requests = RequestsFile(os.path.join(os.path.dirname(options.socket_path), "mastership.json"))
         self.stopping = False
         self.loaded_at = time.time()
         self.reloads = {"accepted": 0, "refused": 0}
-        self.last_refusal: List[str] = []
+        self.last_refusal: list[str] = []
         self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status, self._list_problems)
         self.status = self.statuses.ask
         self.dumps = Dumps(self.status, lambda: self.config.document, callbacks.services, options.status_file)
@@ -314,7 +314,7 @@ class Parent:
 
     # -- reload ----------------------------------------------------------------
 
-    def reload(self) -> List[str]:
+    def reload(self) -> list[str]:
         """Read the file again and return the findings as text. A file with errors changes nothing."""
         systemd_io.notify("RELOADING=1", f"MONOTONIC_USEC={time.clock_gettime_ns(time.CLOCK_MONOTONIC) // 1000}")
         with settings_io.reading(self.life):
@@ -358,7 +358,7 @@ class Parent:
 
     # -- control socket --------------------------------------------------------
 
-    def answer(self, request: Dict[str, Any], answer: Answer) -> None:
+    def answer(self, request: dict[str, Any], answer: Answer) -> None:
         """Answer one request on the control socket."""
         command = request["command"]
         if command == "status":
@@ -379,7 +379,7 @@ class Parent:
             known = ", ".join(sorted(["ping", "places", "reload", "restart", "status", *requests.CHILDREN]))
             answer({"ok": False, "error": f"no command {command!r}; there are: {known}"})
 
-    def _relay_to_child(self, command: str, request: Dict[str, Any], answer: Answer) -> None:
+    def _relay_to_child(self, command: str, request: dict[str, Any], answer: Answer) -> None:
         """Pass a request on to the child that answers it."""
         name, read = requests.CHILDREN[command]
         try:

@@ -15,7 +15,8 @@ import os
 import re
 import struct
 import time
-from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import Callable, NamedTuple
 
 from ..control import unix
 from ..ipc import handover_file
@@ -26,7 +27,7 @@ _FLOCK = struct.Struct("hhqqi4x")
 """struct flock (fcntl(2)): type, whence, start, length, pid; with 64-bit offsets."""
 LEAVING = 15.0
 """Seconds that a start by the service manager waits for a stopping engine: systemd may stop and start at once."""
-Roles = Tuple[bool, bool]
+Roles = tuple[bool, bool]
 """Whether an engine runs VRRP, and whether it runs health checks."""
 
 
@@ -68,7 +69,7 @@ class Lock:
             os.pwrite(self._file, octets("\0".join(identity)), 0)
         return 0
 
-    def whose(self) -> List[str]:
+    def whose(self) -> list[str]:
         """The identity that the holder wrote."""
         return os.fsdecode(os.pread(self._file, 8192, 0)).split("\0")
 
@@ -95,7 +96,7 @@ def place(socket_path: str, identity: Identity, *, fixed: bool = False) -> str:
     )
 
 
-def agent(socket_path: str, identity: Identity) -> Tuple[int, List[str]]:
+def agent(socket_path: str, identity: Identity) -> tuple[int, list[str]]:
     """The pid and identity of a running agent with this control socket; 0 if there is none.
 
     This process then holds the lock.
@@ -150,7 +151,7 @@ def patiently(look: Callable[[], str], seconds: float) -> str:
         time.sleep(0.2)
 
 
-def keepalived(roles: Roles) -> Optional[int]:
+def keepalived(roles: Roles) -> int | None:
     """The pid of a keepalived in this network namespace that has one of these roles."""
     here = namespace()
     for entry in os.listdir("/proc"):
@@ -181,7 +182,7 @@ def command_line(pid: int) -> str:
     return " ".join(_words(str(pid))) or "?"
 
 
-def _words(pid: str) -> List[str]:
+def _words(pid: str) -> list[str]:
     try:
         with open(f"/proc/{pid}/cmdline", "rb") as file:
             return [os.fsdecode(word) for word in file.read().split(b"\0")[:-1]]

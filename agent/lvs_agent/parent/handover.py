@@ -8,7 +8,8 @@ The new VRRP process is fully initialised before the old one is ended, so that n
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Collection, Dict, Mapping, Optional
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ..ipc import handover_file
 from ..ipc.messages import Begin
@@ -29,11 +30,11 @@ class Handover:
     def __init__(self, loop: Loop, path: str, children: Mapping[str, Child], sha256: Callable[[], str]) -> None:
         """sha256: gives the digest of the file that is served."""
         self._loop, self.path, self._children, self._sha256 = loop, path, children, sha256
-        self._orphans: Dict[str, handover_file.Orphan] = {}
+        self._orphans: dict[str, handover_file.Orphan] = {}
         """Children of the previous parent that serve until ours start."""
-        self._left: Dict[str, str] = {}
+        self._left: dict[str, str] = {}
         """The last report of its checker, even if that has ended: its services and the settings it changed."""
-        self._advertises: Optional[handover_file.Orphan] = None
+        self._advertises: handover_file.Orphan | None = None
         """The old VRRP process, which is ended when ours is ready."""
         self.error = ""
         """Why the handover file was not written the last time; empty if it was."""
@@ -57,7 +58,7 @@ class Handover:
             handover_file.end(orphan, keep=False)
         self._orphans = {}
 
-    def take_over_from(self, kind: ChildKind) -> Dict[str, str]:
+    def take_over_from(self, kind: ChildKind) -> dict[str, str]:
         """Return the states to continue from, and end the old process of that kind. An old VRRP process that advertises
         serves until ours is ready.
         """
@@ -106,7 +107,7 @@ class Handover:
         if keep:
             self._write({name: handover_file.Orphan(0, -1, children[name].states) for name in keep if name in children})
 
-    def _write(self, children: Dict[str, handover_file.Orphan]) -> None:
+    def _write(self, children: dict[str, handover_file.Orphan]) -> None:
         try:
             handover_file.write(self.path, self._sha256(), children)
         except OSError as error:

@@ -6,18 +6,19 @@ no start, reload, watchdog or status waits for them. They end last, because the 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Dict, Iterable, List, Optional
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from ..monitoring.http_io import Listener
     from .child import Child
 
 
-def _running(children: Iterable[Child]) -> List[Child]:
+def _running(children: Iterable[Child]) -> list[Child]:
     return [child for child in children if child.kind.observes and child.pid]
 
 
-def watchers(children: Iterable[Child], exposition: Listener, pid_file: Optional[str]) -> Dict[str, Dict[str, str]]:
+def watchers(children: Iterable[Child], exposition: Listener, pid_file: str | None) -> dict[str, dict[str, str]]:
     """The monitoring interfaces of this host for the status: the state, place and error of each."""
     found = {child.name: dict(child.states) for child in _running(children)}
     if exposition.place is not None:

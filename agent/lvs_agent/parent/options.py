@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import FrozenSet, Mapping, Optional
 
 from ..control import unix
 
@@ -18,7 +18,7 @@ class Options:
     file: str
     vrrp: bool = True
     checkers: bool = True
-    keep: FrozenSet[str] = frozenset()
+    keep: frozenset[str] = frozenset()
     """Children that leave their settings in the kernel when the agent stops (-V: vrrp, -I: checker)."""
     respawn: bool = True
     ignore_sigint: bool = False
@@ -26,14 +26,14 @@ class Options:
     """The umask of scripts and of the processes that run them; -1: the parent's."""
     socket_path: str = unix.PATH
     status_file: str = "/run/lvs-agent/status.json"
-    pid_file: Optional[str] = None
+    pid_file: str | None = None
     child_pid_files: Mapping[str, str] = field(default_factory=dict)
     """By the child's name: vrrp, checker, bfd."""
     journal: str = "/var/lib/lvs-agent/drains.json"
     """The drained servers; it survives a reboot."""
     snmp: bool = False
     """Enable SNMP regardless of the file (-x)."""
-    snmp_socket: Optional[str] = None
+    snmp_socket: str | None = None
     """The SNMP master agent's socket, overriding the file (-A)."""
 
     def at(self, folder: str, socket_path: str) -> Options:

@@ -4,21 +4,21 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, Optional, Tuple
+from typing import Any, Callable
 
 from ..ipc.messages import Request, Send
 
-Answer = Callable[[Dict[str, Any]], None]
+Answer = Callable[[dict[str, Any]], None]
 
 
 class Relay:
     """Numbers the requests and assigns each answer to its client."""
 
     def __init__(self) -> None:
-        self._waiting: Dict[int, Tuple[str, Answer]] = {}
+        self._waiting: dict[int, tuple[str, Answer]] = {}
         self._last = 0
 
-    def ask(self, child: str, send: Optional[Send], kind: str, words: Tuple[object, ...], answer: Answer) -> None:
+    def ask(self, child: str, send: Send | None, kind: str, words: tuple[object, ...], answer: Answer) -> None:
         """Send a request to a child, and its answer to `answer`. send: None if the child does not run."""
         if send is None:
             answer({"ok": False, "error": f"the {child} child does not run: the file has nothing for it to do"})
@@ -27,7 +27,7 @@ class Relay:
         self._waiting[self._last] = (child, answer)
         send(Request(self._last, kind, words))
 
-    def answered(self, number: int, document: Dict[str, Any]) -> None:
+    def answered(self, number: int, document: dict[str, Any]) -> None:
         """Pass a child's answer to the client that waits for it."""
         waiting = self._waiting.pop(number, None)
         if waiting is not None:

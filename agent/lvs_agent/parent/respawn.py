@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Tuple
 
 SOUND = 60.0
 """After so many seconds of running, a death counts as the first in a row again."""
@@ -24,7 +23,7 @@ class Respawn:
     total: int = 0
 
 
-def after_death(record: Respawn, now: float) -> Tuple[Respawn, float]:
+def after_death(record: Respawn, now: float) -> tuple[Respawn, float]:
     """Record a death at `now` (monotonic seconds); return the new record and the seconds until the next start.
 
     After the first deaths the child restarts at once, before the peer's timers expire; after further ones the pause

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Collection
+from collections.abc import Collection
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from ..control.client import Answer

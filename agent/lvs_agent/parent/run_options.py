@@ -9,8 +9,9 @@ Options without a meaning for this agent (core patterns) are accepted and listed
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator, Sequence
 from types import SimpleNamespace
-from typing import Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from typing import NamedTuple
 
 from ..system.signal_numbers import SIGNALS
 
@@ -80,7 +81,7 @@ class OptionError(ValueError):
     """An error in an option."""
 
 
-def split(words: Sequence[str]) -> Iterator[Tuple[Optional[Option], str]]:
+def split(words: Sequence[str]) -> Iterator[tuple[Option | None, str]]:
     """The options of a command line with their values, in order; None with a word that belongs to no option.
 
     Raises OptionError.
@@ -113,7 +114,7 @@ def _long(name: str) -> Option:
     return found[0]
 
 
-def _cluster(letters: str, rest: List[str]) -> Iterator[Tuple[Optional[Option], str]]:
+def _cluster(letters: str, rest: list[str]) -> Iterator[tuple[Option | None, str]]:
     """Parse combined short options: -nlD, -f/etc/x."""
     while letters:
         option = _SHORT.get(letters[0])
@@ -126,7 +127,7 @@ def _cluster(letters: str, rest: List[str]) -> Iterator[Tuple[Optional[Option], 
         yield option, _next(option, f"-{option.short}", rest)
 
 
-def _next(option: Option, shown: str, rest: List[str]) -> str:
+def _next(option: Option, shown: str, rest: list[str]) -> str:
     """The value of an option without an attached one: the next word, if it needs a value."""
     if not option.value or option.value[0] == "[":
         return ""
@@ -173,7 +174,7 @@ def _take(chosen: SimpleNamespace, option: Option, value: str) -> None:
         setattr(chosen, option.name, made)
 
 
-def _number(text: str) -> Optional[int]:
+def _number(text: str) -> int | None:
     """Parse permission bits in C's notation: 0x12, 022 or 18."""
     base = 16 if text[:2].lower() == "0x" else 8 if text.startswith("0") else 10
     try:

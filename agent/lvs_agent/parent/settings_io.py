@@ -12,8 +12,9 @@ import pwd
 import signal
 import subprocess
 import time
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Iterator, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ..plan import parent
 from ..system import pid_files
@@ -32,7 +33,7 @@ USUAL_PID_FILE = "/run/keepalived.pid"
 _PID_FILES = {"vrrp": "vrrp", "checker": "checkers", "bfd": "bfd"}
 
 
-def run(what: str, script: Optional[model.Script], limit: float, umask: int = -1) -> None:
+def run(what: str, script: model.Script | None, limit: float, umask: int = -1) -> None:
     """Run a script and wait for it; after `limit` seconds its process group is ended. Errors are logged."""
     if script is None or not script.argv:
         return
@@ -136,8 +137,8 @@ class Timetable:
     def __init__(self, loop: Loop, reload: Callable[[], object]) -> None:
         self._loop, self._reload = loop, reload
         self._plan = parent.ParentSettings()
-        self._seen: Optional[Tuple[int, int]] = None
-        self._due: Optional[parent.Due] = None
+        self._seen: tuple[int, int] | None = None
+        self._due: parent.Due | None = None
 
     def configure(self, planned: parent.ParentSettings) -> None:
         """Use this plan from now on."""

@@ -8,8 +8,9 @@ import gc
 import logging
 import os
 import sys
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -132,9 +133,9 @@ class _Planner:
     """Makes all plans of a document. Keeps the checker's last one, so that forked children need not plan again."""
 
     def __init__(self) -> None:
-        self.last: Optional[plan_checks.Plan] = None
+        self.last: plan_checks.Plan | None = None
 
-    def __call__(self, document: model.Document) -> Optional[plan_checks.Plan]:
+    def __call__(self, document: model.Document) -> plan_checks.Plan | None:
         self.last = planning.plans(document, checker_notices.default_user(document), self.last)
         return self.last
 
@@ -186,7 +187,7 @@ def _preparing(identity: str, chosen: Options, planner: _Planner) -> Callable[[C
     return prepare
 
 
-def _exec_again(home: str, words: List[bytes]) -> int:
+def _exec_again(home: str, words: list[bytes]) -> int:
     """Exec the program now on disk, with this process's command line plus -n, because it need not detach again. If that
     fails this process ends with an error, and the children serve until the service manager's next start.
     """
@@ -198,7 +199,7 @@ def _exec_again(home: str, words: List[bytes]) -> int:
         return FAILED
 
 
-def _release(document: model.Document, but: Optional[model.Document], told: Mapping[str, str]) -> None:
+def _release(document: model.Document, but: model.Document | None, told: Mapping[str, str]) -> None:
     from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see children.py
     from ..vrrp_process import sysctls  # noqa: PLC0415 - see children.py
 
@@ -207,12 +208,12 @@ def _release(document: model.Document, but: Optional[model.Document], told: Mapp
         sysctls.restore(told)
 
 
-def _metrics(document: model.Document) -> Optional[Tuple[str, int]]:
+def _metrics(document: model.Document) -> tuple[str, int] | None:
     place = effective.global_defs(document).metrics
     return None if place is None else (place.address, place.port or METRICS_PORT)
 
 
-def _socket_group(document: model.Document) -> Optional[str]:
+def _socket_group(document: model.Document) -> str | None:
     return effective.global_defs(document).socket_group
 
 

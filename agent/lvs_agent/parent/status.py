@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Set
+from typing import TYPE_CHECKING, Any, Callable
 
 from .. import __file__ as package
 from .. import __version__
@@ -60,8 +61,8 @@ class _Pending:
     """A status request that waits for the children's parts."""
 
     status: Own
-    parts: Dict[str, Any]
-    missing: Set[str]
+    parts: dict[str, Any]
+    missing: set[str]
     done: Callable[[str], None]
     problems: list[Problem]
 
@@ -79,7 +80,7 @@ class Statuses:
         """own: gives the parent's part."""
         self._own_problems = own_problems
         self._loop, self._children, self._own = loop, children, own
-        self._pending: Dict[int, _Pending] = {}
+        self._pending: dict[int, _Pending] = {}
         self._last = 0
 
     def ask(self, done: Callable[[str], None]) -> None:

@@ -7,9 +7,10 @@ from __future__ import annotations
 import logging
 import os
 import signal
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping, Optional
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..control import events
 from ..ipc import messages
@@ -58,7 +59,7 @@ class Supervisor:
     ) -> None:
         self._loop, self._options, self._children = loop, options, children
         self._handover, self._hooks = handover, hooks
-        self._facts: Dict[type, messages.Fact] = {type(fact): fact for fact in facts}
+        self._facts: dict[type, messages.Fact] = {type(fact): fact for fact in facts}
 
     def apply(self, document: Any) -> None:
         """Start the children that a document needs, stop those that it does not need, reload the others."""
@@ -121,7 +122,7 @@ class Supervisor:
             if send:
                 self.pass_on(fact, child)
 
-    def pass_on(self, message: messages.Message, sender: Optional[Child] = None) -> None:
+    def pass_on(self, message: messages.Message, sender: Child | None = None) -> None:
         """Send a message to the running children that hear its type, except its sender."""
         if isinstance(message, messages.Fact):
             self._facts[type(message)] = message

@@ -10,8 +10,9 @@ import logging
 import math
 import os
 import signal
+from collections.abc import Collection
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Callable, Collection
+from typing import TYPE_CHECKING, Callable
 
 from ..ipc.messages import Ping
 from ..system import liveness, processes_io, systemd_io

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import enum
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Mapping
 
 HELD_TTL = 3.0
 """Seconds for which the VRRP process's message is valid; it is repeated every second."""

@@ -9,8 +9,9 @@ peers process cannot delay a takeover any longer.
 from __future__ import annotations
 
 import enum
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from typing import Callable, Mapping
+from typing import Callable
 
 ASK_INTERVAL = 1.0
 """Seconds until the peers process is asked again: it may have been restarted."""

@@ -9,8 +9,8 @@ gateway nothing changes. Directors that do not answer over the link are ignored.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from typing import Iterable, Optional
 
 STEADY = 3.0
 """Seconds that a difference must last, because the directors do not check at the same time."""
@@ -21,7 +21,7 @@ class Reach:
     """Whether this director yields, and since when the comparison has said the opposite."""
 
     gives_way: bool = False
-    since: Optional[float] = None
+    since: float | None = None
 
 
 def judge(before: Reach, ours: int, others: Iterable[int], now: float) -> Reach:

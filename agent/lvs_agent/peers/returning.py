@@ -8,8 +8,8 @@ last message is valid for SILENCE seconds.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Mapping, Tuple
 
 LOOK = 3.0
 """Seconds to wait for another director's first answer."""
@@ -52,7 +52,7 @@ def is_alive(peer: Peer, now: float) -> bool:
 
 def takeover_blockers(
     here: PeerState, peers: Mapping[str, Peer], since: float, now: float, *, syncs: bool = False, pings: bool = False
-) -> Tuple[str, ...]:
+) -> tuple[str, ...]:
     """What this director still waits for; empty if it can take over. syncs: lvs_sync_daemon is configured here.
     pings: it is not decided yet whether another director reaches more ping nodes.
     """

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import hmac
 import struct
-from typing import List
 
 WORD = b"lvs-agent peer 1"
 NAME = 16
@@ -66,7 +65,7 @@ class Session:
         self._sent += 1
         return _LENGTH.pack(len(body)) + body + self._tag(self._caller, self._sent, body)
 
-    def receive(self, data: bytes) -> List[bytes]:
+    def receive(self, data: bytes) -> list[bytes]:
         """Add received data and return the complete messages. Raises RefusedError if the connection must be closed."""
         self._inbox += data
         if not self._secret:
@@ -76,7 +75,7 @@ class Session:
                 return []
             self._derive_key(bytes(self._inbox[:OPENING]))
             del self._inbox[:OPENING]
-        found: List[bytes] = []
+        found: list[bytes] = []
         while len(self._inbox) >= _LENGTH.size:
             (size,) = _LENGTH.unpack_from(self._inbox)
             if size > (LONGEST if self.proved else LONGEST_UNPROVED):

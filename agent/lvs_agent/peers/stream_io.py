@@ -13,8 +13,9 @@ import logging
 import os
 import select
 import socket
+from collections.abc import Iterable
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, List, Optional, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from .session import NUMBER, RefusedError, Session, opening
 
@@ -46,7 +47,7 @@ class Stream:
         ours = opening(name, os.urandom(NUMBER))
         self._session = Session(key, ours, caller=caller)
         self._outbox = bytearray(ours)
-        self._early: List[bytes] = []
+        self._early: list[bytes] = []
         sock.setblocking(False)
         with contextlib.suppress(OSError):
             sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -145,9 +146,9 @@ class Caller:
     """Connects to one other director, and reconnects when the connection ends. `begun` gets every new stream."""
 
     def __init__(
-        self, loop: Loop, place: Tuple[str, int], key: bytes, name: bytes, begun: Callable[[Stream], None]
+        self, loop: Loop, place: tuple[str, int], key: bytes, name: bytes, begun: Callable[[Stream], None]
     ) -> None:
-        self.stream: Optional[Stream] = None
+        self.stream: Stream | None = None
         self.trouble = ""
         """Why the last connection failed, '' if none has."""
         self._loop, self._place, self._key, self._name, self._begun = loop, place, key, name, begun
@@ -170,7 +171,7 @@ class Caller:
         stream.on_gone = self._on_closed
         self._begun(stream)
 
-    def _on_closed(self, _stream: Optional[Stream], why: str) -> None:
+    def _on_closed(self, _stream: Stream | None, why: str) -> None:
         self.stream, self.trouble = None, why
         self._loop.wake(self, self._loop.now() + AGAIN, lambda _now: self._call())
 
@@ -192,7 +193,7 @@ class Listener:
 
     def __init__(self, loop: Loop, port: int, key: bytes, name: bytes, begun: Callable[[Stream, str], None]) -> None:
         """Raises OSError."""
-        self.known: Dict[str, List[Stream]] = {}
+        self.known: dict[str, list[Stream]] = {}
         """The accepted streams by the peer's address."""
         self.refused = 0
         """The number of connections that were refused or did not authenticate."""

@@ -9,7 +9,7 @@ may arrive before the link is back. So the guard is set as soon as such a master
 from __future__ import annotations
 
 import enum
-from typing import Mapping
+from collections.abc import Mapping
 
 REFETCH_DELAYS = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 """Seconds after a switch at which to request connections that began on the other director in the meantime."""

@@ -11,8 +11,8 @@ by then the connection has been transferred.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Iterable, List, Tuple
 
 TABLE = "lvs_agent_return"
 _CHAIN = "LVS-AGENT-RETURN"
@@ -24,8 +24,8 @@ LASTS = 5
 class TakeoverFilter:
     """The virtual addresses, and the (address, port) of their servers with NAT."""
 
-    addresses: Tuple[str, ...] = ()
-    servers: Tuple[Tuple[str, int], ...] = ()
+    addresses: tuple[str, ...] = ()
+    servers: tuple[tuple[str, int], ...] = ()
 
     def nft(self) -> str:
         """The nft commands to set the rules, in one transaction."""
@@ -78,5 +78,5 @@ class TakeoverFilter:
         return "\n".join(["*mangle", f"-D POSTROUTING -j {_CHAIN}", f"-F {_CHAIN}", f"-X {_CHAIN}", "COMMIT", ""])
 
 
-def _family(addresses: Iterable[str], *, wide: bool) -> List[str]:
+def _family(addresses: Iterable[str], *, wide: bool) -> list[str]:
     return sorted({address for address in addresses if (":" in address) is wide})

@@ -8,7 +8,7 @@ import contextlib
 import logging
 import os
 import subprocess
-from typing import TYPE_CHECKING, Optional, Set, Tuple
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from .partition_guard import PartitionGuard
@@ -18,7 +18,7 @@ log = logging.getLogger("peers")
 
 COMMAND_TIMEOUT = 5.0
 _PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
-_RESTORE: Tuple[Tuple[str, str], ...] = (
+_RESTORE: tuple[tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
     ("iptables-legacy-restore", "ip6tables-legacy-restore"),
 )
@@ -29,9 +29,9 @@ class Rules:
 
     def __init__(self) -> None:
         self._wanted: TakeoverFilter | PartitionGuard | None = None
-        self._by: Tuple[str, ...] = ()
+        self._by: tuple[str, ...] = ()
         """The programs that may have set rules."""
-        self._failing: Set[str] = set()
+        self._failing: set[str] = set()
         """The programs that refused the rules while another one worked."""
 
     def set(self, wanted: TakeoverFilter | PartitionGuard) -> None:
@@ -49,7 +49,7 @@ class Rules:
         self._failing.clear()
         log.warning("neither nft nor iptables works here: connections that began in this moment may break")
 
-    def _set(self, words: Tuple[str, ...], text: str = "") -> bool:
+    def _set(self, words: tuple[str, ...], text: str = "") -> bool:
         worked = False if words[0] in self._failing else _run(words, text)
         if worked is False:
             self._failing.add(words[0])
@@ -89,7 +89,7 @@ def _find_legacy_programs() -> list[str]:
     return programs
 
 
-def _run(words: Tuple[str, ...], text: str = "") -> Optional[bool]:
+def _run(words: tuple[str, ...], text: str = "") -> bool | None:
     """Whether the program succeeded; None if it took too long, so that this is not known."""
     try:
         done = subprocess.run(

@@ -9,7 +9,9 @@ the clients have learnt meanwhile, so it announces its addresses again.
 
 from __future__ import annotations
 
-from typing import AbstractSet, List, Mapping, NamedTuple
+from collections.abc import Mapping
+from collections.abc import Set as AbstractSet
+from typing import NamedTuple
 
 SWITCH = 2.0
 """Seconds for which two masters can be part of a planned switch."""
@@ -19,8 +21,8 @@ class Comparison(NamedTuple):
     """`both`: since when each router is MASTER on both directors. The others: the routers that have to send that."""
 
     both: Mapping[str, float]
-    advertise: List[str]
-    announce: List[str]
+    advertise: list[str]
+    announce: list[str]
 
 
 def compare(
@@ -35,6 +37,6 @@ def compare(
     )
 
 
-def lasting(both: Mapping[str, float], now: float) -> List[str]:
+def lasting(both: Mapping[str, float], now: float) -> list[str]:
     """The routers that have had two masters for longer than a switch takes."""
     return sorted(name for name, since in both.items() if now - since > SWITCH)

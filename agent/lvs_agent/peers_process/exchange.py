@@ -7,7 +7,7 @@ from __future__ import annotations
 import functools
 import logging
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Dict, List, Optional, TextIO
+from typing import TYPE_CHECKING, Any, BinaryIO, Callable, TextIO
 
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
@@ -34,7 +34,7 @@ SLOW = 2.0
 class TransferProgress:
     """The connections received from one director during this return."""
 
-    datagrams: List[bytes] = field(default_factory=list)
+    datagrams: list[bytes] = field(default_factory=list)
     """Those received since the last complete answer."""
     rounds: int = 0
     connections: int = 0
@@ -51,12 +51,12 @@ class Exchange:
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
         self.on_answered: Callable[[str, bool], None] = lambda _name, _complete: None
-        self.namespace: Optional[str] = None
+        self.namespace: str | None = None
         """The network namespace of the IPVS table."""
-        self.taken: Dict[str, TransferProgress] = {}
-        self.taker: Optional[ConnectionReceiver] = None
-        self.givers: Dict[Stream, ConnectionSender] = {}
-        self._daemon: Optional[Daemon] = None
+        self.taken: dict[str, TransferProgress] = {}
+        self.taker: ConnectionReceiver | None = None
+        self.givers: dict[Stream, ConnectionSender] = {}
+        self._daemon: Daemon | None = None
 
     def close(self) -> None:
         """Pass no more connections to the kernel."""
@@ -78,7 +78,7 @@ class Exchange:
         self._daemon = daemon
         return -1 if daemon is None else daemon.syncid
 
-    def ask(self, name: str, stream: Optional[Stream], *, last: bool, whole: bool) -> None:
+    def ask(self, name: str, stream: Stream | None, *, last: bool, whole: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
         taken = self.taken.setdefault(name, TransferProgress())
         if taken.asking or stream is None or self._daemon is None:

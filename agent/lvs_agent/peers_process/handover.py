@@ -10,8 +10,9 @@ from __future__ import annotations
 import functools
 import logging
 import math
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Callable, Collection, Iterable
+from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..peers import gate, returning, takeover

@@ -8,7 +8,7 @@ import contextlib
 import logging
 import select
 import socket
-from typing import TYPE_CHECKING, Dict, Tuple
+from typing import TYPE_CHECKING
 
 from ..checks.endpoint import Endpoint
 from ..checks.protocols.ping import PingCheck
@@ -29,15 +29,15 @@ class Nodes:
 
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
-        self._nodes: Tuple[Tuple[str, ...], ...] = ()
-        self._sockets: Dict[int, socket.socket] = {}
-        self._asked: Dict[str, Exchange] = {}
-        self._answered: Dict[str, float] = {}
+        self._nodes: tuple[tuple[str, ...], ...] = ()
+        self._sockets: dict[int, socket.socket] = {}
+        self._asked: dict[str, Exchange] = {}
+        self._answered: dict[str, float] = {}
         self._token = 0
         self.since = 0.0
         """The time from which `reached` is valid, after the first answers could arrive."""
 
-    def configure(self, nodes: Tuple[Tuple[str, ...], ...]) -> None:
+    def configure(self, nodes: tuple[tuple[str, ...], ...]) -> None:
         """Ping these from now on."""
         if nodes == self._nodes:
             return

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING, Callable, Iterator, Optional, Sequence, Set, TextIO
+from typing import TYPE_CHECKING, Callable, TextIO
 
 from ..ipvs import connections, transfer
 from . import slices
@@ -37,7 +38,7 @@ class SyncSampler:
 
     def __init__(self, loop: Loop, table: Callable[[], TextIO]) -> None:
         self._loop, self._table = loop, table
-        self.share: Optional[float] = None
+        self.share: float | None = None
         self._next = float("-inf")
 
     def compare_later(self, keys: Sequence[transfer.Key]) -> None:
@@ -47,7 +48,7 @@ class SyncSampler:
             self._next = float("inf")
             self._loop.wake(self, self._loop.now() + LATER, lambda _now: self._compare(wanted))
 
-    def _compare(self, wanted: Set[transfer.Key]) -> None:
+    def _compare(self, wanted: set[transfer.Key]) -> None:
         count, begun = len(wanted), self._loop.now()
 
         def steps() -> Iterator[bool]:

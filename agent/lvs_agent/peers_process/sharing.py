@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import math
 import os
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Callable, Collection, Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ..shares.agreement import CELLS, ShareState, digest_weights
 from ..shares.fallback import REPORT_TTL, Election, SharesReport, VrrpReport

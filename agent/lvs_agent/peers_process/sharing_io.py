@@ -11,7 +11,8 @@ import select
 import socket
 import struct
 import subprocess
-from typing import TYPE_CHECKING, Callable, Iterable
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Callable
 
 from ..link.netlink_io import Netlink, batch
 from ..shares import beacon, lease_io

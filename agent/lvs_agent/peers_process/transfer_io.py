@@ -14,7 +14,8 @@ import io
 import logging
 import socket
 import struct
-from typing import TYPE_CHECKING, BinaryIO, Callable, Deque, Dict, Iterator, List, Sequence, Set, TextIO
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
 from ..ipvs import connections, sync, transfer
 from . import slices, wire
@@ -48,7 +49,7 @@ def listed(table: Callable[[], TextIO]) -> Iterator[connections.Connection]:
         log.warning("the connections of this kernel cannot be read: %s", error.strerror)
 
 
-def _pieces(file: BinaryIO) -> Iterator[List[str]]:
+def _pieces(file: BinaryIO) -> Iterator[list[str]]:
     """The whole lines of each read."""
     rest = ""
     while data := file.read(io.DEFAULT_BUFFER_SIZE):
@@ -61,7 +62,7 @@ class ConnectionSender:
 
     def __init__(self, loop: Loop, stream: Stream) -> None:
         self._loop, self._stream = loop, stream
-        self._given: Set[str] = set()
+        self._given: set[str] = set()
         self._busy = False
 
     def give(self, syncid: int, table: Table, files: Sequence[BinaryIO], done: Callable[[int], None]) -> None:
@@ -74,9 +75,9 @@ class ConnectionSender:
             return
         self._busy = True
         count = 0
-        seen: Set[str] = set()
+        seen: set[str] = set()
 
-        def new(lines: List[str]) -> Iterator[str]:
+        def new(lines: list[str]) -> Iterator[str]:
             for line in lines:
                 words = line.rsplit(None, 1)  # the last word of most lines is the remaining time
                 head = words[0] if words else ""
@@ -108,8 +109,8 @@ class ConnectionReceiver:
     def __init__(self, loop: Loop, daemon: Daemon, table: Callable[[], TextIO]) -> None:
         """Call this in the daemon's network namespace. table: opens the kernel's connection list. Raises OSError."""
         self._loop, self._table = loop, table
-        self._waiting: Deque[bytes] = collections.deque()
-        self._in: List[Callable[[], None]] = []
+        self._waiting: collections.deque[bytes] = collections.deque()
+        self._in: list[Callable[[], None]] = []
         self.active_at = float("-inf")
         """When it last worked on connections."""
         self.again = 0
@@ -154,7 +155,7 @@ class ConnectionReceiver:
         answers of several directors can be compared at the same time.
         """
         turn = object()
-        lacking: Dict[transfer.Key, sync.Record] = {}
+        lacking: dict[transfer.Key, sync.Record] = {}
         syncid = number = 0
 
         def steps() -> Iterator[bool]:

@@ -9,8 +9,9 @@ older one does not send have defaults.
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Callable, Mapping, Union
+from typing import TYPE_CHECKING, Callable, Union
 
 import voluptuous as vol
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ipaddress import ip_address, ip_interface
-from typing import TYPE_CHECKING, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ..link.state import Address
 
@@ -49,7 +49,7 @@ def address(item: model.VirtualAddress, interface: str) -> Address:
     )
 
 
-def peer(item: model.VirtualAddress) -> Tuple[Optional[bytes], Optional[int]]:
+def peer(item: model.VirtualAddress) -> tuple[bytes | None, int | None]:
     """The peer of a point-to-point address and its prefix length, if given.
 
     (None, None) without one, and for anything but an address of the same family, which keepalived ignores.
@@ -63,13 +63,13 @@ def peer(item: model.VirtualAddress) -> Tuple[Optional[bytes], Optional[int]]:
     return found.ip.packed, found.network.prefixlen if "/" in (item.peer or "") else None
 
 
-def _scope(text: Optional[str]) -> int:
+def _scope(text: str | None) -> int:
     if not text:
         return 0
     return _SCOPES[text] if text in _SCOPES else int(text)
 
 
-def _broadcast(text: Optional[str], packed: bytes, prefixlen: int) -> Optional[bytes]:
+def _broadcast(text: str | None, packed: bytes, prefixlen: int) -> bytes | None:
     if not text or len(packed) == 16:
         return None
     network = ip_interface((packed, prefixlen)).network

@@ -9,8 +9,9 @@ the announcement has ended.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, Iterator, List, Mapping, NamedTuple, Tuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ..link.state import Hop, Route
 
@@ -35,9 +36,9 @@ class Entry(NamedTuple):
     metric: int = 0
 
 
-def metrics(services: Iterable[Tuple[Service, pool_state.State]]) -> Dict[str, int]:
+def metrics(services: Iterable[tuple[Service, pool_state.State]]) -> dict[str, int]:
     """The metric of every virtual address; 0 for one that is not to be announced. Firewall marks have no address."""
-    standings: Dict[str, List[Tuple[bool, bool]]] = {}
+    standings: dict[str, list[tuple[bool, bool]]] = {}
     for service, state in services:
         for place in service.services:
             if place.key.address:
@@ -45,26 +46,26 @@ def metrics(services: Iterable[Tuple[Service, pool_state.State]]) -> Dict[str, i
     return {address: _metric(found) for address, found in standings.items()}
 
 
-def _metric(found: List[Tuple[bool, bool]]) -> int:
+def _metric(found: list[tuple[bool, bool]]) -> int:
     if all(quorum for quorum, _sorry in found):
         return PREFERRED
     return LAST_RESORT if any(quorum or sorry for quorum, sorry in found) else 0
 
 
-def entries(table: int, wanted: Mapping[str, int]) -> FrozenSet[Entry]:
+def entries(table: int, wanted: Mapping[str, int]) -> frozenset[Entry]:
     """The routes for these metrics: a local one for every address, and one in the table for each that is announced."""
     announced = (Entry(address, table, metric) for address, metric in wanted.items() if metric)
     return frozenset((*(Entry(address, LOCAL_TABLE) for address in wanted), *announced))
 
 
-def steps(have: Iterable[Entry], want: Iterable[Entry]) -> Tuple[Tuple[Entry, ...], Tuple[Entry, ...]]:
+def steps(have: Iterable[Entry], want: Iterable[Entry]) -> tuple[tuple[Entry, ...], tuple[Entry, ...]]:
     """The routes to add, and those to remove afterwards: an address whose metric changes is never without a route."""
     present, wanted = frozenset(have), frozenset(want)
     # local routes first: a packet that follows an announcement must find its address
     return tuple(sorted(wanted - present, key=_order)), tuple(sorted(present - wanted, key=_order, reverse=True))
 
 
-def _order(entry: Entry) -> Tuple[bool, Entry]:
+def _order(entry: Entry) -> tuple[bool, Entry]:
     return entry.table != LOCAL_TABLE, entry
 
 

@@ -8,9 +8,9 @@ without delay; otherwise, for BFD_CHECKs only, a separate process.
 
 from __future__ import annotations
 
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from ipaddress import ip_address
-from typing import AbstractSet, Dict, FrozenSet, Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
@@ -25,8 +25,8 @@ class BfdPeer:
 
     neighbour: str
     config: Config
-    source: Optional[str] = None
-    ttl: Optional[int] = None
+    source: str | None = None
+    ttl: int | None = None
     max_hops: int = 0
     multihop: bool = False
 
@@ -42,14 +42,14 @@ class BfdPeer:
         return 0 if self.max_hops < 0 else sent - self.max_hops
 
 
-def tracked(document: model.Document) -> FrozenSet[str]:
+def tracked(document: model.Document) -> frozenset[str]:
     """The sessions that VRRP tracks."""
     lines = [line for block in document.vrrp_instances for line in block.track_bfd]
     lines += (line for block in document.vrrp_sync_groups for line in block.track_bfd)
     return frozenset(line.name for line in lines)
 
 
-def checked(document: model.Document) -> FrozenSet[str]:
+def checked(document: model.Document) -> frozenset[str]:
     """The sessions that BFD_CHECKs use."""
     if not document.bfd_instances:
         return frozenset()
@@ -63,7 +63,7 @@ def alone(document: model.Document, *, vrrp: bool, checkers: bool) -> bool:
     return checkers and bool(checked(document)) and not (vrrp and bool(tracked(document)))
 
 
-def bfd_sessions(document: model.Document, names: AbstractSet[str]) -> Dict[str, BfdPeer]:
+def bfd_sessions(document: model.Document, names: AbstractSet[str]) -> dict[str, BfdPeer]:
     """The sessions of these names."""
     return {each.name: _peer(each) for each in document.bfd_instances if each.name in names}
 

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import functools
+from collections.abc import Iterator
 from dataclasses import fields, replace
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -69,17 +70,17 @@ class Real(NamedTuple):
     document: model.Document
     block: model.VirtualServer
     server: model.RealServer
-    script_user: Optional[model.UserGroup]
+    script_user: model.UserGroup | None
     mark: int = 0
 
 
 def checks_of(
-    real: Real, service: str, server: str, schedules: Dict[int, Schedule]
-) -> Iterator[Tuple[CheckKey, Tuple[Schedule, Check]]]:
+    real: Real, service: str, server: str, schedules: dict[int, Schedule]
+) -> Iterator[tuple[CheckKey, tuple[Schedule, Check]]]:
     """The checks of one real_server with their schedules. service, server: the names for their keys. schedules: by the
     position of the check, those that are known from a server with the same settings; the others are added.
     """
-    earlier: List[Check] = []
+    earlier: list[Check] = []
     for position, declared in enumerate(real.server.checks):
         if not isinstance(declared, RUN):
             continue
@@ -137,7 +138,7 @@ def _bfd_schedule(real: Real, declared: model.BfdCheck) -> Schedule:
     return _make_schedule(0.0, 0.0, 0, 0.0, alpha)
 
 
-def _file(document: model.Document, declared: model.FileCheck) -> Optional[FileCheck]:
+def _file(document: model.Document, declared: model.FileCheck) -> FileCheck | None:
     """The check of a track_file; None if that is not declared, which `unsupported` reports."""
     for block in document.track_files:
         if block.name == declared.track_file and block.file:
@@ -146,7 +147,7 @@ def _file(document: model.Document, declared: model.FileCheck) -> Optional[FileC
     return None
 
 
-def _agent(real: Real) -> Optional[AgentCheck]:
+def _agent(real: Real) -> AgentCheck | None:
     """The agent_check of the real server, if any. It always connects to the server's own address."""
     port = real.server.agent_check or real.block.agent_check
     if port is None:
@@ -229,7 +230,7 @@ def _http(real: Real, declared: model.HttpGet) -> HttpCheck:
     return HttpCheck(_endpoint(real, declared), urls, host, protocol, tls)
 
 
-def _match(url: model.HttpUrl) -> Optional[Match]:
+def _match(url: model.HttpUrl) -> Match | None:
     if url.regex is None:
         return None
     expression = Expression(url.regex, url.regex_options or ())

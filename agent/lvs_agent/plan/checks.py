@@ -8,22 +8,14 @@ group's addresses and marks, which share its pool and checks.
 
 from __future__ import annotations
 
+from collections.abc import Hashable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 from socket import AF_INET6
 from typing import (
     TYPE_CHECKING,
     Callable,
-    Dict,
-    FrozenSet,
-    Hashable,
-    Iterator,
-    List,
-    Mapping,
     NamedTuple,
-    Optional,
-    Set,
-    Tuple,
 )
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
@@ -54,11 +46,11 @@ class Service:
 
     name: str
     block: model.VirtualServer
-    services: Tuple[ipvs.Service, ...]
+    services: tuple[ipvs.Service, ...]
     pool: pool_state.Pool
     destinations: Mapping[str, ipvs.Destination]
     real_servers: Mapping[str, model.RealServer]
-    paths: Tuple[ipvs.Entry, ...] = ()
+    paths: tuple[ipvs.Entry, ...] = ()
 
     @property
     def told(self) -> str:
@@ -66,19 +58,19 @@ class Service:
         return self.name if self.block.fwmark is None else service_name(self.block)
 
     @property
-    def awaits(self) -> FrozenSet[str]:
+    def awaits(self) -> frozenset[str]:
         """ha_suspend: the checks run only while one of these addresses is on this host; empty: always."""
         if not self.block.ha_suspend or any(place.key.fwmark for place in self.services):
             return frozenset()
         return frozenset(place.key.address for place in self.services)
 
     @property
-    def keys(self) -> List[ipvs.ServiceKey]:
+    def keys(self) -> list[ipvs.ServiceKey]:
         """The keys of all its services in the kernel."""
         return [*(place.key for place in self.services), *(entry.service.key for entry in self.paths)]
 
 
-Checks = Dict[CheckKey, Tuple["Schedule", "Check"]]
+Checks = dict[CheckKey, tuple["Schedule", "Check"]]
 
 
 class Made(NamedTuple):
@@ -96,15 +88,15 @@ class Plan:
     """
 
     services: Mapping[str, Service]
-    checks: Mapping[CheckKey, Tuple[Schedule, Check]]
+    checks: Mapping[CheckKey, tuple[Schedule, Check]]
     basis: object = field(default=None, compare=False, repr=False)
     made: Mapping[str, Made] = field(default_factory=dict, compare=False, repr=False)
 
 
 def plan(
     document: model.Document,
-    script_user: Optional[model.UserGroup] = None,
-    before: Optional[Plan] = None,
+    script_user: model.UserGroup | None = None,
+    before: Plan | None = None,
     *,
     with_checks: bool = True,
 ) -> Plan:
@@ -115,12 +107,12 @@ def plan(
     """
     basis = (replace(document, virtual_servers=()), script_user, with_checks)
     known = before.made if before is not None and before.basis == basis else {}
-    made: Dict[str, Made] = {}
-    services: Dict[str, Service] = {}
+    made: dict[str, Made] = {}
+    services: dict[str, Service] = {}
     checks: Checks = {}
-    taken: Set[ipvs.ServiceKey] = set()
-    marks: Set[int] = set()
-    named: Dict[str, List[model.VirtualServer]] = {}
+    taken: set[ipvs.ServiceKey] = set()
+    marks: set[int] = set()
+    named: dict[str, list[model.VirtualServer]] = {}
     for number, block in zip(service_numbers(document), document.virtual_servers):
         if block.real_servers:
             named.setdefault(service_name(block, number), []).append(block)
@@ -148,8 +140,8 @@ def plan(
 
 def service_numbers(document: model.Document) -> Iterator[int]:
     """Number the virtual_servers that use the same group or firewall mark. A mark has one service for each family."""
-    groups: Dict[Optional[str], int] = {}
-    marks: Dict[int, List[int]] = {}
+    groups: dict[str | None, int] = {}
+    marks: dict[int, list[int]] = {}
     for block in document.virtual_servers:
         if block.fwmark is None:
             groups[block.group] = groups.get(block.group, -1) + 1
@@ -175,7 +167,7 @@ def entries_of(service: Service, state: pool_state.State, now: float = 0.0) -> I
     yield from service.paths
 
 
-def starting_states(planned: Plan) -> Dict[str, pool_state.State]:
+def starting_states(planned: Plan) -> dict[str, pool_state.State]:
     """The pools at a first start, before any check ran."""
     return {
         name: pool_state.begin(service.pool, pool_state.alpha_failed(service.pool.servers))[0]
@@ -184,8 +176,8 @@ def starting_states(planned: Plan) -> Dict[str, pool_state.State]:
 
 
 def known_up(
-    service: Service, have: ipvs.Table, out: Callable[[str, int], Optional[bool]] = lambda _address, _port: None
-) -> Optional[Dict[str, bool]]:
+    service: Service, have: ipvs.Table, out: Callable[[str, int], bool | None] = lambda _address, _port: None
+) -> dict[str, bool] | None:
     """By server, whether it was up according to the kernel's table, to adopt that state. None if the table does not
     have the virtual server, or only servers that the file does not name: then it starts as a new one, so that it is not
     empty until checks succeed.
@@ -199,7 +191,7 @@ def known_up(
         return None
     key = places[0].key
     there = {found.key: found.weight for found in have[key].destinations}
-    known: Dict[str, bool] = {}
+    known: dict[str, bool] = {}
     named = False
     for server in service.pool.servers:
         wanted = placed(service, key, str(server.key))
@@ -217,7 +209,7 @@ def has_agent(service: Service, server: str) -> bool:
     return real is not None and (real.agent_check or service.block.agent_check) is not None
 
 
-def known_shares(service: Service, have: ipvs.Table) -> Dict[str, int]:
+def known_shares(service: Service, have: ipvs.Table) -> dict[str, int]:
     """The weights of servers with agents in the kernel's table, in percent of the configured ones, to adopt them; 0 for
     a server that gets no new connections. Without those that have their full weight.
     """
@@ -265,19 +257,19 @@ def _destination(service: Service, key: ipvs.ServiceKey, entry: pool_state.PoolE
 
 def _service(
     document: model.Document,
-    blocks: List[model.VirtualServer],
+    blocks: list[model.VirtualServer],
     name: str,
-    checks: Optional[Checks],
-    script_user: Optional[model.UserGroup],
-    marks: Set[int],
-) -> Optional[Service]:
+    checks: Checks | None,
+    script_user: model.UserGroup | None,
+    marks: set[int],
+) -> Service | None:
     """Of several blocks for one service the first gives its settings, and all give their real servers."""
     block = blocks[0]
     services = tuple(kernel_services(document, block))
-    destinations: Dict[str, ipvs.Destination] = {}
-    real_servers: Dict[str, model.RealServer] = {}
-    servers: List[pool_state.Server] = []
-    paths: List[ipvs.Entry] = []
+    destinations: dict[str, ipvs.Destination] = {}
+    real_servers: dict[str, model.RealServer] = {}
+    servers: list[pool_state.Server] = []
+    paths: list[ipvs.Entry] = []
     for outer, real_server, shared in with_shared(blocks):
         key = server_name(block, real_server.address, shared.port)
         if key in real_servers:
@@ -318,13 +310,13 @@ def _service(
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 
 
-def _following(block: model.VirtualServer) -> Optional[weights.LoadSettings]:
+def _following(block: model.VirtualServer) -> weights.LoadSettings | None:
     """How weights follow the load agents; None if the block has none."""
     if block.agent_check is None and all(real.agent_check is None for real in block.real_servers):
         return None
     known = weights.LoadSettings()
 
-    def said(value: Optional[int], default: int) -> int:
+    def said(value: int | None, default: int) -> int:
         return default if value is None else value
 
     return weights.LoadSettings(
@@ -337,7 +329,7 @@ def _following(block: model.VirtualServer) -> Optional[weights.LoadSettings]:
     )
 
 
-def _sorry(block: model.VirtualServer, destinations: Dict[str, ipvs.Destination]) -> Optional[str]:
+def _sorry(block: model.VirtualServer, destinations: dict[str, ipvs.Destination]) -> str | None:
     if block.sorry_server is None:
         return None
     port = effective.sorry_server_port(block)
@@ -362,14 +354,14 @@ def server_name(block: model.VirtualServer, address: str, port: int) -> str:
     return f"[{shown}]:{(effective.protocol(block) or 'none').lower()}:{port}"
 
 
-def failed_checks(service: Service, known: Mapping[str, bool]) -> Dict[Hashable, FrozenSet[Hashable]]:
+def failed_checks(service: Service, known: Mapping[str, bool]) -> dict[Hashable, frozenset[Hashable]]:
     """The failed checks for an adopted state: all checks of a server that was down; one without checks is always up."""
     return {item.key: frozenset() if known[str(item.key)] else item.checks for item in service.pool.servers}
 
 
-def unsupported(document: model.Document, path: str) -> List[Finding]:
+def unsupported(document: model.Document, path: str) -> list[Finding]:
     """Findings for settings that the checker child does not support; errors if a check would otherwise be missing."""
-    findings: List[Finding] = []
+    findings: list[Finding] = []
     made = {line.name for one in document.vrrp_instances for line in one.track_file}  # created by the VRRP child
     made |= {line.name for group in document.vrrp_sync_groups for line in group.track_file}
     findings += (

@@ -9,9 +9,10 @@ vrrp1.VRID and so on (vmac_addr_prefix) for single addresses on others. MAC addr
 from __future__ import annotations
 
 import itertools
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from ipaddress import ip_interface
-from typing import TYPE_CHECKING, Dict, Iterable, Iterator, Mapping, Optional, Set, Tuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -33,18 +34,18 @@ class Own:
     that are up while it is MASTER.
     """
 
-    hears: Tuple[str, ...] = ()
-    holds: Tuple[Thing, ...] = ()
-    raises: Tuple[Raised, ...] = ()
+    hears: tuple[str, ...] = ()
+    holds: tuple[Thing, ...] = ()
+    raises: tuple[Raised, ...] = ()
     vmac: bytes = b""
-    by_place: Tuple[Tuple[Tuple[str, int], str], ...] = ()
-    source: Optional[bytes] = None
+    by_place: tuple[tuple[tuple[str, int], str], ...] = ()
+    source: bytes | None = None
 
 
 def own(document: model.Document) -> Mapping[str, Own]:
     """By the name of the instance."""
     taken = {name for block in document.vrrp_instances for name in _configured_names(block)}
-    given: Set[str] = set()
+    given: set[str] = set()
     found = {}
     for block in document.vrrp_instances:
         found[block.name] = _own(document, _with_default_names(block, given), taken)
@@ -52,7 +53,7 @@ def own(document: model.Document) -> Mapping[str, Own]:
     return found
 
 
-def _with_default_names(block: model.VrrpInstance, given: Set[str]) -> model.VrrpInstance:
+def _with_default_names(block: model.VrrpInstance, given: set[str]) -> model.VrrpInstance:
     """Use the default name if another instance already has the configured one, as in keepalived."""
     if given.isdisjoint(_configured_names(block)):
         return block
@@ -75,18 +76,18 @@ def virtual_mac(family: int, vrid: int) -> bytes:
     return bytes((0, 0, 0x5E, 0, 1 if family == 4 else 2, vrid))
 
 
-def group(text: Optional[str]) -> int:
+def group(text: str | None) -> int:
     """The number of an interface group. Raises ValueError for a name that is not `default`."""
     return 0 if text in (None, "default") else int(text or "", 0)
 
 
-def _own(document: model.Document, block: model.VrrpInstance, taken: Set[str]) -> Own:
+def _own(document: model.Document, block: model.VrrpInstance, taken: set[str]) -> Own:
     base, family, vrid = block.interface or block.vrf or "", effective.family(block), block.virtual_router_id or 0
     prefix = effective.global_defs(document).vmac_prefix or "vrrp"
     usual = f"{prefix}{'6' if family == 6 else ''}.{vrid}"
     if block.use_ipvlan is not None:
         return _ipvlan(block.use_ipvlan, base, block.use_ipvlan.name or _free(usual, prefix, vrid, taken))
-    places: Dict[Tuple[str, int], Device] = {}
+    places: dict[tuple[str, int], Device] = {}
     line = block.use_vmac
     macs = {4: virtual_mac(4, vrid), 6: virtual_mac(6, vrid)}
     if line is not None:
@@ -117,7 +118,7 @@ def _from_base(document: model.Document, block: model.VrrpInstance) -> bool:
 
 def _ipvlan(line: model.UseIpvlan, base: str, name: str) -> Own:
     device = Device(name, base, b"", _IPVLAN[line.mode or "bridge"], group(line.group))
-    holds: Tuple[Thing, ...] = (device, Raised(name))
+    holds: tuple[Thing, ...] = (device, Raised(name))
     source = None
     if line.address:
         where = ip_interface(line.address)
@@ -133,7 +134,7 @@ def place(own: Own, item: model.VirtualAddress, interface: str) -> str:
     return places.get((on, kind)) or places.get((on, 0)) or on
 
 
-def _free(usual: str, prefix: str, vrid: int, taken: Set[str]) -> str:
+def _free(usual: str, prefix: str, vrid: int, taken: set[str]) -> str:
     """The default name, or the first unused numbered one."""
     counted = (f"{prefix}{number}.{vrid}" for number in itertools.count(1))
     name = next(each for each in itertools.chain([usual] if usual else [], counted) if each not in taken)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -22,7 +22,7 @@ def hmac_keys(document: model.Document, block: model.VrrpInstance) -> trailer.Ke
     keys = tuple((key.id, key_bytes(f"key {key.id}", key.value)) for key in auth.keys)
     if auth.active_key not in dict(keys):
         raise ValueError(f"active_key {auth.active_key} is not one of the keys")
-    window: Optional[int] = auth.time_window
+    window: int | None = auth.time_window
     if window is None:
         window = min(300, max(5, 3 * int(effective.advert_int(document, block))))
     if auth.anti_replay == "monotonic":

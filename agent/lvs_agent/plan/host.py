@@ -6,8 +6,9 @@ interface delays and the spacing of announcements. Pure.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Dict, FrozenSet, Iterable, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -34,7 +35,7 @@ def default_interface(document: model.Document) -> str:
     return effective.global_defs(document).default_interface or _DEFAULT_INTERFACE
 
 
-def static(document: model.Document) -> Tuple[Thing, ...]:
+def static(document: model.Document) -> tuple[Thing, ...]:
     """static_ipaddress, static_routes, static_rules."""
     where = default_interface(document)
     addresses = (plan_address.address(line, line.dev or where) for line in document.static_ipaddress)
@@ -43,24 +44,24 @@ def static(document: model.Document) -> Tuple[Thing, ...]:
     return tuple(dict.fromkeys((*addresses, *routes, *rules)))
 
 
-def lasting(document: model.Document) -> FrozenSet[Address]:
+def lasting(document: model.Document) -> frozenset[Address]:
     """The static addresses that are restored when another program removes them."""
     kept = tuple(line for line in document.static_ipaddress if not line.no_track)
     return frozenset(each for each in static(replace(document, static_ipaddress=kept)) if isinstance(each, Address))
 
 
-def lasting_routes(document: model.Document) -> Tuple[Thing, ...]:
+def lasting_routes(document: model.Document) -> tuple[Thing, ...]:
     """The static routes and rules that are restored when another program removes them."""
     routes = (plan_routes.route(line) for line in document.static_routes if not line.no_track)
     rules = (plan_routes.rule(line) for line in document.static_rules if not line.no_track)
     return tuple(dict.fromkeys((*routes, *rules)))
 
 
-def leans_on(document: model.Document, instance: str) -> Tuple[str, ...]:
+def leans_on(document: model.Document, instance: str) -> tuple[str, ...]:
     """Interfaces whose loss is a fault of this instance: as in keepalived, those of its track_groups' objects."""
     groups = {group.name for group in document.track_groups if instance in (group.group or ())}
     where = default_interface(document)
-    found: List[Optional[str]] = [
+    found: list[str | None] = [
         line.dev or where for line in document.static_ipaddress if line.track_group in groups and not line.no_track
     ]
     found += (line.dev for line in document.static_routes if line.track_group in groups and not line.no_track)
@@ -98,7 +99,7 @@ def delays(document: model.Document) -> Mapping[str, Delay]:
 
 def paces(document: model.Document, interfaces: Iterable[str]) -> Mapping[str, Pace]:
     """The pauses between announcements, for those of the interfaces that have any."""
-    found: Dict[str, Pace] = {}
+    found: dict[str, Pace] = {}
     for interface in interfaces:
         garp, gna = effective.garp_pauses(document, interface)
         if garp or gna:

@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import os
 import pwd
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, FrozenSet, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 
     from .checks import Service
 
-Words = Tuple[str, str]
+Words = tuple[str, str]
 """The subject without the router's name, and the body."""
 
 _INSTANCE: Mapping[Notice, Words] = {
@@ -64,7 +65,7 @@ class MailPlan:
     server: Server
     router: str
     sender: str
-    recipients: Tuple[str, ...]
+    recipients: tuple[str, ...]
     faults: bool = True
     checks: bool = True
 
@@ -77,25 +78,25 @@ class MailPlan:
 class VrrpMail:
     """The mail settings, and the names of the virtual routers and sync groups whose changes are mailed."""
 
-    office: Optional[MailPlan] = None
-    instances: FrozenSet[str] = frozenset()
-    groups: FrozenSet[str] = frozenset()
+    office: MailPlan | None = None
+    instances: frozenset[str] = frozenset()
+    groups: frozenset[str] = frozenset()
 
-    def instance(self, name: str, notice: Notice) -> Optional[Mail]:
+    def instance(self, name: str, notice: Notice) -> Mail | None:
         """The mail about a virtual router's change, if any."""
         return self._mail(f"VRRP Instance {name}", _INSTANCE.get(notice), notice, wanted=name in self.instances)
 
-    def group(self, name: str, notice: Notice) -> Optional[Mail]:
+    def group(self, name: str, notice: Notice) -> Mail | None:
         """The mail about a sync group's change, if any."""
         return self._mail(f"VRRP Group {name}", _GROUP.get(notice), notice, wanted=name in self.groups)
 
-    def _mail(self, what: str, words: Optional[Words], notice: Notice, *, wanted: bool) -> Optional[Mail]:
+    def _mail(self, what: str, words: Words | None, notice: Notice, *, wanted: bool) -> Mail | None:
         if self.office is None or words is None or not wanted:
             return None
         return self.office.mail(what, words) if self.office.faults or notice is not Notice.FAULT else None
 
 
-def office(document: model.Document) -> Optional[MailPlan]:
+def office(document: model.Document) -> MailPlan | None:
     """The mail settings of the document; None without recipients or server."""
     glob = effective.global_defs(document)
     if not glob.notification_email or glob.smtp_server is None:
@@ -136,7 +137,7 @@ def mailing(document: model.Document) -> VrrpMail:
     )
 
 
-def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Optional[Mail]:
+def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Mail | None:
     """The mail about a gained or lost quorum; None for other changes."""
     if not isinstance(effect, (events.QuorumUp, events.QuorumDown)):
         return None
@@ -151,7 +152,7 @@ def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Optional[
     return post.mail(f"Virtualserver {service.told}", ("UP" if up else "DOWN", body))
 
 
-def check(post: MailPlan, service: str, server: str, name: str, text: str, *, up: bool, alive: bool) -> Optional[Mail]:
+def check(post: MailPlan, service: str, server: str, name: str, text: str, *, up: bool, alive: bool) -> Mail | None:
     """The mail about a check that came up or down. alive: whether its real server is up."""
     own = f"{name.replace('_', ' ')} {{}} on service"
     words = _CHECKS.get(name, (f"=> {own.format('succeed')} <=", f"=> {own.format('failed')} <="))

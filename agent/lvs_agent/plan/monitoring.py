@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple, Optional
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -31,7 +31,7 @@ class SnmpSettings(NamedTuple):
         return self.vrrp or self.checker or self.rfcv2 or self.rfcv3
 
 
-def snmp_settings(document: model.Document, *, option: bool = False, socket: Optional[str] = None) -> SnmpSettings:
+def snmp_settings(document: model.Document, *, option: bool = False, socket: str | None = None) -> SnmpSettings:
     """The enabled parts. option: -x, which enables everything but traps. socket: -A, which overrides the file."""
     glob = effective.global_defs(document)
     vrrp, checkers = bool(document.vrrp_instances), bool(document.virtual_servers)

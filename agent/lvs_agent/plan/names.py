@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import glob
 import os
-from typing import Dict, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 
 _FOLDERS = ("/usr/share/iproute2", "/etc/iproute2")  # the latter has precedence
-_KNOWN: Mapping[str, Dict[str, int]] = {
+_KNOWN: Mapping[str, dict[str, int]] = {
     "rt_tables": {"default": 253, "main": 254, "local": 255},
     "rt_scopes": {"global": 0, "universe": 0, "site": 200, "link": 253, "host": 254, "nowhere": 255},
     "rt_protos": {"kernel": 2, "boot": 3, "static": 4, "ra": 9, "zebra": 11, "bird": 12, "keepalived": 18},

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Callable, Dict, Optional
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -48,7 +48,7 @@ def own_check(block: model.VirtualServer, declared: model.OwnCheck, end: Endpoin
     return _MAKERS[type(declared)](declared, end)
 
 
-def _tls(declared: model.TlsCheck) -> Optional[Tls]:
+def _tls(declared: model.TlsCheck) -> Tls | None:
     if not declared.tls:
         return None
     verify = bool(declared.tls_verify)
@@ -102,7 +102,7 @@ def _radius(declared: Any, end: Endpoint) -> Check:
     return RadiusCheck(end, declared.login or "", declared.passwd or "", declared.secret or "")
 
 
-_MAKERS: Dict[type, Callable[[Any, Endpoint], Check]] = {
+_MAKERS: dict[type, Callable[[Any, Endpoint], Check]] = {
     model.SimpletcpCheck: _simpletcp,
     model.FtpCheck: _ftp,
     model.ImapCheck: _imap,

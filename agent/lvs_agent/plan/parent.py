@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, NamedTuple, Optional, Union
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -31,26 +31,26 @@ class ParentSettings:
     RUN, None for no such files. name: the parent's process name.
     """
 
-    startup: Optional[model.Script] = None
+    startup: model.Script | None = None
     startup_limit: float = 10.0
-    shutdown: Optional[model.Script] = None
+    shutdown: model.Script | None = None
     shutdown_limit: float = 10.0
     reload_file: str = ""
     timetable: str = ""
     repeat: bool = False
     report: str = ""
     patience: float = STOP_TIMEOUT
-    pid_name: Optional[str] = None
+    pid_name: str | None = None
     name: str = "lvs-agent"
     ipvs_optional: bool = False
     advert_int: float = 1.0
     """The shortest one of the file, in seconds."""
 
 
-def plan(document: model.Document, script_user: Optional[model.UserGroup] = None) -> ParentSettings:
+def plan(document: model.Document, script_user: model.UserGroup | None = None) -> ParentSettings:
     """Make the plan. script_user: runs scripts that name no user (None: root)."""
 
-    def owned(script: Optional[model.Script]) -> Optional[model.Script]:
+    def owned(script: model.Script | None) -> model.Script | None:
         if script is None or script.user or script_user is None:
             return script
         return replace(script, user=script_user.user, group=script_user.group)
@@ -91,7 +91,7 @@ class Due(NamedTuple):
     dated: bool
 
 
-def due(line: str, now: float) -> Union[Due, str]:
+def due(line: str, now: float) -> Due | str:
     """Parse the first line of reload_time_file: a time, or date and time, with Z for UTC. Returns an error text if it
     is invalid or a past date. A past time without date means tomorrow.
     """

@@ -8,7 +8,7 @@ import hashlib
 import json
 from dataclasses import astuple, dataclass
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -29,7 +29,7 @@ PORT = 9651
 class Plan:
     """`peers`: the address and port of each; `port`: ours; `services`: a digest of the virtual services."""
 
-    peers: Tuple[Tuple[str, int], ...]
+    peers: tuple[tuple[str, int], ...]
     port: int
     key: bytes
     services: str
@@ -39,13 +39,13 @@ class Plan:
     """The packets to drop during a switch."""
     syncs: bool = False
     """Whether lvs_sync_daemon is configured, and there are virtual servers: it does not run without any."""
-    nodes: Tuple[Tuple[str, ...], ...] = ()
+    nodes: tuple[tuple[str, ...], ...] = ()
     """The addresses to ping; those of one line count as one target."""
-    namespace: Optional[str] = None
+    namespace: str | None = None
     """The network namespace of the IPVS table."""
-    shared: Tuple[plan_shares.Shared, ...] = ()
+    shared: tuple[plan_shares.Shared, ...] = ()
     """The virtual routers whose addresses all directors serve."""
-    routers: Tuple[Tuple[str, str], ...] = ()
+    routers: tuple[tuple[str, str], ...] = ()
     """The other virtual routers: the name in this file, and what identifies the router on every director."""
     key_error: str = ""
     """Why the key is unusable; `key` is empty then, and there is no link."""

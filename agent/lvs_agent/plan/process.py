@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import stat
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional, Tuple
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -23,9 +23,9 @@ class ToldPipe:
     """One notify_fifo: its path, its owner, and the script that reads it."""
 
     path: str
-    user: Optional[str]
-    group: Optional[str]
-    reader: Optional[model.Script]
+    user: str | None
+    group: str | None
+    reader: model.Script | None
 
 
 @dataclass(frozen=True)
@@ -38,12 +38,12 @@ class Process:
     log adverts for virtual routers that are not configured.
     """
 
-    rt_priority: Optional[int] = None
-    nice: Optional[int] = None
-    cpus: Tuple[int, ...] = ()
-    script_user: Optional[model.UserGroup] = None
+    rt_priority: int | None = None
+    nice: int | None = None
+    cpus: tuple[int, ...] = ()
+    script_user: model.UserGroup | None = None
     script_security: bool = False
-    pipes: Tuple[ToldPipe, ...] = ()
+    pipes: tuple[ToldPipe, ...] = ()
     tell_states_on_reload: bool = False
     after_boot: float = 0.0
     startup_delay: float = 0.0
@@ -51,11 +51,11 @@ class Process:
     rttime: int = 0
     peer_wait: float = 0.0
     no_swap: bool = False
-    name: Optional[str] = None
-    mailing: Optional[VrrpMail] = None
+    name: str | None = None
+    mailing: VrrpMail | None = None
 
 
-def plan(glob: model.GlobalDefs, mailing: Optional[VrrpMail] = None) -> Process:
+def plan(glob: model.GlobalDefs, mailing: VrrpMail | None = None) -> Process:
     """The VRRP process's settings."""
     return Process(
         rt_priority=glob.vrrp_rt_priority,
@@ -105,7 +105,7 @@ def plan_checker(glob: model.GlobalDefs) -> Process:
     )
 
 
-def umask(glob: model.GlobalDefs) -> Optional[int]:
+def umask(glob: model.GlobalDefs) -> int | None:
     """The umask for files that the agent creates: a number in C's notation, or names such as IWGRP. None if it is not
     set or, as in keepalived, invalid.
     """

@@ -7,7 +7,8 @@ It is computed once for consecutive servers with the same settings, which are mo
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, Iterator, Sequence, Tuple
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -25,7 +26,7 @@ class Shared:
     def __init__(self, first: model.VirtualServer, block: model.VirtualServer, server: model.RealServer) -> None:
         """first: the first virtual_server block of the service. block: the one that contains the server."""
         self.port = effective.real_server_port(first, server)
-        self.destination: Dict[str, Any] = {
+        self.destination: dict[str, Any] = {
             "upper": server.uthreshold or 0,
             # without uthreshold it has no effect, and the kernel would refuse the server
             "lower": (server.lthreshold or 0) if server.uthreshold else 0,
@@ -34,12 +35,12 @@ class Shared:
         self.inhibit = effective.inhibit_on_failure(block, server)
         parts = (part for check in server.checks for part in (check, *getattr(check, "hosts", ())))
         self.data_path = any(getattr(part, "data_path", None) for part in parts)
-        self.schedules: Dict[int, Schedule] = {}
+        self.schedules: dict[int, Schedule] = {}
 
 
 def with_shared(
     blocks: Sequence[model.VirtualServer],
-) -> Iterator[Tuple[model.VirtualServer, model.RealServer, Shared]]:
+) -> Iterator[tuple[model.VirtualServer, model.RealServer, Shared]]:
     """The real servers of all blocks for one service, each with its block."""
     for block in blocks:
         previous = None

@@ -13,7 +13,7 @@ import itertools
 import struct
 from dataclasses import replace
 from ipaddress import ip_address, ip_network
-from typing import TYPE_CHECKING, Optional, Tuple, Union
+from typing import TYPE_CHECKING
 
 from ..link.state import Hop, Route, Rule
 from ..system.netlink import attribute
@@ -26,7 +26,7 @@ _MPLS, _IP, _ILA, _IP6 = 1, 2, 3, 4
 _LARGEST_LABEL = (1 << 20) - 1
 
 
-def encap(line: Optional[model.Encap]) -> Optional[Tuple[int, bytes]]:
+def encap(line: model.Encap | None) -> tuple[int, bytes] | None:
     """The type of the tunnel and its packed attributes. Raises ValueError for a value that does not fit."""
     if line is None:
         return None
@@ -147,7 +147,7 @@ def route(line: model.Route) -> Route:
     )
 
 
-def _metrics(line: model.Route) -> Tuple[Tuple[str, Union[int, str]], ...]:
+def _metrics(line: model.Route) -> tuple[tuple[str, int | str], ...]:
     """The metrics by pyroute2's names. RTAX_LOCK has those that the kernel must not change."""
     given = {word: getattr(line, word) for word in _METRICS if getattr(line, word) is not None}
     found = [(_METRICS[word], _metric(word, value)) for word, value in given.items()]
@@ -157,7 +157,7 @@ def _metrics(line: model.Route) -> Tuple[Tuple[str, Union[int, str]], ...]:
     return (*found, ("RTAX_LOCK", locked)) if locked else tuple(found)
 
 
-def _metric(word: str, value: object) -> Union[int, str]:
+def _metric(word: str, value: object) -> int | str:
     text = str(getattr(value, "value", value))
     if word == "congctl":
         return text
@@ -183,7 +183,7 @@ def _preference(text: str) -> int:
     return _PREFERENCES[text] if text in _PREFERENCES else int(text, 0)
 
 
-def _realms(text: Optional[str]) -> Optional[int]:
+def _realms(text: str | None) -> int | None:
     """Convert [SOURCE/]DESTINATION to one number."""
     if text is None:
         return None
@@ -231,7 +231,7 @@ def with_preferences(document: model.Document) -> model.Document:
     """Give rules without a preference keepalived's default: from 16384 down, per family, static rules first."""
     following = {4: itertools.count(_FIRST_PREFERENCE, -1), 6: itertools.count(_FIRST_PREFERENCE, -1)}
 
-    def numbered(lines: Tuple[model.Rule, ...]) -> Tuple[model.Rule, ...]:
+    def numbered(lines: tuple[model.Rule, ...]) -> tuple[model.Rule, ...]:
         return tuple(
             replace(line, preference=next(following[6 if _is_six(line.family, line.from_, line.to) else 4]))
             if line.preference is None
@@ -247,23 +247,23 @@ def with_preferences(document: model.Document) -> model.Document:
     return replace(document, static_rules=static, vrrp_instances=blocks)
 
 
-def leftover_words(line: object) -> Tuple[str, ...]:
+def leftover_words(line: object) -> tuple[str, ...]:
     """The unsupported words of a line of virtual_routes or virtual_rules."""
     return tuple(word.rstrip("_") for word in _UNDONE_ROUTE if getattr(line, word, None) is not None)
 
 
-def _is_six(family: Optional[str], *texts: Optional[str]) -> bool:
+def _is_six(family: str | None, *texts: str | None) -> bool:
     return family == "inet6" or any(text is not None and ":" in text for text in texts)
 
 
-def _network(text: str, *, six: bool) -> Tuple[bytes, int]:
+def _network(text: str, *, six: bool) -> tuple[bytes, int]:
     if text in ("default", "default6", "any", "all"):
         return bytes(16 if six or text == "default6" else 4), 0
     network = ip_network(text, strict=False)
     return network.network_address.packed, network.prefixlen
 
 
-def _packed(text: Optional[str]) -> Optional[bytes]:
+def _packed(text: str | None) -> bytes | None:
     return ip_address(text).packed if text else None
 
 
@@ -271,14 +271,14 @@ def _protocol(text: str) -> int:
     return _IPPROTO[text] if text in _IPPROTO else int(text, 0)
 
 
-def _mark(text: Optional[str]) -> Optional[Tuple[int, int]]:
+def _mark(text: str | None) -> tuple[int, int] | None:
     if text is None:
         return None
     value, _slash, mask = text.partition("/")
     return int(value, 0), int(mask, 0) if mask else 0xFFFFFFFF
 
 
-def _ports(text: Optional[str]) -> Optional[Tuple[int, int]]:
+def _ports(text: str | None) -> tuple[int, int] | None:
     if text is None:
         return None
     first, _dash, last = text.partition("-")

@@ -9,7 +9,7 @@ a notify script is not run. `lvs-agent check` warns of each (missing-script, unu
 from __future__ import annotations
 
 from dataclasses import fields, is_dataclass, replace
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Tuple, TypeVar, Union
+from typing import TYPE_CHECKING, Any, Callable, TypeVar, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -33,13 +33,13 @@ _STATES = ("notify", "notify_master", "notify_backup", "notify_fault", "notify_s
 _INSTANCE = (*_STATES, "notify_deleted", "notify_master_rx_lower_pri")
 
 
-def only(document: Document, machine: Machine) -> Tuple[Document, Tuple[str, ...]]:
+def only(document: Document, machine: Machine) -> tuple[Document, tuple[str, ...]]:
     """The document with runnable scripts only, with full program paths; and a text for each removed script."""
     look = _Scripts(document, machine)
     glob = None if document.global_defs is None else look.held(document.global_defs, _PROCESS)
     kept = tuple(block for block in (look.held(each, ("script",)) for each in document.vrrp_scripts) if block.script)
     gone = frozenset(each.name for each in document.vrrp_scripts if each.script) - {each.name for each in kept}
-    changed: Dict[str, Any] = {
+    changed: dict[str, Any] = {
         "global_defs": glob,
         "vrrp_scripts": kept,
         "vrrp_instances": tuple(_untracked(look.held(each, _INSTANCE), gone) for each in document.vrrp_instances),
@@ -84,15 +84,15 @@ class _Scripts:
     """Looks up scripts on the machine, each only once."""
 
     def __init__(self, document: Document, machine: Machine) -> None:
-        self.refused: List[str] = []
+        self.refused: list[str] = []
         self._glob, self._machine = effective.global_defs(document), machine
-        self._known: Dict[Tuple[Script, Optional[model.UserGroup]], Union[Script, Refusal]] = {}
+        self._known: dict[tuple[Script, model.UserGroup | None], Script | Refusal] = {}
 
-    def held(self, block: Block, words: Tuple[str, ...]) -> Block:
+    def held(self, block: Block, words: tuple[str, ...]) -> Block:
         """The block with the scripts of these keywords replaced by runnable ones, or removed."""
-        found: Dict[str, Optional[Script]] = {}
+        found: dict[str, Script | None] = {}
         for word in words:
-            script: Optional[Script] = getattr(block, word)
+            script: Script | None = getattr(block, word)
             if script is None or not script.argv:
                 continue
             run = self._runs(script, scripts.owner(self._glob, block))
@@ -103,7 +103,7 @@ class _Scripts:
                 found[word] = run
         return replace(block, **found) if found else block  # type: ignore[type-var]
 
-    def _runs(self, script: Script, owner: Optional[model.UserGroup]) -> Union[Script, Refusal]:
+    def _runs(self, script: Script, owner: model.UserGroup | None) -> Script | Refusal:
         known = self._known.get((script, owner))
         if known is None:
             known = self._machine.runs(script, owner, secure=bool(self._glob.enable_script_security))

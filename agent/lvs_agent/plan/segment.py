@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Dict, FrozenSet, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.local_findings import Router
@@ -16,14 +17,14 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 
-def period(document: model.Document) -> Optional[float]:
+def period(document: model.Document) -> float | None:
     """The interval of segment checks in seconds; None for never."""
     return effective.global_defs(document).segment_watch if document.vrrp_instances else None
 
 
-def routers(document: model.Document) -> Mapping[str, Tuple[Router, ...]]:
+def routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
     """The virtual routers by interface. Addresses that are not in the adverts count if they are on that interface."""
-    found: Dict[str, List[Router]] = {}
+    found: dict[str, list[Router]] = {}
     for instance in plan_vrrp.plan(document).instances.values():
         told = tuple(str(ip_address(address)) for address in instance.advertised)
         here = [each for each in instance.addresses if each.interface == instance.interface]
@@ -33,7 +34,7 @@ def routers(document: model.Document) -> Mapping[str, Tuple[Router, ...]]:
     return {interface: tuple(every) for interface, every in found.items()}
 
 
-def servers(document: model.Document) -> FrozenSet[str]:
+def servers(document: model.Document) -> frozenset[str]:
     """The addresses of the real servers, without sorry servers, because these are often the director itself."""
     return frozenset(
         str(ip_address(server.address)) for service in document.virtual_servers for server in service.real_servers

@@ -13,10 +13,11 @@ The mark is a hash of the names, so that it survives a reload.
 from __future__ import annotations
 
 import zlib
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from socket import AF_INET, AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
-from typing import TYPE_CHECKING, Any, Collection, Dict, Iterable, Iterator, List
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -39,7 +40,7 @@ _CHECKSUM = {
 }
 
 
-def forwarding(method: model.Forwarding) -> Dict[str, Any]:
+def forwarding(method: model.Forwarding) -> dict[str, Any]:
     """The forwarding method as keyword arguments for ipvs.table.Destination."""
     return {
         "forward": _FORWARD[method.method],
@@ -151,7 +152,7 @@ def data_path_mark(service: str, server: str, taken: Collection[int]) -> int:
     return DATA_PATH_MARK_BASE + number
 
 
-def data_path_entries(checks: Iterable[Check], number: int, destination: ipvs.Destination) -> List[ipvs.Entry]:
+def data_path_entries(checks: Iterable[Check], number: int, destination: ipvs.Destination) -> list[ipvs.Entry]:
     """The kernel services for a server's checks: one for each address family that they use."""
     ends = [getattr(check, "endpoint", None) for check in checks]
     addresses = [end.address for end in ends if end is not None and end.toward is not None]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Tuple
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -34,7 +34,7 @@ class Shared:
     weight: int
     patience: float
     rules: Rules
-    addresses: Tuple[Address, ...]
+    addresses: tuple[Address, ...]
 
     @property
     def key(self) -> str:
@@ -42,7 +42,7 @@ class Shared:
         return self.rules.addresses[0]
 
 
-def plan(document: model.Document) -> Tuple[Shared, ...]:
+def plan(document: model.Document) -> tuple[Shared, ...]:
     """The virtual routers with active_active, which rules.py of the language has checked."""
     return tuple(_shared(document, block) for block in document.vrrp_instances if block.active_active)
 

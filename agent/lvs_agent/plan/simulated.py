@@ -8,17 +8,18 @@ It uses the real pool code, including quorum, sorry server, floor and inhibit_on
 from __future__ import annotations
 
 import random
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from ipaddress import ip_network
 from socket import AF_INET, AF_INET6, IPPROTO_UDP
-from typing import Dict, Iterable, List, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import NamedTuple
 
 from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..simulate import outcome, servers
 from .checks import Service, entries_of, placed, server_name
 
-_EVERYWHERE: Dict[int, str] = {AF_INET: "0.0.0.0/0", AF_INET6: "2000::/3"}
+_EVERYWHERE: dict[int, str] = {AF_INET: "0.0.0.0/0", AF_INET6: "2000::/3"}
 _FIRST_PORT, _PORTS = 32768, 28232
 """Linux's default range of client ports."""
 _HASHING = ("sh", "mh")
@@ -33,7 +34,7 @@ class Event(NamedTuple):
 
     kind: str
     address: str
-    port: Optional[int] = None
+    port: int | None = None
     weight: int = 1
     text: str = ""
 
@@ -49,8 +50,8 @@ class Changed:
     service: Service
     before: outcome.Table
     after: outcome.Table
-    events: Tuple[Event, ...]
-    notes: Tuple[str, ...]
+    events: tuple[Event, ...]
+    notes: tuple[str, ...]
 
     @property
     def kernel(self) -> ipvs.Service:
@@ -63,9 +64,9 @@ class _Simulation:
 
     def __init__(self, service: Service) -> None:
         self.service = service
-        self.failed: List[str] = []
-        self.drained: Set[str] = set()
-        self.notes: List[str] = []
+        self.failed: list[str] = []
+        self.drained: set[str] = set()
+        self.notes: list[str] = []
 
     def take(self, event: Event) -> bool:
         """Apply one event; False if it does not concern this virtual server."""
@@ -96,7 +97,7 @@ class _Simulation:
         return pool_state.step(self.service.pool, state, down)[0]
 
 
-def change(service: Service, events: Sequence[Event]) -> Optional[Changed]:
+def change(service: Service, events: Sequence[Event]) -> Changed | None:
     """The virtual server before and after these events; None if none of them concerns it."""
     if not service.services:
         return None
@@ -142,12 +143,12 @@ def _with_server(service: Service, event: Event) -> Service:
     )
 
 
-def _with_weights(service: Service, weights: Dict[str, int]) -> Service:
+def _with_weights(service: Service, weights: dict[str, int]) -> Service:
     changed = (replace(each, weight=weights.get(str(each.key), each.weight)) for each in service.pool.servers)
     return replace(service, pool=replace(service.pool, servers=tuple(changed)))
 
 
-def _wanted(service: Service, state: pool_state.State, drained: Iterable[str]) -> List[servers.Wanted]:
+def _wanted(service: Service, state: pool_state.State, drained: Iterable[str]) -> list[servers.Wanted]:
     place = service.services[0]
     out = {service.destinations[key].key for key in drained}
     family = 6 if place.key.family == AF_INET6 else 4
@@ -184,7 +185,7 @@ def _notes(service: Service) -> Iterable[str]:
         yield "uthreshold: not counted; the figures are for servers below it"
 
 
-def clients(kernel: ipvs.Service, count: int, network: Optional[str] = None) -> List[servers.Client]:
+def clients(kernel: ipvs.Service, count: int, network: str | None = None) -> list[servers.Client]:
     """Make clients with random addresses, the same ones at every call. network: their source network, ignored if it is
     of the other family.
     """

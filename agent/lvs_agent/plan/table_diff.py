@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import astuple, dataclass
-from typing import TYPE_CHECKING, Any, Dict, FrozenSet, List, Optional, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs
@@ -23,9 +23,9 @@ def kernel_table() -> Table:
         return ipvs.dump()
 
 
-def places(document: Any) -> List[List[Any]]:
+def places(document: Any) -> list[list[Any]]:
     """A document's services and servers, ready for JSON: [service key, None] and [service key, [address, port]]."""
-    found: List[List[Any]] = []
+    found: list[list[Any]] = []
     for service in plan_checks.plan(document).services.values():
         for place in service.services:
             key = list(astuple(place.key))
@@ -38,23 +38,23 @@ def places(document: Any) -> List[List[Any]]:
 class Running:
     """The services and servers of the running configuration."""
 
-    services: FrozenSet[ServiceKey] = frozenset()
-    servers: FrozenSet[Tuple[ServiceKey, Tuple[str, int]]] = frozenset()
+    services: frozenset[ServiceKey] = frozenset()
+    servers: frozenset[tuple[ServiceKey, tuple[str, int]]] = frozenset()
 
     @classmethod
-    def of(cls, found: List[List[Any]]) -> Running:
+    def of(cls, found: list[list[Any]]) -> Running:
         """From the result of `places`."""
         services = frozenset(ServiceKey(*key) for key, _server in found)
         return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in found if server))
 
 
-def changes(document: Any, have: Table, running: Running, planned: Optional[plan_checks.Plan] = None) -> List[str]:
+def changes(document: Any, have: Table, running: Running, planned: plan_checks.Plan | None = None) -> list[str]:
     """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
     (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
     plan of the document, if it is made already.
     """
     planned = planned or plan_checks.plan(document)
-    states: Dict[str, state.State] = {}
+    states: dict[str, state.State] = {}
     for name, service in planned.services.items():
         known = plan_checks.known_up(service, have)
         failed = state.alpha_failed(service.pool.servers)

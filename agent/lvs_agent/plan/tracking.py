@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, AbstractSet, Any, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -23,9 +25,9 @@ class TrackScript:
     """One tracked vrrp_script; `interval` and `timeout` in seconds."""
 
     name: str
-    argv: Tuple[str, ...]
-    user: Optional[str]
-    group: Optional[str]
+    argv: tuple[str, ...]
+    user: str | None
+    group: str | None
     interval: float
     timeout: float
     rise: int
@@ -38,7 +40,7 @@ class TrackFile:
     """One track_file; `initial` is written at start if the file is missing, or always with `overwrite`."""
 
     path: str
-    initial: Optional[int] = None
+    initial: int | None = None
     overwrite: bool = False
 
 
@@ -62,7 +64,7 @@ class Tracks:
     """The names of vrrp_track_checks, which the tracker process runs."""
 
 
-def plan(document: model.Document, used: AbstractSet[Tuple[str, str]]) -> Tracks:
+def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks:
     """Make the plan. used: the tracked objects as (kind, name)."""
     scripts = {each.name: _track_script(document, each) for each in document.vrrp_scripts}
     found = {each.name: _track_file(each) for each in document.track_files if each.file}
@@ -116,8 +118,8 @@ def _track_script(document: model.Document, block: model.VrrpScript) -> TrackScr
 
 
 def with_carriers(
-    tracked: Tuple[Tracked, ...], block: model.VrrpInstance, ours: AbstractSet[str], others: Tuple[str, ...] = ()
-) -> Tuple[Tracked, ...]:
+    tracked: tuple[Tracked, ...], block: model.VrrpInstance, ours: AbstractSet[str], others: tuple[str, ...] = ()
+) -> tuple[Tracked, ...]:
     """Add the interfaces of the instance's addresses, routes and rules. As in keepalived the loss of one is a fault,
     whatever its weight in track_interface. Excluded are the instance's own interface, which is always tracked, and our
     own interfaces (`ours`), which are up only while it is MASTER. others: the interfaces of static objects in its
@@ -129,7 +131,7 @@ def with_carriers(
     return (*weighted, *(Tracked("interface", name, 0) for name in carriers))
 
 
-def _carriers(block: model.VrrpInstance) -> Tuple[str, ...]:
+def _carriers(block: model.VrrpInstance) -> tuple[str, ...]:
     """The interfaces of its addresses, routes and rules. Its own interface counts only for routes and rules, and only
     with dont_track_primary.
     """
@@ -142,7 +144,7 @@ def _carriers(block: model.VrrpInstance) -> Tuple[str, ...]:
     return tuple(name for name in dict.fromkeys(found) if name)
 
 
-def tracked(document: model.Document, block: Any) -> Tuple[Tracked, ...]:
+def tracked(document: model.Document, block: Any) -> tuple[Tracked, ...]:
     """The objects that a vrrp_instance or vrrp_sync_group tracks; the default weight is that of the named block."""
     own = getattr(block, "interface", None)  # dont_track_primary alone decides about it, as in keepalived
     others = (line for line in block.track_interface if line.name != own)

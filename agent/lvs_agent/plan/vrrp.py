@@ -7,10 +7,11 @@ vrrp_limits.unsupported reports settings that are not supported.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, Dict, FrozenSet, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -48,7 +49,7 @@ class Scripts:
     """The script for each notice; `always` then runs with the arguments INSTANCE|GROUP NAME STATE PRIORITY."""
 
     by_notice: Mapping[Notice, model.Script]
-    always: Optional[model.Script] = None
+    always: model.Script | None = None
 
 
 @dataclass(frozen=True)
@@ -71,53 +72,53 @@ class Instance:
     interface: str
     family: int
     settings: Settings
-    advertised: Tuple[bytes, ...]
+    advertised: tuple[bytes, ...]
     group: bytes
-    peers: Tuple[bytes, ...]
-    source: Optional[bytes]
+    peers: tuple[bytes, ...]
+    source: bytes | None
     auth_type: int
     secret: bytes
-    keys: Optional[trailer.Keys]
+    keys: trailer.Keys | None
     checksum_as_v2: bool
     ttl: int
     scripts: Scripts
-    tracked: Tuple[Tracked, ...]
+    tracked: tuple[Tracked, ...]
     track_primary: bool
     tell_priority: bool
     own: plan_devices.Own
-    ttls: Mapping[bytes, Tuple[int, int]] = field(default_factory=dict)
+    ttls: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
     owner_ignores: bool = False
-    old_checksum: Optional[bool] = None
+    old_checksum: bool | None = None
     track_source: bool = False
     needs_peer: bool = False
-    untracked: FrozenSet[Thing] = frozenset()
+    untracked: frozenset[Thing] = frozenset()
     receive_buffer: int = 0
     tell_deleted: bool = False
     accepts: bool = True
 
     @property
-    def identity(self) -> Tuple[object, ...]:
+    def identity(self) -> tuple[object, ...]:
         """Settings that a reload cannot change in a running instance: with others it is another virtual router."""
         return self.interface, self.family, self.settings.vrid, self.own.hears, self.own.vmac
 
     @property
-    def brings(self) -> Tuple[Thing, ...]:
+    def brings(self) -> tuple[Thing, ...]:
         """The addresses, routes and rules that are set while it is MASTER, and its own interfaces that are up then."""
         return tuple(each for each in self.settings.addresses if isinstance(each, (Address, Route, Rule, Raised)))
 
     @cached_property
-    def addresses(self) -> Tuple[Address, ...]:
+    def addresses(self) -> tuple[Address, ...]:
         """All virtual addresses, excluded ones too."""
         return tuple(each for each in self.settings.addresses if isinstance(each, Address))
 
     @cached_property
-    def routes(self) -> Tuple[Thing, ...]:
+    def routes(self) -> tuple[Thing, ...]:
         """The routes and rules that are restored when another program removes them."""
         found = (each for each in self.settings.addresses if isinstance(each, (Route, Rule)))
         return tuple(each for each in found if each not in self.untracked)
 
     @cached_property
-    def devices(self) -> Tuple[Device, ...]:
+    def devices(self) -> tuple[Device, ...]:
         """Its own macvlans or ipvlan."""
         return tuple(each for each in self.own.holds if isinstance(each, Device))
 
@@ -132,7 +133,7 @@ class Group:
     """One vrrp_sync_group: its members that exist, and its scripts."""
 
     name: str
-    members: Tuple[str, ...]
+    members: tuple[str, ...]
     scripts: Scripts
 
 
@@ -146,21 +147,21 @@ class Plan:
     """
 
     instances: Mapping[str, Instance] = field(default_factory=dict)
-    groups: Tuple[Group, ...] = ()
+    groups: tuple[Group, ...] = ()
     tracking: plan_tracking.Tracks = field(default_factory=plan_tracking.Tracks)
     process: plan_process.Process = field(default_factory=plan_process.Process)
-    stands: Tuple[Thing, ...] = ()
-    lasting: FrozenSet[Address] = frozenset()
-    lasting_routes: Tuple[Thing, ...] = ()
+    stands: tuple[Thing, ...] = ()
+    lasting: frozenset[Address] = frozenset()
+    lasting_routes: tuple[Thing, ...] = ()
     settings: Mapping[str, int] = field(default_factory=dict)
     guard: Guard = field(default_factory=Guard)
     delays: Mapping[str, Delay] = field(default_factory=dict)
     paces: Mapping[str, Pace] = field(default_factory=dict)
 
     @property
-    def members(self) -> Dict[str, Tuple[str, ...]]:
+    def members(self) -> dict[str, tuple[str, ...]]:
         """By instance: the members of its sync group, or only itself."""
-        found: Dict[str, Tuple[str, ...]] = {name: (name,) for name in self.instances}
+        found: dict[str, tuple[str, ...]] = {name: (name,) for name in self.instances}
         for each in self.groups:
             together = tuple(name for name in each.members if name in self.instances)
             found.update((name, together) for name in together)
@@ -204,7 +205,7 @@ def plan(document: model.Document) -> Plan:
     )
 
 
-def _groups(document: model.Document) -> Tuple[Group, ...]:
+def _groups(document: model.Document) -> tuple[Group, ...]:
     """The sync groups. As in keepalived an instance belongs to the first group that names it."""
     left = {block.name for block in document.vrrp_instances}
     groups = []
@@ -219,9 +220,9 @@ def _groups(document: model.Document) -> Tuple[Group, ...]:
 def _instance(
     document: model.Document,
     block: model.VrrpInstance,
-    group: Optional[model.VrrpSyncGroup],
+    group: model.VrrpSyncGroup | None,
     own: plan_devices.Own,
-    ours: FrozenSet[str],
+    ours: frozenset[str],
 ) -> Instance:
     interface, family = block.interface or block.vrf or "", effective.family(block)
     lines = (block.virtual_ipaddress, block.virtual_ipaddress_excluded)
@@ -283,7 +284,7 @@ def _instance(
     )
 
 
-def _ttls(block: model.VrrpInstance) -> Mapping[bytes, Tuple[int, int]]:
+def _ttls(block: model.VrrpInstance) -> Mapping[bytes, tuple[int, int]]:
     """The accepted TTLs by peer. As in keepalived the default is any: peers may be several hops away."""
     return {
         ip_address(peer.address).packed: (peer.min_ttl or 0, packet.TTL if peer.max_ttl is None else peer.max_ttl)
@@ -291,7 +292,7 @@ def _ttls(block: model.VrrpInstance) -> Mapping[bytes, Tuple[int, int]]:
     }
 
 
-def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> FrozenSet[Thing]:
+def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> frozenset[Thing]:
     lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
     addresses = (
         plan_address.address(line, plan_devices.place(own, line, block.interface or ""))
@@ -303,7 +304,7 @@ def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> FrozenSet[Th
     return frozenset((*addresses, *routes, *rules))
 
 
-def _virtual_objects(block: model.VrrpInstance, addresses: Tuple[Address, ...]) -> Tuple[Thing, ...]:
+def _virtual_objects(block: model.VrrpInstance, addresses: tuple[Address, ...]) -> tuple[Thing, ...]:
     """The objects in the order in which to set them: addresses, then the routes and rules that may need them."""
     routes = tuple(plan_routes.route(line) for line in block.virtual_routes)
     rules = tuple(plan_routes.rule(line) for line in block.virtual_rules)
@@ -319,7 +320,7 @@ def _tells_priority(document: model.Document, block: model.VrrpInstance) -> bool
 def _settings(
     document: model.Document,
     block: model.VrrpInstance,
-    addresses: Tuple[Thing, ...],
+    addresses: tuple[Thing, ...],
     own: plan_devices.Own,
     *,
     sync: bool,
@@ -362,8 +363,8 @@ def _settings(
 
 
 def _extra_garp_addresses(
-    block: model.VrrpInstance, things: Tuple[Thing, ...], own: plan_devices.Own, extra: model.GarpExtraIf
-) -> Tuple[Thing, ...]:
+    block: model.VrrpInstance, things: tuple[Thing, ...], own: plan_devices.Own, extra: model.GarpExtraIf
+) -> tuple[Thing, ...]:
     """The addresses for garp_extra_if: on macvlans, or with `all` on any interface, except the one whose MAC the
     adverts already keep in the switches' tables.
     """
@@ -392,7 +393,7 @@ def _scripts(block: Any) -> Scripts:
     return Scripts({notice: script for notice, script in named.items() if script is not None}, block.notify)
 
 
-def _deleted(block: Any) -> Optional[model.Script]:
+def _deleted(block: Any) -> model.Script | None:
     """The script of notify_deleted, which may also have none."""
-    script: Optional[model.Script] = getattr(block, "notify_deleted", None)
+    script: model.Script | None = getattr(block, "notify_deleted", None)
     return script if script is not None and script.argv else None

@@ -9,7 +9,8 @@ Nothing is ignored silently.
 from __future__ import annotations
 
 import functools
-from typing import TYPE_CHECKING, Callable, Iterator, List, Tuple
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -26,9 +27,9 @@ _COMFORT = ("ttl_propagate", "fastopen_no_cookie", "placing")  # without these, 
 _NAME = 15  # IFNAMSIZ - 1
 
 
-def unsupported(document: model.Document, path: str) -> List[Finding]:
+def unsupported(document: model.Document, path: str) -> list[Finding]:
     """Findings for settings that the VRRP child would ignore: errors refuse the file, warnings are logged at start."""
-    found: List[Tuple[str, str]] = []
+    found: list[tuple[str, str]] = []
     found += [(level, f"static_routes, static_rules: {text}") for level, text in _static(document)]
     for block in document.vrrp_instances:
         place = f"vrrp_instance {block.name}"
@@ -43,7 +44,7 @@ def unsupported(document: model.Document, path: str) -> List[Finding]:
     return [Finding(level, "unsupported", text, help_text, path, 1, 0, "") for level, text in found]
 
 
-def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator[Tuple[str, str]]:
+def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator[tuple[str, str]]:
     if not block.virtual_ipaddress and (block.virtual_ipaddress_excluded or block.no_virtual_ipaddress):
         yield WARNING, "an advert without addresses is refused by every RFC 9568 router (5.2.5), not by this agent"
     if not block.interface and any(
@@ -77,14 +78,14 @@ def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator
         yield ERROR, f"{others[0]} is of another family than the first address; put it in virtual_ipaddress_excluded"
 
 
-def _long_names(document: model.Document) -> Iterator[Tuple[str, str]]:
+def _long_names(document: model.Document) -> Iterator[tuple[str, str]]:
     for own in plan_devices.own(document).values():
         for device in own.holds:
             if isinstance(device, Device) and len(device.name) > _NAME:
                 yield ERROR, f"interface name {device.name} has more than {_NAME} characters: shorten its prefix"
 
 
-def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[Tuple[str, str]]:
+def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[tuple[str, str]]:
     for line in (block.use_vmac, block.use_ipvlan):
         if line is not None and line.group is not None:
             try:
@@ -99,14 +100,14 @@ def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[Tuple[st
         yield ERROR, f"use_ipvlan {block.use_ipvlan.address} is of another family than the virtual addresses"
 
 
-def _static(document: model.Document) -> Iterator[Tuple[str, str]]:
+def _static(document: model.Document) -> Iterator[tuple[str, str]]:
     for route in document.static_routes:
         yield from _line(route, functools.partial(plan_routes.route, route))
     for rule in document.static_rules:
         yield from _line(rule, functools.partial(plan_routes.rule, rule))
 
 
-def _line(line: object, translate: Callable[[], object]) -> Iterator[Tuple[str, str]]:
+def _line(line: object, translate: Callable[[], object]) -> Iterator[tuple[str, str]]:
     for word in plan_routes.leftover_words(line):
         yield WARNING if word in _COMFORT else ERROR, f"{word} of a route or rule is not done by this version"
     try:

@@ -9,9 +9,10 @@ maintenance directory, as in ldirectord, are drains without a deadline.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from ipaddress import ip_address
-from typing import Any, Dict, FrozenSet, Iterable, List, Mapping, Optional, Sequence, Tuple
+from typing import Any
 
 
 @dataclass(frozen=True)
@@ -19,9 +20,9 @@ class Drain:
     """One drained server. port: None for every port; since, deadline: in seconds since the epoch."""
 
     address: str
-    port: Optional[int] = None
+    port: int | None = None
     since: float = 0.0
-    deadline: Optional[float] = None
+    deadline: float | None = None
 
     def names(self, address: str, port: int) -> bool:
         """Whether the drain applies to this server."""
@@ -35,7 +36,7 @@ class Drain:
         return f"[{self.address}]:{self.port}" if ":" in self.address else f"{self.address}:{self.port}"
 
 
-def load(rows: Any) -> Tuple[Drain, ...]:
+def load(rows: Any) -> tuple[Drain, ...]:
     """Read the journal's rows. Raises ValueError if they have another form."""
     try:
         return tuple(
@@ -51,17 +52,17 @@ def load(rows: Any) -> Tuple[Drain, ...]:
         raise ValueError(f"not a journal of drains: {error}") from None
 
 
-def dump(drains: Iterable[Drain]) -> List[Dict[str, Any]]:
+def dump(drains: Iterable[Drain]) -> list[dict[str, Any]]:
     """Rows for JSON that `load` reads."""
     return [asdict(each) for each in drains]
 
 
-def with_one(drains: Sequence[Drain], new: Drain) -> Tuple[Drain, ...]:
+def with_one(drains: Sequence[Drain], new: Drain) -> tuple[Drain, ...]:
     """Add a drain; it replaces an older one of the same address and port."""
     return (*(each for each in drains if (each.address, each.port) != (new.address, new.port)), new)
 
 
-def out(drains: Iterable[Drain], address: str, port: int, now: float) -> Optional[bool]:
+def out(drains: Iterable[Drain], address: str, port: int, now: float) -> bool | None:
     """None: it serves. False: it gets no new connections. True: its deadline is over, and it leaves the table."""
     found = [each for each in drains if each.names(address, port)]
     if not found:
@@ -69,7 +70,7 @@ def out(drains: Iterable[Drain], address: str, port: int, now: float) -> Optiona
     return any(each.deadline is not None and each.deadline <= now for each in found)
 
 
-def maintained(files: FrozenSet[str], hosts: Mapping[str, Sequence[str]], address: str, port: int) -> bool:
+def maintained(files: frozenset[str], hosts: Mapping[str, Sequence[str]], address: str, port: int) -> bool:
     """Whether a file of the maintenance directory names this server: address or host name, with or without port."""
     if not files:
         return False

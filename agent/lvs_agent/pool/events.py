@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import Hashable, NamedTuple, Union
+from collections.abc import Hashable
+from typing import NamedTuple, Union
 
 
 class ServerUp(NamedTuple):

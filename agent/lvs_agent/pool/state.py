@@ -14,20 +14,12 @@ the weight of a server that recovers or is undrained grows from a small share to
 from __future__ import annotations
 
 from collections import OrderedDict
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import (
     TYPE_CHECKING,
-    Dict,
-    FrozenSet,
-    Hashable,
-    Iterable,
-    List,
-    Mapping,
     NamedTuple,
-    Optional,
-    Sequence,
-    Tuple,
 )
 
 from . import weights as slow_start
@@ -48,7 +40,7 @@ if TYPE_CHECKING:
     from .weights import LoadEffect, LoadSettings
 
 MOST_WEIGHT = 0x7FFFFFFF
-NONE: FrozenSet[Hashable] = frozenset()
+NONE: frozenset[Hashable] = frozenset()
 """No checks. A shared object, because each empty set takes 200 bytes."""
 
 
@@ -61,24 +53,24 @@ class Server:
     key: Hashable
     weight: int = 1
     inhibit: bool = False
-    checks: FrozenSet[Hashable] = NONE
-    alpha_checks: FrozenSet[Hashable] = NONE
+    checks: frozenset[Hashable] = NONE
+    alpha_checks: frozenset[Hashable] = NONE
 
 
 @dataclass(frozen=True)
 class Pool:
     """The configuration of one virtual server's pool. sorry: the key of the sorry server."""
 
-    servers: Tuple[Server, ...]
+    servers: tuple[Server, ...]
     quorum: int = 1
     hysteresis: int = 0
-    sorry: Optional[Hashable] = None
+    sorry: Hashable | None = None
     sorry_inhibit: bool = False
     omega: bool = False
     init_notifies: bool = False
     floor: int = 0
     slow_start: float = 0.0
-    following: Optional[LoadSettings] = None
+    following: LoadSettings | None = None
     """How weights follow the servers' load agents; None: there are no agents."""
 
     @cached_property
@@ -90,8 +82,8 @@ class Pool:
 class ServerState(NamedTuple):
     """The state of one server: its failed checks, and what dynamic checks add to its weight."""
 
-    failed: FrozenSet[Hashable] = NONE
-    deltas: Tuple[Tuple[Hashable, int], ...] = ()
+    failed: frozenset[Hashable] = NONE
+    deltas: tuple[tuple[Hashable, int], ...] = ()
 
     @property
     def up(self) -> bool:
@@ -115,7 +107,7 @@ class State:
     sum: int = 0
     quorum_up: bool = False
     sorry_in: bool = False
-    held: Tuple[Hashable, ...] = ()
+    held: tuple[Hashable, ...] = ()
     rising: Mapping[Hashable, float] = field(default_factory=dict)
     loads: Mapping[Hashable, LoadEffect] = field(default_factory=dict)
 
@@ -129,8 +121,8 @@ class Verdict(NamedTuple):
     check: Hashable
     up: bool
     first: bool = False
-    weight: Optional[int] = None
-    delta: Optional[int] = None
+    weight: int | None = None
+    delta: int | None = None
 
 
 class PoolEntry(NamedTuple):
@@ -139,12 +131,12 @@ class PoolEntry(NamedTuple):
     server: Hashable
     weight: int
     sorry: bool = False
-    most: Optional[int] = None
+    most: int | None = None
 
 
 def begin(
-    pool: Pool, failed: Mapping[Hashable, FrozenSet[Hashable]], *, kept: bool = False
-) -> Tuple[State, Tuple[Effect, ...]]:
+    pool: Pool, failed: Mapping[Hashable, frozenset[Hashable]], *, kept: bool = False
+) -> tuple[State, tuple[Effect, ...]]:
     """The pool at start. failed: by server, the checks that count as failed before any ran (alpha, or from the adopted
     table). kept: the adopted table shows that the quorum was not lost, so it need not be gained again.
     """
@@ -155,7 +147,7 @@ def begin(
     return update.close()
 
 
-def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0) -> Tuple[State, Tuple[Effect, ...]]:
+def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0) -> tuple[State, tuple[Effect, ...]]:
     """The pool after these verdicts, applied in order. now: seconds of any monotonic clock."""
     update = _Update(pool, state.standings, state, now)
     for verdict in verdicts:
@@ -180,19 +172,19 @@ def finish_slow_start(pool: Pool, state: State, now: float) -> State:
     return state if len(rising) == len(state.rising) else replace(state, rising=rising)
 
 
-def next_weight_change(pool: Pool, state: State, now: float) -> Optional[float]:
+def next_weight_change(pool: Pool, state: State, now: float) -> float | None:
     """When a slow start next changes a weight; None if there is none in progress."""
     ends = [since + pool.slow_start for since in finish_slow_start(pool, state, now).rising.values()]
     return min(now + slow_start.slow_start_pause(pool.slow_start), max(ends)) if ends else None
 
 
 def reload(
-    old: State, pool: Pool, standings: Mapping[Hashable, FrozenSet[Hashable]], was: Optional[Pool] = None
-) -> Tuple[State, Tuple[Effect, ...]]:
+    old: State, pool: Pool, standings: Mapping[Hashable, frozenset[Hashable]], was: Pool | None = None
+) -> tuple[State, tuple[Effect, ...]]:
     """The pool under a new configuration. standings: by server, the checks of the new configuration that fail. was: the
     old pool, whose sorry server may differ. The effects report changed and removed servers and the quorum.
     """
-    fresh: Dict[Hashable, ServerState] = {}
+    fresh: dict[Hashable, ServerState] = {}
     for server in pool.servers:
         before = old.standings.get(server.key, ServerState())
         deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
@@ -217,25 +209,25 @@ def reload(
     return update.close()
 
 
-def stop(pool: Pool, state: State) -> Tuple[Effect, ...]:
+def stop(pool: Pool, state: State) -> tuple[Effect, ...]:
     """The changes to report when the daemon stops: none without omega; with omega always the loss of the quorum too."""
     if not pool.omega:
         return ()
     return (*_server_downs(state), QuorumDown(0, pool.quorum - pool.hysteresis, at_stop=True))
 
 
-def leave(pool: Pool, state: State) -> Tuple[Effect, ...]:
+def leave(pool: Pool, state: State) -> tuple[Effect, ...]:
     """The changes to report when a reload removes the pool, with or without omega."""
     return (*_server_downs(state), *([QuorumDown(0, pool.quorum - pool.hysteresis)] if state.quorum_up else ()))
 
 
-def _server_downs(state: State) -> Tuple[Effect, ...]:
+def _server_downs(state: State) -> tuple[Effect, ...]:
     return tuple(ServerDown(key) for key, standing in state.standings.items() if standing.up or key in state.held)
 
 
-def table_entries(pool: Pool, state: State, now: float = 0.0) -> Tuple[PoolEntry, ...]:
+def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry, ...]:
     """The servers that belong in the table, with their present weights, in the order of the configuration."""
-    pool_entries: List[PoolEntry] = []
+    pool_entries: list[PoolEntry] = []
     held = set(state.held)
     for server in pool.servers:
         standing = state.standings[server.key]
@@ -257,7 +249,7 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> Tuple[PoolEntry
     return tuple(pool_entries)
 
 
-def alpha_failed(servers: Sequence[Server], down: FrozenSet[Hashable] = NONE) -> Dict[Hashable, FrozenSet[Hashable]]:
+def alpha_failed(servers: Sequence[Server], down: frozenset[Hashable] = NONE) -> dict[Hashable, frozenset[Hashable]]:
     """By server, the checks that count as failed at start: all alpha checks, and those in `down`."""
     if not down:
         return {server.key: server.alpha_checks for server in servers}
@@ -282,7 +274,7 @@ class _Update:
         self.ups = sum(1 for standing in self.standings.values() if standing.up) if pool.floor else 0
         self.rising = dict(finish_slow_start(pool, state, now).rising)
         self.loads = state.loads
-        self.effects: List[Effect] = []
+        self.effects: list[Effect] = []
         self.sum = state.sum if standings is state.standings else sum(self.share(key) for key in self.standings)
 
     def counts_as_up(self, key: Hashable) -> bool:
@@ -367,7 +359,7 @@ class _Update:
                 self.effects.append(SorryIn())
             self.effects.append(QuorumDown(self.sum, threshold, at_start))
 
-    def close(self) -> Tuple[State, Tuple[Effect, ...]]:
+    def close(self) -> tuple[State, tuple[Effect, ...]]:
         """The resulting state and the changes to report."""
         rising = {key: since for key, since in self.rising.items() if key in self.standings and self.counts_as_up(key)}
         loads = self.loads and {key: load for key, load in self.loads.items() if key in self.standings}

@@ -14,7 +14,7 @@ Slow start: the weight of a recovered server grows from a small share to the ful
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import NamedTuple, Optional
+from typing import NamedTuple
 
 WHOLE = 100.0
 BACK = 12
@@ -48,7 +48,7 @@ class Load(NamedTuple):
     share: float = WHOLE
     applied: int = 100
     drain: bool = False
-    most: Optional[int] = None
+    most: int | None = None
     heard: float = 0.0
     direction: int = 0
 
@@ -58,7 +58,7 @@ class LoadEffect(NamedTuple):
 
     share: int = 100
     drain: bool = False
-    most: Optional[int] = None
+    most: int | None = None
 
     def weight(self, configured: int) -> int:
         """The weight in the table: at least 1 unless the server is drained or has weight 0."""
@@ -67,9 +67,7 @@ class LoadEffect(NamedTuple):
         return max(1, round(configured * self.share / 100))
 
 
-def answered(
-    following: LoadSettings, load: Load, share: float, now: float, *, drain: bool, most: Optional[int]
-) -> Load:
+def answered(following: LoadSettings, load: Load, share: float, now: float, *, drain: bool, most: int | None) -> Load:
     """The load state after an answer of `share` percent."""
     return _move(following, load._replace(drain=drain, most=most, heard=now), share)
 
@@ -105,7 +103,7 @@ def slow_start_pause(slow_start: float) -> float:
     return max(1.0, slow_start / SLOW_START_STEPS)
 
 
-def slow_start_share(slow_start: float, weight: int, since: Optional[float], now: float) -> int:
+def slow_start_share(slow_start: float, weight: int, since: float | None, now: float) -> int:
     """The weight of a server whose slow start began at `since`: at least 1, so that it gets connections."""
     if since is None or weight <= 1 or now - since >= slow_start:
         return weight

@@ -12,8 +12,9 @@ from __future__ import annotations
 import enum
 import os
 import shutil
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -71,17 +72,17 @@ class Proof:
     """
 
     check: Check
-    servers: List[Tuple[str, str]] = field(default_factory=list)
-    seen: Dict[Fault, Tuple[bool, str]] = field(default_factory=dict)
+    servers: list[tuple[str, str]] = field(default_factory=list)
+    seen: dict[Fault, tuple[bool, str]] = field(default_factory=dict)
     open: str = ""
 
     @property
-    def green(self) -> List[Fault]:
+    def green(self) -> list[Fault]:
         """The faults that it does not detect."""
         return [fault for fault, (ok, _text) in self.seen.items() if ok]
 
 
-def prove(document: model.Document) -> List[Proof]:
+def prove(document: model.Document) -> list[Proof]:
     """Run every check of a document, in the file's order, against every fault that applies to it.
 
     A script runs only if the daemon would run it as root, because a network namespace of its own needs root.
@@ -137,7 +138,7 @@ def _kind(check: Check) -> int:
 
 
 def _distinct_checks(document: model.Document) -> Iterator[Proof]:
-    found: Dict[Check, Proof] = {}
+    found: dict[Check, Proof] = {}
     for key in plan_checks.plan(document, default_user(document)).checks:
         for check in _by_url(key.check):
             proof = found.setdefault(_without_endpoint(check), Proof(check))

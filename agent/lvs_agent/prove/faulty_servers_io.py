@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import select
 import socket
-from typing import TYPE_CHECKING, Callable, Dict
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -22,7 +22,7 @@ class Stubs:
 
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
-        self._open: Dict[int, socket.socket] = {}
+        self._open: dict[int, socket.socket] = {}
 
     def closed(self, kind: int) -> int:
         """A port without a listener."""

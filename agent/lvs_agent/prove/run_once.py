@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict
+from typing import TYPE_CHECKING, Any
 
 from ..checker_process.notices import default_user
 from ..checks.runner_io import Runner
@@ -19,10 +19,10 @@ if TYPE_CHECKING:
 _ONCE = Schedule(delay_loop=3600.0, warmup=0.0, retry=0)
 
 
-def once(document: Any) -> Dict[CheckKey, Outcome]:
+def once(document: Any) -> dict[CheckKey, Outcome]:
     """Run all checks and return their results, at the latest after the longest time limit among them."""
     loop = Loop()
-    found: Dict[CheckKey, Outcome] = {}
+    found: dict[CheckKey, Outcome] = {}
 
     def told(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
         found.setdefault(key, outcome)

@@ -12,15 +12,15 @@ from __future__ import annotations
 import functools
 import hashlib
 import struct
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Dict, FrozenSet, List, Mapping, Tuple
 
 CELLS = 8192
 """With this many, the part of each of three directors is typically within 2 % of a third."""
 MOST_WEIGHT = 10
 """A director draws as many numbers for each cell as its weight says, and keeps the highest."""
 
-Division = Mapping[str, FrozenSet[int]]
+Division = Mapping[str, frozenset[int]]
 
 
 def divide(weights: Mapping[str, int]) -> Division:
@@ -29,8 +29,8 @@ def divide(weights: Mapping[str, int]) -> Division:
 
 
 @functools.lru_cache(maxsize=8)
-def _divide(weights: Tuple[Tuple[str, int], ...]) -> Division:
-    found: Dict[str, List[int]] = {name: [] for name, _weight in weights}
+def _divide(weights: tuple[tuple[str, int], ...]) -> Division:
+    found: dict[str, list[int]] = {name: [] for name, _weight in weights}
     names = tuple(found)
     for cell, numbers in enumerate(zip(*(_draw(name, weight) for name, weight in weights))):
         found[names[numbers.index(max(numbers))]].append(cell)
@@ -38,7 +38,7 @@ def _divide(weights: Tuple[Tuple[str, int], ...]) -> Division:
 
 
 @functools.lru_cache(maxsize=32)
-def _draw(name: str, weight: int) -> Tuple[int, ...]:
+def _draw(name: str, weight: int) -> tuple[int, ...]:
     """The director's number for each cell: the highest of `weight` ones."""
     stream = hashlib.shake_256(name.encode()).digest(8 * CELLS * weight)
     numbers = struct.unpack(f"!{CELLS * weight}Q", stream)

@@ -13,8 +13,8 @@ from __future__ import annotations
 
 import enum
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Mapping
 
 REPORT_TTL = 3.0
 """Seconds after its last report at which the other process counts as dead or stuck."""

@@ -9,7 +9,7 @@ The numbers are those of linux/netfilter/nfnetlink.h and nf_tables.h.
 from __future__ import annotations
 
 import struct
-from typing import Iterable, Tuple
+from collections.abc import Iterable
 
 from ..system.netlink import ACK, CREATE, ERROR, REQUEST, attribute, error, frame, messages, nested
 
@@ -45,7 +45,7 @@ def deletion(family: int, table: str) -> bytes:
     return _message(_BEGIN, REQUEST, 0, _SUBSYSTEM) + request + _message(_END, REQUEST, 0, _SUBSYSTEM)
 
 
-def outcome(answer: bytes) -> Tuple[int, ...]:
+def outcome(answer: bytes) -> tuple[int, ...]:
     """The errnos in the kernel's answer; 0 for success."""
     return tuple(error(each) for each in messages(answer) if each.kind == ERROR)
 

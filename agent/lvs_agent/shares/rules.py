@@ -12,9 +12,9 @@ take its clients then.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import ip_address
-from typing import Iterable, Tuple
 
 from .agreement import CELLS
 from .lease import renewal
@@ -37,7 +37,7 @@ class Rules:
 
     vrid: int
     interface: str
-    addresses: Tuple[str, ...]
+    addresses: tuple[str, ...]
 
     @property
     def table(self) -> str:

@@ -8,9 +8,9 @@ Linux with the default size (CONFIG_IP_VS_MH_TAB_INDEX=12).
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import lru_cache
 from math import gcd
-from typing import List, Optional, Sequence, Tuple
 
 from .servers import WORD, Client, Server, Service
 
@@ -23,7 +23,7 @@ _PLACE, _STRIDE = 2654435761, 2654446892
 _LONG = 0xFFFFFFFFFFFFFFFF
 
 
-def choose(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> List[Optional[str]]:
+def choose(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
     """The server of each client; None if the client is refused."""
     if len(servers) > SLOTS or not any(server.weight > 0 for server in servers):
         return [None] * len(clients)
@@ -31,7 +31,7 @@ def choose(servers: Sequence[Server], clients: Sequence[Client], service: Servic
     return [_pick(slots, client.address + client.port * service.port, service.fallback) for client in clients]
 
 
-def _pick(slots: Sequence[Server], number: int, fallback: bool) -> Optional[str]:
+def _pick(slots: Sequence[Server], number: int, fallback: bool) -> str | None:
     first = _hash(number & WORD, _PLACE) % SLOTS
     server = slots[first]
     if server.weight > 0:
@@ -45,9 +45,9 @@ def _pick(slots: Sequence[Server], number: int, fallback: bool) -> Optional[str]
     return None
 
 
-def table(servers: Sequence[Server]) -> List[Server]:
+def table(servers: Sequence[Server]) -> list[Server]:
     """The server of each slot. Drained servers keep their slots by their last weights, not all of which may be 0."""
-    taken: List[Optional[Server]] = [None] * SLOTS
+    taken: list[Server | None] = [None] * SLOTS
     shares = turns([server.last_weight for server in servers])
     places = [_hash((server.address + server.port) & WORD, _PLACE) % SLOTS for server in servers]
     strides = [_hash((server.address + server.port) & WORD, _STRIDE) % (SLOTS - 1) + 1 for server in servers]
@@ -62,7 +62,7 @@ def table(servers: Sequence[Server]) -> List[Server]:
     return [server for server in taken if server is not None]
 
 
-def turns(weights: Sequence[int]) -> List[int]:
+def turns(weights: Sequence[int]) -> list[int]:
     """The number of slots that each server claims per turn."""
     divisor = gcd(*weights) or 1
     shift = max(0, (max(weights) // divisor).bit_length() - WEIGHT_BITS)
@@ -81,7 +81,7 @@ def _hash(number: int, key: int) -> int:
     return (a ^ b ^ c ^ d) & WORD
 
 
-def _round(a: int, b: int, c: int, d: int) -> Tuple[int, int, int, int]:
+def _round(a: int, b: int, c: int, d: int) -> tuple[int, int, int, int]:
     a = (a + b) & _LONG
     c = (c + d) & _LONG
     b = _rotated(b, 13) ^ a

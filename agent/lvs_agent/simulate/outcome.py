@@ -9,14 +9,15 @@ change. Open connections always stay on their servers.
 from __future__ import annotations
 
 from collections import Counter
-from typing import Callable, Dict, List, Mapping, NamedTuple, Optional, Sequence
+from collections.abc import Mapping, Sequence
+from typing import Callable, NamedTuple, Optional
 
 from . import maglev, schedulers
 from .servers import Client, Server, Service
 
-Scheduler = Callable[[Sequence[Server], Sequence[Client], Service], List[Optional[str]]]
+Scheduler = Callable[[Sequence[Server], Sequence[Client], Service], list[Optional[str]]]
 
-SCHEDULERS: Dict[str, Scheduler] = {
+SCHEDULERS: dict[str, Scheduler] = {
     "mh": maglev.choose,
     "sh": schedulers.source,
     "dh": schedulers.destination,

@@ -15,11 +15,12 @@ rr and wrr: the servers in turn, starting from a new table.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from functools import partial
 from heapq import heapify, heapreplace
 from itertools import cycle, islice
 from math import gcd, lcm
-from typing import TYPE_CHECKING, Callable, Iterator, List, Optional, Sequence
+from typing import TYPE_CHECKING, Callable
 
 from .servers import WORD, Client, Server, Service
 
@@ -31,7 +32,7 @@ _RATIO = 0x61C88647
 """The kernel's multiplier for hashing 32-bit numbers (since Linux 4.7)."""
 
 
-def source(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> List[Optional[str]]:
+def source(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
     """sh: the server of each client by its source address; None if the client is refused."""
     if not any(server.weight > 0 for server in servers):
         return [None] * len(clients)
@@ -39,13 +40,13 @@ def source(servers: Sequence[Server], clients: Sequence[Client], service: Servic
     return [_pick(buckets, _bucket(each.address + each.port * service.port), service.fallback) for each in clients]
 
 
-def _pick(buckets: Sequence[Server], first: int, fallback: bool) -> Optional[str]:
+def _pick(buckets: Sequence[Server], first: int, fallback: bool) -> str | None:
     """The server for a bucket. With fallback the search continues from twice the bucket's number."""
     places = [first, *((2 * first + step) % BUCKETS for step in range(BUCKETS))] if fallback else [first]
     return next((buckets[place].name for place in places if buckets[place].weight > 0), None)
 
 
-def destination(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> List[Optional[str]]:
+def destination(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> list[str | None]:
     """dh: the server of each client by its destination address. Weights have no effect, but 0 refuses clients."""
     if not servers:
         return [None] * len(clients)
@@ -53,9 +54,9 @@ def destination(servers: Sequence[Server], clients: Sequence[Client], _service: 
     return [server.name if server.weight > 0 else None for server in found]
 
 
-def dealt(servers: Sequence[Server]) -> List[Server]:
+def dealt(servers: Sequence[Server]) -> list[Server]:
     """The server of each bucket for sh: in turn each server gets as many buckets as its weight, at least one."""
-    buckets: List[Server] = []
+    buckets: list[Server] = []
     while len(buckets) < BUCKETS:
         for server in servers:
             buckets += [server] * min(max(1, server.weight), BUCKETS)
@@ -91,7 +92,7 @@ def _idle_first(count: int, part: int, active: bool) -> int:
     return _delay(count, part, active) if count and active else 0
 
 
-def _choose(load: Load, servers: Sequence[Server], clients: Sequence[Client], service: Service) -> List[Optional[str]]:
+def _choose(load: Load, servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
     able = [server for server in servers if server.weight > 0]
     if not able:
         return [None] * len(clients)
@@ -99,7 +100,7 @@ def _choose(load: Load, servers: Sequence[Server], clients: Sequence[Client], se
     parts = [whole // server.weight for server in able]
     heap = [(load(0, part, service.active), place, 0) for place, part in enumerate(parts)]
     heapify(heap)
-    found: List[Optional[str]] = []
+    found: list[str | None] = []
     for _client in clients:
         _load, place, count = heap[0]
         found.append(able[place].name)
@@ -117,15 +118,13 @@ idle = partial(_choose, _idle_first)
 """The same for nq."""
 
 
-def round_robin(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> List[Optional[str]]:
+def round_robin(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> list[str | None]:
     """rr: the server of each client; None if the client is refused."""
     names = [server.name for server in servers if server.weight > 0]
     return list(islice(cycle(names), len(clients))) if names else [None] * len(clients)
 
 
-def weighted_round_robin(
-    servers: Sequence[Server], clients: Sequence[Client], _service: Service
-) -> List[Optional[str]]:
+def weighted_round_robin(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> list[str | None]:
     """wrr: the server of each client; None if the client is refused."""
     if not any(server.weight > 0 for server in servers):
         return [None] * len(clients)

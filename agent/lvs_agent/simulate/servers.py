@@ -8,8 +8,9 @@ removed and added again has another position.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from ipaddress import ip_address
-from typing import Dict, Iterable, List, NamedTuple, Sequence, Tuple
+from typing import NamedTuple
 
 WORD = 0xFFFFFFFF
 """The hashing schedulers use 32-bit numbers."""
@@ -70,14 +71,14 @@ def folded(number: int) -> int:
     return (number >> 96 ^ number >> 64 ^ number >> 32 ^ number) & WORD
 
 
-def changed(have: Sequence[Server], want: Iterable[Wanted]) -> Tuple[Server, ...]:
+def changed(have: Sequence[Server], want: Iterable[Wanted]) -> tuple[Server, ...]:
     """The kernel's list after it is changed to these servers one by one: existing ones keep their positions, new ones
     are inserted at the front, others are removed.
     """
-    wanted: Dict[Tuple[int, int], Wanted] = {(each.address, each.port): each for each in want}
+    wanted: dict[tuple[int, int], Wanted] = {(each.address, each.port): each for each in want}
     known = {(each.address, each.port) for each in have}
     new = [Server(*each, each.weight) for key, each in wanted.items() if key not in known]
-    stay: List[Server] = []
+    stay: list[Server] = []
     for server in have:
         now = wanted.get((server.address, server.port))
         if now is not None:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple, Tuple, Union
+from typing import NamedTuple
 
 PORT = 705
 
@@ -14,7 +14,7 @@ class Place(NamedTuple):
 
     kind: str
     """unix, tcp or tcp6."""
-    address: Union[str, Tuple[str, int]]
+    address: str | tuple[str, int]
 
 
 def place(text: str) -> Place:

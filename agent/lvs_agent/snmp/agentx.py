@@ -10,10 +10,11 @@ from __future__ import annotations
 
 import enum
 import struct
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any, List, NamedTuple, Sequence, Tuple, Union
+from typing import Any, NamedTuple, Union
 
-Oid = Tuple[int, ...]
+Oid = tuple[int, ...]
 Value = Union[int, bytes, Oid, None]
 """A number, octets or an object identifier, depending on the kind."""
 
@@ -100,7 +101,7 @@ def encode(message: Message) -> bytes:
     return HEADER.pack(*head, len(message.body)) + message.body
 
 
-def split(data: bytes) -> Tuple[List[Message], bytes]:
+def split(data: bytes) -> tuple[list[Message], bytes]:
     """Decode all complete messages; return them and the remaining data. Raises WrongMessageError."""
     found, at = [], 0
     while len(data) - at >= HEADER.size:
@@ -177,7 +178,7 @@ class _Reader:
         if message.context:
             self.octets()
 
-    def take(self, form: str) -> Tuple[Any, ...]:
+    def take(self, form: str) -> tuple[Any, ...]:
         try:
             found = struct.unpack_from(self.order + form, self.data, self.at)
         except struct.error:
@@ -193,7 +194,7 @@ class _Reader:
         self.at += -length % 4
         return bytes(value)
 
-    def name(self) -> Tuple[Oid, bool]:
+    def name(self) -> tuple[Oid, bool]:
         count, prefix, include, _reserved = self.take("BBBB")
         rest = self.take(f"{count}I")
         return ((*_INTERNET, prefix, *rest) if prefix else rest), bool(include)
@@ -203,7 +204,7 @@ class _Reader:
         return self.at < len(self.data)
 
 
-def ranges(message: Message) -> Tuple[int, int, List[Range]]:
+def ranges(message: Message) -> tuple[int, int, list[Range]]:
     """Decode GET, GET_NEXT or GET_BULK: (number of non-repeated ranges, repetitions of the others, all ranges)."""
     reader = _Reader(message)
     single, often = reader.take("HH") if message.kind == Pdu.GET_BULK else (0, 1)

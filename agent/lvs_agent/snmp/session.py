@@ -8,7 +8,7 @@ repeated later, because a subtree has only one owner and the present one may be 
 
 from __future__ import annotations
 
-from typing import Dict, List, Sequence, Tuple
+from collections.abc import Sequence
 
 from . import agentx
 from .agentx import Binding, Message, Oid, Pdu
@@ -29,10 +29,10 @@ class Session:
         self._identity, self._text, self._subtrees = identity, text, subtrees
         self._number, self._packet = 0, 0
         self._inbox = b""
-        self._asked: Dict[int, Oid] = {}
+        self._asked: dict[int, Oid] = {}
         """Unanswered registrations by packet number; () for OPEN, PING and NOTIFY."""
         self.opened = False
-        self.refused: Dict[Oid, int] = {}
+        self.refused: dict[Oid, int] = {}
         """Subtrees whose registration was refused, with the error (263: registered by another subagent)."""
 
     @property
@@ -66,7 +66,7 @@ class Session:
         """Close the session."""
         return self._request(Pdu.CLOSE, agentx.closing(), ())
 
-    def take(self, data: bytes) -> Tuple[bytes, List[Message]]:
+    def take(self, data: bytes) -> tuple[bytes, list[Message]]:
         """Handle received data; return the bytes to send at once, and the requests to `answer`. Raises LostError, and
         WrongMessageError for invalid data.
         """

@@ -9,8 +9,9 @@ of their indexes.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple, Union
+from typing import Any, Callable, NamedTuple, Union
 
 from .agentx import Binding, Kind, Oid, Pdu, Range, Value
 
@@ -46,7 +47,7 @@ def nested(groups: Iterable[Iterable[Any]], first: int = 1) -> Rows:
     return Rows([index for index, _row in found], [row for _index, row in found])
 
 
-def keyed(rows: Dict[Oid, Any]) -> Rows:
+def keyed(rows: dict[Oid, Any]) -> Rows:
     """Rows by their indexes."""
     indexes = sorted(rows)
     return Rows(indexes, [rows[index] for index in indexes])
@@ -60,10 +61,10 @@ def scalar(value: Any) -> Rows:
 class Tree:
     """All values of a subagent."""
 
-    def __init__(self, parts: Iterable[Tuple[Oid, Sequence[Column], Rows]]) -> None:
+    def __init__(self, parts: Iterable[tuple[Oid, Sequence[Column], Rows]]) -> None:
         """parts: the name above the columns, the columns, the rows."""
         found = sorted(((*entry, column.number), column, rows) for entry, columns, rows in parts for column in columns)
-        self._names: List[Oid] = [name for name, _column, _rows in found]
+        self._names: list[Oid] = [name for name, _column, _rows in found]
         self._parts = [(column, rows) for _name, column, rows in found]
 
     def get(self, name: Oid) -> Binding:
@@ -87,7 +88,7 @@ class Tree:
                 return found if not wanted.end or found.name < wanted.end else Binding(wanted.start, Kind.END)
         return Binding(wanted.start, Kind.END)
 
-    def _in_column(self, number: int, wanted: Range) -> Optional[Binding]:
+    def _in_column(self, number: int, wanted: Range) -> Binding | None:
         above, (column, rows) = self._names[number], self._parts[number]
         begin = 0
         if wanted.start > above:
@@ -101,7 +102,7 @@ class Tree:
                 return found
         return None
 
-    def answer(self, kind: int, single: int, often: int, asked: Sequence[Range]) -> List[Binding]:
+    def answer(self, kind: int, single: int, often: int, asked: Sequence[Range]) -> list[Binding]:
         """The answer to GET, GET_NEXT or GET_BULK (RFC 2741 7.2.3)."""
         if kind == Pdu.GET:
             return [self.get(each.start) for each in asked]
@@ -118,7 +119,7 @@ class Tree:
         return found
 
 
-def _binding(name: Oid, column: Column, row: Any) -> Optional[Binding]:
+def _binding(name: Oid, column: Column, row: Any) -> Binding | None:
     value = column.read(row)
     if value is None:
         return None

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -55,7 +56,7 @@ class Real(NamedTuple):
     """A real server, or the sorry server (whose block is None)."""
 
     virtual: Virtual
-    block: Optional[model.RealServer]
+    block: model.RealServer | None
     now: Mapping[str, Any]
 
     @property
@@ -65,7 +66,7 @@ class Real(NamedTuple):
         return effective.sorry_forwarding(above) if self.block is None else effective.forwarding(above, self.block)
 
     @property
-    def place(self) -> Tuple[str, int]:
+    def place(self) -> tuple[str, int]:
         """Address and port."""
         above = self.virtual.block
         if self.block is not None:
@@ -73,7 +74,7 @@ class Real(NamedTuple):
         return above.sorry_server.address if above.sorry_server else "", effective.sorry_server_port(above)
 
     @property
-    def counted(self) -> Tuple[Counters, int, int, int]:
+    def counted(self) -> tuple[Counters, int, int, int]:
         """What the kernel counts."""
         name = self.now["name"] if self.block is not None else f"sorry {self.now['name']}"
         return of_server(self.virtual.world.counted, self.virtual.service, name)
@@ -84,7 +85,7 @@ def _without_sorry(read: Callable[[Real, model.RealServer], Any]) -> Callable[[R
     return lambda r: None if r.block is None else read(r, r.block)
 
 
-def _tunnel(method: model.Forwarding, what: str) -> Optional[int]:
+def _tunnel(method: model.Forwarding, what: str) -> int | None:
     """The tunnel's type, port or checksum, None if it has none."""
     kind = method.tunnel_type or "ipip"
     if method.method != "TUN":
@@ -96,7 +97,7 @@ def _tunnel(method: model.Forwarding, what: str) -> Optional[int]:
     return None if kind == "ipip" else _CHECKSUMS[method.checksum or "nocsum"]
 
 
-def _numbers(columns: Sequence[Tuple[int, Kind, str]], counted: Callable[[Any], Counters]) -> Tuple[Column, ...]:
+def _numbers(columns: Sequence[tuple[int, Kind, str]], counted: Callable[[Any], Counters]) -> tuple[Column, ...]:
     """Columns of IPVS counters: a name with < gives the lower 32 bits, one with > the upper ones."""
 
     def read(row: Any, name: str) -> int:
@@ -109,7 +110,7 @@ def _numbers(columns: Sequence[Tuple[int, Kind, str]], counted: Callable[[Any], 
 _RATES = ("cps", "inpps", "outpps", "inbps", "outbps")
 
 
-def _counts(conns: int, packets: int, rates: int, wide: int, wide_rates: int) -> List[Tuple[int, Kind, str]]:
+def _counts(conns: int, packets: int, rates: int, wide: int, wide_rates: int) -> list[tuple[int, Kind, str]]:
     """The counter columns, which both tables have with different numbers."""
     found = [
         (conns, Kind.GAUGE, "conns"),
@@ -140,7 +141,7 @@ def _family(v: Virtual) -> int:
     return 2 if any(place.key.family == 10 for place in v.service.services) else 1
 
 
-def _protocol(v: Virtual) -> Optional[int]:
+def _protocol(v: Virtual) -> int | None:
     """None for a firewall mark; 4 for a group that has only such."""
     return None if v.block.fwmark is not None else _PROTOCOLS.get(effective.protocol(v.block) or "", 4)
 
@@ -161,7 +162,7 @@ def _persistence(v: Virtual) -> int:
     return effective.persistence_timeout(v.block, v.world.document.virtual_server_groups)
 
 
-def _microseconds(seconds: Optional[float]) -> int:
+def _microseconds(seconds: float | None) -> int:
     return round((seconds or 0) * _MILLION)
 
 
@@ -334,20 +335,20 @@ TIMEOUTS = (
 )
 
 
-def virtual_servers(world: Snapshot) -> List[Virtual]:
+def virtual_servers(world: Snapshot) -> list[Virtual]:
     """The running virtual servers, in the file's order."""
     running = (world.status.get("checker") or {}).get("services") or ()
     return [Virtual(world, world.services[now["name"]], now) for now in running if now["name"] in world.services]
 
 
-def real_servers(virtual: Virtual) -> List[Real]:
+def real_servers(virtual: Virtual) -> list[Real]:
     """The real servers, with the sorry server first."""
     found = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.now["servers"]]
     sorry = virtual.now["sorry_server"]
     return [Real(virtual, None, {**sorry, "checks": ()}), *found] if sorry else found
 
 
-def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables for checkers."""
     found = virtual_servers(world)
     groups = world.document.virtual_server_groups

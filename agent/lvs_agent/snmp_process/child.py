@@ -12,8 +12,9 @@ import json
 import logging
 import os
 from collections import deque
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, Deque, List, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -57,7 +58,7 @@ WAITING = 1000
 Want = Callable[["model.Document"], plan_snmp.SnmpSettings]
 
 
-def run(channel: Channel, document: model.Document, want: Want, planned: Optional[plan_checks.Plan]) -> int:
+def run(channel: Channel, document: model.Document, want: Want, planned: plan_checks.Plan | None) -> int:
     """Run the SNMP process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
     subagent = Subagent(loop, channel.send, want)
@@ -80,20 +81,20 @@ class Subagent:
     def __init__(self, loop: Loop, tell: messages.Send, want: Want) -> None:
         self.loop, self._tell, self._want = loop, tell, want
         self.wanted = plan_snmp.SnmpSettings()
-        self.world: Optional[Snapshot] = None
-        self._plan: Optional[plan_checks.Plan] = None
+        self.world: Snapshot | None = None
+        self._plan: plan_checks.Plan | None = None
         self._known: Mapping[str, plan_checks.Service] = {}
         """The virtual servers, including those that the last reload removed, for notifications about their end."""
         self._tree = Tree(())
         self._connection = Connection(loop, "SNMP master agent", master, self._connected, self._take, self._lost)
-        self._session: Optional[Session] = None
+        self._session: Session | None = None
         self._statistics = Statistics()
-        self._requests: List[agentx.Message] = []
-        self._late: Deque[Tuple[float, Happened]] = deque(maxlen=WAITING)
+        self._requests: list[agentx.Message] = []
+        self._late: deque[tuple[float, Happened]] = deque(maxlen=WAITING)
         self._looking, self._good_until = 0.0, float("-inf")
         self._said: Mapping[str, str] = {}
 
-    def configure(self, document: model.Document, planned: Optional[plan_checks.Plan] = None) -> None:
+    def configure(self, document: model.Document, planned: plan_checks.Plan | None = None) -> None:
         """Use this document from now on."""
         document = runnable.without_unrunnable_scripts(document, lambda *_words: None)
         self.document, before = document, self.wanted
@@ -114,7 +115,7 @@ class Subagent:
         self.loop.wake("snmp ping", self.loop.now() + PING, self._ping)
 
     @property
-    def _subtrees(self) -> Tuple[agentx.Oid, ...]:
+    def _subtrees(self) -> tuple[agentx.Oid, ...]:
         wanted = self.wanted
         parts = (
             (wanted.vrrp or wanted.checker, global_tables.ROOT),
@@ -215,9 +216,9 @@ class Subagent:
         services = self._plan.services if self._plan else {}
         return Snapshot(self.document, status, links(), services, KEEPALIVED_VERSION, os.uname().nodename, statistics)
 
-    def _parts(self, world: Snapshot) -> List[Any]:
+    def _parts(self, world: Snapshot) -> list[Any]:
         wanted = self.wanted
-        found: List[Any] = []
+        found: list[Any] = []
         if wanted.vrrp or wanted.checker:
             found += global_tables.tables(world)
         if wanted.vrrp:

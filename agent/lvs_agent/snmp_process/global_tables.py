@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, numbered, scalar
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
 ROOT = (*KEEPALIVED, 1)
 
 
-def _alert(said: Optional[bool]) -> int:
+def _alert(said: bool | None) -> int:
     return 3 if said is None else 1 if said else 2
 
 
@@ -36,7 +37,7 @@ SCALARS = (
 )
 
 
-def _sender(w: Snapshot) -> Optional[str]:
+def _sender(w: Snapshot) -> str | None:
     """The sender of mails; the default is root at this host, if mails are sent."""
     return w.glob.notification_email_from or (f"root@{w.host}" if w.glob.smtp_server else None)
 
@@ -55,7 +56,7 @@ MAIL = (
 ADDRESSES = (Column(2, Kind.OCTETS, lambda address: address),)
 
 
-def _server(world: Snapshot) -> Tuple[int, bytes, int]:
+def _server(world: Snapshot) -> tuple[int, bytes, int]:
     """The mail server's address type, address and port; without one keepalived's values."""
     server = world.glob.smtp_server
     try:
@@ -68,7 +69,7 @@ def _server(world: Snapshot) -> Tuple[int, bytes, int]:
     return family(server.host) or 0, where, int(port) if port.isdigit() else 25
 
 
-def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The global tables."""
     return [
         (ROOT, SCALARS, scalar(world)),

@@ -8,7 +8,6 @@ import fcntl
 import os
 import socket
 import sys
-from typing import Dict
 
 from ..control import reconnecting
 from ..snmp.address import place
@@ -28,7 +27,7 @@ def master(text: str) -> socket.socket:
     return reconnecting.begin((str(found[0]), int(found[1])), family)
 
 
-def links() -> Dict[str, Link]:
+def links() -> dict[str, Link]:
     """The interfaces of this network namespace, by name."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asker:
         return {name: Link(index, _mac(asker, name)) for index, name in socket.if_nameindex()}

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List, Optional, Sequence, Tuple, Union
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -24,10 +25,10 @@ TRAP = (1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0)
 _ENDS = {"STOP": 5, "DELETED": 6}
 _AUTHENTICATION = {"auth_type": 2, "auth_data": 3, "auth_replay": 3}
 _VIRTUAL, _REAL = (*checker_tables.ROOT, 3, 1), (*checker_tables.ROOT, 4, 1)
-Notification = List[Binding]
+Notification = list[Binding]
 
 
-def of(what: Happened, world: Snapshot, wanted: SnmpSettings) -> List[Notification]:
+def of(what: Happened, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
     """The notifications for an event, by the enabled parts."""
     if isinstance(what, InstanceMoved):
         return _instance(what, world, wanted)
@@ -60,11 +61,11 @@ def _state(word: str) -> int:
     return _ENDS.get(word) or state(word)
 
 
-def _block(name: str, world: Snapshot) -> Optional[model.VrrpInstance]:
+def _block(name: str, world: Snapshot) -> model.VrrpInstance | None:
     return next((block for block in world.document.vrrp_instances if block.name == name), None)
 
 
-def _instance(what: InstanceMoved, world: Snapshot, wanted: SnmpSettings) -> List[Notification]:
+def _instance(what: InstanceMoved, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
     block, found = _block(what.name, world), []
     if wanted.vrrp:
         entry = (*vrrp_tables.ROOT, 3, 1)
@@ -101,7 +102,7 @@ def _index(block: model.VrrpInstance, world: Snapshot) -> Oid:
     return world.index(block.interface) or 0, block.virtual_router_id or 0
 
 
-def _refused(what: AdvertRefused, world: Snapshot, wanted: SnmpSettings) -> List[Notification]:
+def _refused(what: AdvertRefused, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
     block = _block(what.name, world)
     if block is None or not block.virtual_ipaddress:
         return []
@@ -123,7 +124,7 @@ def _refused(what: AdvertRefused, world: Snapshot, wanted: SnmpSettings) -> List
     return [[_which((*rfc_tables.V3, 0, 2)), Binding(name, Kind.INTEGER, reason)]]
 
 
-def _checker(what: Union[ServerMoved, QuorumMoved], world: Snapshot) -> List[Notification]:
+def _checker(what: ServerMoved | QuorumMoved, world: Snapshot) -> list[Notification]:
     service = world.services[what.service]
     block = service.block
     found = [_which((*checker_tables.ROOT, 5, 0, 1 if isinstance(what, ServerMoved) else 2))]
@@ -160,5 +161,5 @@ def _checker(what: Union[ServerMoved, QuorumMoved], world: Snapshot) -> List[Not
     return [[*found, _router_id(world)]]
 
 
-def _bound(entry: Oid, *columns: Tuple[int, Kind, Value]) -> Sequence[Binding]:
+def _bound(entry: Oid, *columns: tuple[int, Kind, Value]) -> Sequence[Binding]:
     return [Binding((*entry, number), kind, value) for number, kind, value in columns]

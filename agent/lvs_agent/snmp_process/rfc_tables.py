@@ -7,7 +7,8 @@ The first has the virtual routers of VRRP version 2, the second has all, as in D
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -31,7 +32,7 @@ def state(r: Router) -> int:
     return {"BACKUP": 2, "MASTER": 3}.get(r.now["state"], 1)
 
 
-def _mac(r: Router) -> Optional[bytes]:
+def _mac(r: Router) -> bytes | None:
     return r.world.links[r.interface].mac if r.interface in r.world.links else None
 
 
@@ -161,7 +162,7 @@ def index_v3(r: Router) -> Oid:
     return (*index(r), 2 if r.is_ipv6 else 1)
 
 
-def _addresses(routers: Dict[Oid, Router]) -> Dict[Oid, Any]:
+def _addresses(routers: dict[Oid, Router]) -> dict[Oid, Any]:
     return {
         (*above, *(packed(line.address) or b"")): line
         for above, router in routers.items()
@@ -169,7 +170,7 @@ def _addresses(routers: Dict[Oid, Router]) -> Dict[Oid, Any]:
     }
 
 
-def tables_v2(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables_v2(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """VRRP-MIB."""
     routers = {index(each): each for each in world.instances if suits_v2(each)}
     node = (Column(1, Kind.INTEGER, lambda _w: 2), Column(2, Kind.INTEGER, lambda w: bool(w.glob.enable_traps)))
@@ -185,7 +186,7 @@ def tables_v2(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
     ]
 
 
-def tables_v3(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables_v3(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """VRRPv3-MIB."""
     routers = {index_v3(each): each for each in world.instances if each.block.virtual_ipaddress}
     errors = tuple(

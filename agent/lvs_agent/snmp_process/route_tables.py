@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..plan import routes
 from ..snmp.agentx import Kind, Oid, Value
@@ -63,7 +64,7 @@ def _metric(name: str, divisor: int = 1) -> Callable[[Route], Value]:
 def _lock(word: str, bit: int) -> Callable[[Route], Any]:
     """A reader for whether the metric is locked; None if the line does not set the metric."""
 
-    def read(r: Route) -> Optional[bool]:
+    def read(r: Route) -> bool | None:
         if getattr(r.line, word) is None:
             return None
         return bool(int(dict(r.made.metrics).get("RTAX_LOCK", 0)) >> bit & 1)
@@ -71,11 +72,11 @@ def _lock(word: str, bit: int) -> Callable[[Route], Any]:
     return read
 
 
-def _via(r: Route) -> Optional[bytes]:
+def _via(r: Route) -> bytes | None:
     return r.made.hops[0].gateway if r.made.hops and not _several(r) else None
 
 
-def _realm(realms: Optional[int], *, source: bool) -> Optional[int]:
+def _realm(realms: int | None, *, source: bool) -> int | None:
     return (realms or 0) >> 16 or None if source else (realms or 0) & 0xFFFF if realms else None
 
 
@@ -136,11 +137,11 @@ HOPS = (
 )
 
 
-def _pair(ports: Optional[Tuple[int, int]], place: int) -> Optional[int]:
+def _pair(ports: tuple[int, int] | None, place: int) -> int | None:
     return None if ports is None else ports[place]
 
 
-def _end(r: Rule) -> Optional[Tuple[bytes, int]]:
+def _end(r: Rule) -> tuple[bytes, int] | None:
     """The address for the obsolete single-address columns: the destination, else the source."""
     return r.made.destination or r.made.source
 
@@ -151,11 +152,11 @@ def _direction(r: Rule) -> str:
     ]
 
 
-def _type(end: Optional[Tuple[bytes, int]]) -> Optional[int]:
+def _type(end: tuple[bytes, int] | None) -> int | None:
     return None if end is None else 2 if len(end[0]) == 16 else 1
 
 
-def _table(r: Rule) -> Optional[int]:
+def _table(r: Rule) -> int | None:
     return r.made.table if r.made.action == 1 else None
 
 
@@ -194,7 +195,7 @@ RULES = (
 )
 
 
-def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables of routes and rules: first the static ones, then those of each virtual router."""
     document = routes.with_preferences(world.document)
     blocks = {block.name: block for block in document.vrrp_instances}
@@ -204,7 +205,7 @@ def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
         owners.append((block.virtual_routes, block.virtual_rules, one.now["state"] == "MASTER"))
     ways = [[Route(world, line, routes.route(line), there) for line in lines] for lines, _rules, there in owners]
     rules = [[Rule(world, line, routes.rule(line), there) for line in lines] for _routes, lines, there in owners]
-    hops: Dict[Oid, Hop] = {
+    hops: dict[Oid, Hop] = {
         (owner, place, number): Hop(world, hop)
         for owner, found in enumerate(ways)
         for place, way in enumerate(found, 1)

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -59,12 +60,12 @@ class Snapshot:
         """The router id as in keepalived's traps."""
         return self.glob.router_id or self.host
 
-    def index(self, name: Optional[str]) -> Optional[int]:
+    def index(self, name: str | None) -> int | None:
         """The index of an interface, None if it does not exist."""
         return self.links[name].number if name is not None and name in self.links else None
 
     @property
-    def instances(self) -> List[Router]:
+    def instances(self) -> list[Router]:
         """The running virtual routers, in the file's order."""
         running = (self.status.get("vrrp") or {}).get("instances") or {}
         return [
@@ -101,11 +102,11 @@ def state(word: str) -> int:
     return {"INIT": 0, "BACKUP": 1, "MASTER": 2, "FAULT": 3}.get(word, 4)
 
 
-def packed(address: Optional[str]) -> Optional[bytes]:
+def packed(address: str | None) -> bytes | None:
     """The InetAddress for an address."""
     return ip_address(address.partition("%")[0]).packed if address else None
 
 
-def family(address: Optional[str]) -> Optional[int]:
+def family(address: str | None) -> int | None:
     """InetAddressType: 1 for IPv4, 2 for IPv6."""
     return None if not address else 2 if ":" in address else 1

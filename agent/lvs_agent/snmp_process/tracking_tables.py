@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..monitoring.keepalived_text import script_command, script_path
 from ..snmp.agentx import Kind, Oid
@@ -88,7 +89,7 @@ PROCESSES = (
 )
 
 
-def _whole(verdict: Optional[str]) -> int:
+def _whole(verdict: str | None) -> int:
     try:
         return int(verdict or 0)
     except ValueError:  # not known yet
@@ -127,7 +128,7 @@ _INTERFACES = tuple(column._replace(number=column.number - 1) for column in _USE
 """The columns for interfaces, where the name is the first one."""
 
 
-def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables about tracking."""
     document = world.document
     things: Mapping[str, Sequence[Any]] = {
@@ -138,7 +139,7 @@ def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
         "process": document.vrrp_track_processes,
     }
     own = {"script": (9, SCRIPTS), "file": (13, FILES), "bfd": (18, SESSIONS), "process": (21, PROCESSES)}
-    found: List[Tuple[Oid, Sequence[Column], Rows]] = []
+    found: list[tuple[Oid, Sequence[Column], Rows]] = []
     for kind, (number, columns) in own.items():
         rows = numbered(Tracked(block, world.tracking.get(f"{kind} {block.name}", {})) for block in things[kind])
         found.append(((*ROOT, number, 1), columns, rows))

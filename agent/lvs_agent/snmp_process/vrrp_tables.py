@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, List, NamedTuple, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -37,7 +38,7 @@ class Group(NamedTuple):
     now: Any
 
 
-def scope(text: Optional[str]) -> int:
+def scope(text: str | None) -> int:
     """The InetScopeType for a scope in the file."""
     return _SCOPES.get(0 if text is None else number(text, "rt_scopes"), 0)
 
@@ -69,16 +70,16 @@ def _interval(r: Router) -> int:
     return round(seconds * (1 if r.now["version"] == 2 else 100))
 
 
-def _sync_interface(r: Router) -> Optional[str]:
+def _sync_interface(r: Router) -> str | None:
     daemon = r.world.glob.lvs_sync_daemon
     return daemon.interface if daemon is not None and daemon.instance == r.block.name else None
 
 
-def _group_of(r: Router) -> Optional[str]:
+def _group_of(r: Router) -> str | None:
     return next((g.name for g in r.world.document.vrrp_sync_groups if r.block.name in (g.group or ())), None)
 
 
-def _multicast(r: Router) -> Optional[str]:
+def _multicast(r: Router) -> str | None:
     return None if r.block.unicast_peer else effective.multicast_group(r.world.document, r.block)
 
 
@@ -150,7 +151,7 @@ ADDRESSES = (
 )
 
 
-def addresses(world: Snapshot) -> List[List[Address]]:
+def addresses(world: Snapshot) -> list[list[Address]]:
     """The static addresses, then those of each virtual router: first the advertised ones, then the excluded ones."""
     default = plan_host.default_interface(world.document)
     static = (plan_address.address(line, line.dev or default) for line in world.document.static_ipaddress)
@@ -167,7 +168,7 @@ def addresses(world: Snapshot) -> List[List[Address]]:
     return found
 
 
-def groups(world: Snapshot) -> List[Group]:
+def groups(world: Snapshot) -> list[Group]:
     """The running sync groups."""
     running = (world.status.get("vrrp") or {}).get("groups") or {}
     return [
@@ -175,7 +176,7 @@ def groups(world: Snapshot) -> List[Group]:
     ]
 
 
-def tables(world: Snapshot) -> List[Tuple[Oid, Sequence[Column], Rows]]:
+def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables about VRRP."""
     found = groups(world)
     return [

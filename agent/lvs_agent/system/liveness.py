@@ -9,7 +9,7 @@ Time in which it waited for a processor, or in which the observer did not run ei
 
 from __future__ import annotations
 
-from typing import NamedTuple, Optional
+from typing import NamedTuple
 
 
 class Sample(NamedTuple):
@@ -33,7 +33,7 @@ class Silence(NamedTuple):
     stopped: float = 0.0
     blocked: float = 0.0
     busy: float = 0.0
-    cpu: Optional[float] = None
+    cpu: float | None = None
 
 
 DISK_WEIGHT = 0.1

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import os
-from typing import Iterator, Optional
+from collections.abc import Iterator
 
 
 def enter(name: str) -> None:
@@ -25,7 +25,7 @@ def _enter(descriptor: int) -> None:
 
 
 @contextlib.contextmanager
-def inside(name: Optional[str]) -> Iterator[None]:
+def inside(name: str | None) -> Iterator[None]:
     """Enter that network namespace for the duration of the context (None: stay). Sockets opened in it remain there.
 
     Raises OSError.

@@ -6,12 +6,11 @@ from __future__ import annotations
 
 import logging
 import os
-from typing import Optional
 
 log = logging.getLogger("lvs-agent")
 
 
-def write_pid(path: Optional[str], pid: int) -> None:
+def write_pid(path: str | None, pid: int) -> None:
     """Write `pid` to `path`, if given. A failure is only logged as a warning."""
     if path:
         try:
@@ -21,7 +20,7 @@ def write_pid(path: Optional[str], pid: int) -> None:
             log.warning("cannot write the pid file %s: %s", path, error.strerror)
 
 
-def remove(path: Optional[str]) -> None:
+def remove(path: str | None) -> None:
     """Remove a file if it exists."""
     if path:
         try:

@@ -7,10 +7,10 @@ from __future__ import annotations
 import grp
 import os
 import pwd
-from typing import Any, Dict, Optional
+from typing import Any
 
 
-def run_as(user: str, group: Optional[str]) -> Dict[str, Any]:
+def run_as(user: str, group: str | None) -> dict[str, Any]:
     """The arguments, empty for root. With a colon before the group, the user's supplementary groups are set too.
 
     Raises KeyError for an unknown user or group.

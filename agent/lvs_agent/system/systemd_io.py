@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 import socket
-from typing import Optional
 
 
 def notify(*lines: str) -> None:
@@ -22,7 +21,7 @@ def notify(*lines: str) -> None:
         pass  # a missing service manager must not stop a director
 
 
-def watchdog_period() -> Optional[float]:
+def watchdog_period() -> float | None:
     """Half of WatchdogSec in seconds, or None when the unit has no watchdog."""
     try:
         limit = int(os.environ.get("WATCHDOG_USEC", ""))

@@ -8,7 +8,7 @@ pidof and exporters compare the first word of the command line, which is Python'
 from __future__ import annotations
 
 import ctypes
-from typing import List, Sequence
+from collections.abc import Sequence
 
 from ..text import octets
 
@@ -27,7 +27,7 @@ class Title:
         self._shown = ""
 
     @property
-    def words(self) -> List[bytes]:
+    def words(self) -> list[bytes]:
         """The command line with which the process was started."""
         return self._given.split(b"\0")[:-1]
 

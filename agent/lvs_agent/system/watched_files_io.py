@@ -12,7 +12,7 @@ import contextlib
 import ctypes
 import os
 import struct
-from typing import Collection, Dict, Iterable, List, Optional
+from collections.abc import Collection, Iterable
 
 MOST = 128
 """The most bytes to read; a number is shorter."""
@@ -28,14 +28,14 @@ class Watch:
     def __init__(self) -> None:
         self._libc = ctypes.CDLL(None, use_errno=True)
         self._descriptor = self._libc.inotify_init1(_FLAGS)
-        self._folders: Dict[str, int] = {}
-        self._files: Dict[str, str] = {}  # the resolved path of each file
+        self._folders: dict[str, int] = {}
+        self._files: dict[str, str] = {}  # the resolved path of each file
 
     def fileno(self) -> int:
         """The descriptor for the event loop; -1 if the kernel allows no more inotify instances."""
         return int(self._descriptor)
 
-    def configure(self, paths: Iterable[str]) -> List[str]:
+    def configure(self, paths: Iterable[str]) -> list[str]:
         """Watch only the directories of these files; return the files that have to be read now.
 
         These are the files in new directories, and always those in directories that are missing or cannot be watched.
@@ -53,7 +53,7 @@ class Watch:
         before, self._files, self._folders = self._files, files, numbers
         return [path for path, file in files.items() if os.path.dirname(file) not in known or before.get(path) != file]
 
-    def changed(self) -> List[str]:
+    def changed(self) -> list[str]:
         """The files that may have changed."""
         folders = {number: folder for folder, number in self._folders.items()}
         changed = set()
@@ -107,8 +107,8 @@ class Texts:
     """The contents of files after their writers closed them."""
 
     def __init__(self) -> None:
-        self._watch: Optional[Watch] = None
-        self._texts: Dict[str, str] = {}
+        self._watch: Watch | None = None
+        self._texts: dict[str, str] = {}
         self._looked = 0.0
 
     def configure(self, paths: Collection[str]) -> None:

@@ -13,7 +13,6 @@ from __future__ import annotations
 import hashlib
 import hmac
 import struct
-from typing import Tuple, Union
 
 from ..system.checksum import checksum
 from .packet import PROTOCOL, TOS, TTL, Datagram, Discard
@@ -63,7 +62,7 @@ def seal(
     return header + _HEADER.pack(PROTOCOL, 4, 0, source, sequence, icv) + message
 
 
-def unseal(datagram: Datagram, key: bytes, last: int) -> Union[Discard, Tuple[Datagram, int]]:
+def unseal(datagram: Datagram, key: bytes, last: int) -> Discard | tuple[Datagram, int]:
     """Verify a datagram; return it without its AH, and its sequence, which must be above `last`."""
     if len(datagram.payload) < LENGTH:
         return Discard.TRUNCATED

@@ -8,7 +8,6 @@ The moments divide the interval, which therefore stays the same from the second 
 from __future__ import annotations
 
 import math
-from typing import Optional, Tuple
 
 from .router import Router, State, wake_at
 
@@ -19,7 +18,7 @@ MANY, STEPS_OF_MANY = 32, 8
 _ON_TIME = -math.inf
 
 
-def next_wake(router: Router, now: float, routers: int) -> Tuple[Optional[float], float]:
+def next_wake(router: Router, now: float, routers: int) -> tuple[float | None, float]:
     """(when to deliver TimerExpired, the earliest time to give with it). routers: how many the process runs."""
     when = wake_at(router, now)
     if when is None or router.state is not State.MASTER:

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import enum
+from collections.abc import Hashable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Hashable, Tuple, Type, Union
+from typing import TYPE_CHECKING, Union
 
 if TYPE_CHECKING:
     from .router import Settings
@@ -117,7 +118,7 @@ Event = Union[
     PlannedStandBy,
     PlannedEnd,
 ]
-EVENTS: Tuple[Type[Event], ...] = Event.__args__  # type: ignore[attr-defined]
+EVENTS: tuple[type[Event], ...] = Event.__args__  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True)
@@ -131,21 +132,21 @@ class SendAdvert:
 class SetAddresses:
     """Set these addresses on this host; an existing one is no error."""
 
-    addresses: Tuple[Hashable, ...]
+    addresses: tuple[Hashable, ...]
 
 
 @dataclass(frozen=True)
 class RemoveAddresses:
     """Remove these addresses; a missing one is no error."""
 
-    addresses: Tuple[Hashable, ...]
+    addresses: tuple[Hashable, ...]
 
 
 @dataclass(frozen=True)
 class Announce:
     """Send a gratuitous ARP or unsolicited neighbour advertisement for each address, in `repeat` rounds."""
 
-    addresses: Tuple[Hashable, ...]
+    addresses: tuple[Hashable, ...]
     repeat: int
 
 
@@ -179,4 +180,4 @@ Effect = Union[SendAdvert, SetAddresses, RemoveAddresses, Announce, WantMaster, 
 our gratuitous ARP arrives; addresses before announcements, so that ARP requests are answered; notifications last,
 because they start programs. When leaving: first the advert with priority 0, so that the next master's timer starts at
 once. A planned switch has the reverse order, make before break: planned.py."""
-Effects = Tuple[Effect, ...]
+Effects = tuple[Effect, ...]

@@ -10,8 +10,8 @@ effect.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Dict, Iterable, List, Mapping, Tuple, Union
 
 from . import machine
 from .events import (
@@ -44,7 +44,7 @@ class Regrouped:
 
 
 Members = Mapping[str, Router]
-Done = Tuple[Tuple[str, Effect], ...]
+Done = tuple[tuple[str, Effect], ...]
 
 
 def state(members: Members) -> State:
@@ -53,7 +53,7 @@ def state(members: Members) -> State:
     return next(state for state in (State.INIT, State.FAULT, State.BACKUP, State.MASTER) if state in have)
 
 
-def step(members: Members, name: str, event: Union[Event, Regrouped], now: float) -> Tuple[Dict[str, Router], Done]:
+def step(members: Members, name: str, event: Event | Regrouped, now: float) -> tuple[dict[str, Router], Done]:
     """Apply `event` to the member `name`, and its consequences to the others; return (member, effect) in order."""
     work = _Progress(members)
     if isinstance(event, (PlannedTakeOver, PlannedStandBy, PlannedEnd)):  # a request to one member applies to all
@@ -82,7 +82,7 @@ def step(members: Members, name: str, event: Union[Event, Regrouped], now: float
     return work.members, tuple(work.done)
 
 
-def alone(router: Router, event: Event, now: float) -> Tuple[Router, Tuple[Effect, ...]]:
+def alone(router: Router, event: Event, now: float) -> tuple[Router, tuple[Effect, ...]]:
     """As `step`, for a router without a group."""
     after, effects = machine.step(router, event, now)
     if after.wants_master and WANTS_MASTER in effects:
@@ -102,9 +102,9 @@ class _Progress:
 
     def __init__(self, members: Members) -> None:
         self.members = dict(members)
-        self.done: List[Tuple[str, Effect]] = []
+        self.done: list[tuple[str, Effect]] = []
 
-    def give(self, name: str, event: Event, now: float, *, silent: bool = False) -> Tuple[Effect, ...]:
+    def give(self, name: str, event: Event, now: float, *, silent: bool = False) -> tuple[Effect, ...]:
         """Apply an event to one member. `silent`: without notifications; as in keepalived only members with a
         fault of their own notify at the start.
         """

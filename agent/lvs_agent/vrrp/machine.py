@@ -11,7 +11,8 @@ functions are read together.
 from __future__ import annotations
 
 import math
-from typing import Any, Callable, Mapping, Optional, Tuple, Type
+from collections.abc import Mapping
+from typing import Any, Callable
 
 from . import planned
 from .events import (
@@ -44,7 +45,7 @@ from .transitions import left as _left
 from .transitions import master as _master
 from .transitions import resting as _resting
 
-Step = Tuple[Router, Effects]
+Step = tuple[Router, Effects]
 FAREWELL_TIME = 0.1
 """Seconds after a preemption in which an advert of the old master is its last one, and no sign of a split brain."""
 
@@ -244,9 +245,9 @@ def _was_silent(router: Router, now: float) -> bool:
     return router.deadline is not None and now - router.deadline >= silence
 
 
-def _announce(router: Router, now: float) -> Tuple[Router, Effects]:
+def _announce(router: Router, now: float) -> tuple[Router, Effects]:
     settings = router.settings
-    effects: Tuple[Effect, ...] = ()
+    effects: tuple[Effect, ...] = ()
     if router.garp_master_at is not None and now >= router.garp_master_at:
         effects += (Announce(settings.addresses, settings.garp_master_repeat),)
         router = replace(router, garp_master_at=None)
@@ -346,7 +347,7 @@ def _master_config(router: Router, event: ConfigChanged, now: float) -> Step:
     return router, effects
 
 
-def _periodic(due: Optional[float], old: float, new: float, now: float) -> Optional[float]:
+def _periodic(due: float | None, old: float, new: float, now: float) -> float | None:
     """When a periodic announcement is due after a reload that may have changed its period."""
     if old == new:
         return due
@@ -392,7 +393,7 @@ def _master_shutdown(router: Router, _event: Shutdown, now: float) -> Step:
     return _resting(router, State.INIT, now, "shutdown"), (SendAdvert(0), *_left(router, Notice.STOP))
 
 
-TABLE: Mapping[Tuple[State, Type[Event]], Callable[[Router, Any, float], Step]] = {
+TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] = {
     (State.INIT, Startup): _init_startup,
     (State.INIT, Resume): _init_resume,
     (State.INIT, Shutdown): _ignore,

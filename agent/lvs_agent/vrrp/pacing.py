@@ -9,8 +9,10 @@ interfaces of a garp_group. Queued announcements of an address that was removed 
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Mapping
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, AbstractSet, Callable, Deque, Dict, Mapping, Optional, Tuple
+from typing import TYPE_CHECKING, Callable, Optional
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -36,7 +38,7 @@ class Pace:
 @dataclass
 class _Lane:
     free_at: float = 0.0
-    waiting: Deque[Tuple[str, str, int, bytes, float, Done]] = field(default_factory=deque)
+    waiting: deque[tuple[str, str, int, bytes, float, Done]] = field(default_factory=deque)
 
 
 class Pacer:
@@ -46,7 +48,7 @@ class Pacer:
         self.announcer = announcer
         self._loop = loop
         self._paces: Mapping[str, Pace] = {}
-        self._lanes: Dict[str, _Lane] = {}
+        self._lanes: dict[str, _Lane] = {}
 
     def configure(self, paces: Mapping[str, Pace]) -> None:
         """Set the pauses by interface; frames already queued keep theirs."""

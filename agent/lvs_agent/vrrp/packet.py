@@ -11,8 +11,9 @@ from __future__ import annotations
 import enum
 import hmac
 import struct
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import FrozenSet, Mapping, NamedTuple, Optional, Tuple, Union
+from typing import NamedTuple
 
 from ..system.checksum import checksum
 from ..text import octets
@@ -25,7 +26,7 @@ GROUP6 = bytes.fromhex("ff020000000000000000000000000012")  # RFC 9568 5.1.2.2
 OWNER = 255
 AUTH_NONE, AUTH_PASS, AUTH_AH = 0, 1, 2
 
-_NOTHING: FrozenSet[Note] = frozenset()
+_NOTHING: frozenset[Note] = frozenset()
 
 
 class Discard(enum.Enum):
@@ -77,7 +78,7 @@ class Advert:
     vrid: int
     priority: int
     interval: int
-    addresses: Tuple[bytes, ...]
+    addresses: tuple[bytes, ...]
     auth_type: int = AUTH_NONE
 
 
@@ -121,14 +122,14 @@ class Expect:
     vrid: int
     source: bytes
     interval: int
-    addresses: FrozenSet[bytes]
+    addresses: frozenset[bytes]
     group: bytes = GROUP4
-    peers: FrozenSet[bytes] = frozenset()
+    peers: frozenset[bytes] = frozenset()
     auth_type: int = AUTH_NONE
     secret: bytes = b""
     owner: bool = False
     link_local: bool = True
-    ttls: Mapping[bytes, Tuple[int, int]] = field(default_factory=dict)
+    ttls: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
     owner_ignores: bool = False
     group_checksum: bool = False
 
@@ -139,7 +140,7 @@ class Heard:
 
     advert: Advert
     source: bytes
-    notes: FrozenSet[Note] = _NOTHING
+    notes: frozenset[Note] = _NOTHING
 
 
 def secret(auth_pass: str) -> bytes:
@@ -225,7 +226,7 @@ def ethernet(source: bytes, group: bytes) -> bytes:
     return b"\x33\x33" + group[12:] + source + b"\x86\xdd"
 
 
-def datagram4(packet: bytes, protocol: int = PROTOCOL) -> Union[Datagram, Discard]:
+def datagram4(packet: bytes, protocol: int = PROTOCOL) -> Datagram | Discard:
     """Parse an IPv4 packet from a raw socket; options are skipped, frame padding is cut off."""
     if len(packet) < 20 or packet[0] >> 4 != 4:
         return Discard.IP_HEADER
@@ -236,12 +237,12 @@ def datagram4(packet: bytes, protocol: int = PROTOCOL) -> Union[Datagram, Discar
     return Datagram(packet[12:16], packet[16:20], packet[8], packet[start:total], packet[:start])
 
 
-def vrid_of(payload: bytes) -> Optional[int]:
+def vrid_of(payload: bytes) -> int | None:
     """The VRID in a message, to find its instance; None if it is too short."""
     return payload[1] if len(payload) >= 2 else None
 
 
-def parse(datagram: Datagram, expect: Expect) -> Union[Heard, Discard]:
+def parse(datagram: Datagram, expect: Expect) -> Heard | Discard:
     """Validate one received message by RFC 9568 7.1 and RFC 3768 7.1.
 
     The IP data is checked first, as that is cheap and most likely to be wrong in a flood, then the message.
@@ -274,7 +275,7 @@ def parse(datagram: Datagram, expect: Expect) -> Union[Heard, Discard]:
     return Heard(advert, datagram.source, _notes(advert, expect))
 
 
-def _check_ip(datagram: Datagram, expect: Expect) -> Optional[Discard]:
+def _check_ip(datagram: Datagram, expect: Expect) -> Discard | None:
     if datagram.source == expect.source:
         return Discard.OWN
     # RFC 9568 7.1, 5.1.1.3; by default for unicast peers too, unlike keepalived
@@ -291,7 +292,7 @@ def _check_ip(datagram: Datagram, expect: Expect) -> Optional[Discard]:
     return None
 
 
-def _message(datagram: Datagram, expect: Expect) -> Optional[Discard]:
+def _message(datagram: Datagram, expect: Expect) -> Discard | None:
     payload = datagram.payload
     if len(payload) < 8:
         return Discard.TRUNCATED
@@ -322,7 +323,7 @@ def _summed(datagram: Datagram, expect: Expect) -> bool:
     return len(datagram.source) == 4 and checksum(payload) == 0
 
 
-def _check_auth(auth_type: int, data: bytes, expect: Expect) -> Optional[Discard]:
+def _check_auth(auth_type: int, data: bytes, expect: Expect) -> Discard | None:
     if auth_type != expect.auth_type:  # RFC 3768 5.3.6
         return Discard.AUTH_TYPE
     if auth_type == AUTH_PASS and not hmac.compare_digest(data, expect.secret):
@@ -330,7 +331,7 @@ def _check_auth(auth_type: int, data: bytes, expect: Expect) -> Optional[Discard
     return None  # RFC 3768 5.3.10: with type 0 the data is ignored; AH was verified before
 
 
-def _notes(advert: Advert, expect: Expect) -> FrozenSet[Note]:
+def _notes(advert: Advert, expect: Expect) -> frozenset[Note]:
     notes = set()
     if advert.interval != expect.interval:
         notes.add(Note.INTERVAL)

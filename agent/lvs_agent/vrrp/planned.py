@@ -11,7 +11,8 @@ whose addresses are this host's own.
 
 from __future__ import annotations
 
-from typing import Any, Callable, Mapping, Optional, Tuple, Type
+from collections.abc import Mapping
+from typing import Any, Callable
 
 from . import transitions
 from .events import (
@@ -29,7 +30,7 @@ from .events import (
 )
 from .router import OWNER, Router, State, active_down_interval, replace
 
-Step = Tuple[Router, Effects]
+Step = tuple[Router, Effects]
 
 TAKEOVER, STANDBY = 254, 1
 """The priorities after a takeover and during a standby: the highest and lowest possible ones."""
@@ -62,7 +63,7 @@ def refusal(router: Router, event: Event) -> str:
     return ""
 
 
-def _last_advert(router: Router) -> Tuple[int, bytes]:
+def _last_advert(router: Router) -> tuple[int, bytes]:
     """The priority and address of the master's last advert; the lowest possible if there was none."""
     return router.master_priority, router.master or b""
 
@@ -79,7 +80,7 @@ def _backup_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
     return become_master(replace(router, planned=TAKEOVER, priority=TAKEOVER), now, "takeover", heard)
 
 
-def become_master(router: Router, now: float, reason: str, taken_from: Optional[Tuple[int, bytes]]) -> Step:
+def become_master(router: Router, now: float, reason: str, taken_from: tuple[int, bytes] | None) -> Step:
     """Become MASTER while the old master still serves."""
     settings = router.settings
     made = transitions.master(router, now, reason)
@@ -155,7 +156,7 @@ def _backup_stand_by(router: Router, _event: PlannedStandBy, _now: float) -> Ste
     return _with_priority(router, STANDBY, STANDBY), ()
 
 
-def _with_priority(router: Router, priority: int, planned: Optional[int]) -> Router:
+def _with_priority(router: Router, priority: int, planned: int | None) -> Router:
     """Change the priority in BACKUP, and move the deadline accordingly."""
     after = replace(router, priority=priority, planned=planned)
     if router.deadline is None:
@@ -196,7 +197,7 @@ def _master_end(router: Router, _event: PlannedEnd, now: float) -> Step:
     return replace(after, taken_from=None), ()
 
 
-TABLE: Mapping[Tuple[State, Type[Event]], Callable[[Router, Any, float], Step]] = {
+TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] = {
     (State.INIT, PlannedTakeOver): _resting_take_over,
     (State.INIT, PlannedStandBy): _resting_stand_by,
     (State.INIT, PlannedEnd): _resting_end,

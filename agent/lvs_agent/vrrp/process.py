@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Optional, Tuple
 
 _COMM = 15  # the kernel keeps so many characters of a name
 
@@ -16,7 +15,7 @@ class Pattern:
     `full`: compare the program with the command line, not with the kernel's short name.
     """
 
-    command: Tuple[str, ...]
+    command: tuple[str, ...]
     match: str = ""
     full: bool = False
 
@@ -25,7 +24,7 @@ class Pattern:
         """Whether the kernel's short name is sufficient."""
         return not (self.full or self.match or len(self.command) > 1)
 
-    def fits(self, name: str, command_line: Tuple[str, ...]) -> bool:
+    def fits(self, name: str, command_line: tuple[str, ...]) -> bool:
         """Whether a process matches."""
         program, wanted = self.command[0], self.command[1:]
         if self.by_name:
@@ -46,7 +45,7 @@ class Quorum:
     """The required number of processes, and the seconds for which a change must last before it counts."""
 
     least: int = 1
-    most: Optional[int] = None
+    most: int | None = None
     fork_delay: float = 0.0
     terminate_delay: float = 0.0
 
@@ -59,10 +58,10 @@ class Quorum:
 class ProcessState:
     """The verdict in force (None: not known yet), and since when the count has contradicted it."""
 
-    up: Optional[bool] = None
-    since: Optional[float] = None
+    up: bool | None = None
+    since: float | None = None
 
-    def wake_at(self, quorum: Quorum) -> Optional[float]:
+    def wake_at(self, quorum: Quorum) -> float | None:
         """When the pending change takes effect, or None."""
         if self.since is None:
             return None

@@ -5,29 +5,28 @@
 from __future__ import annotations
 
 import os
-from typing import Dict, List, Optional, Tuple
 
 _MOST = 4096
 
 
-def pids() -> List[int]:
+def pids() -> list[int]:
     """The pids of all present processes."""
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
-def name(pid: int) -> Optional[str]:
+def name(pid: int) -> str | None:
     """The kernel's short name of a process; None if it has ended."""
     text = _read(f"/proc/{pid}/comm")
     return None if text is None else text.decode(errors="surrogateescape").rstrip("\n")
 
 
-def command_line(pid: int) -> Tuple[str, ...]:
+def command_line(pid: int) -> tuple[str, ...]:
     """The program and its arguments; () for an ended process or a kernel thread."""
     text = (_read(f"/proc/{pid}/cmdline") or b"").decode(errors="surrogateescape")
     return tuple(text.rstrip("\0").split("\0")) if text else ()
 
 
-def _read(path: str) -> Optional[bytes]:
+def _read(path: str) -> bytes | None:
     try:
         with open(path, "rb", buffering=0) as file:
             return file.read(_MOST)
@@ -39,9 +38,9 @@ class Ends:
     """The pidfds of processes; each becomes readable when its process ends."""
 
     def __init__(self) -> None:
-        self._descriptors: Dict[int, int] = {}
+        self._descriptors: dict[int, int] = {}
 
-    def watch(self, pid: int) -> Optional[int]:
+    def watch(self, pid: int) -> int | None:
         """The pidfd to watch; None if the process has ended or pidfds are not supported."""
         if pid not in self._descriptors:
             try:
@@ -50,7 +49,7 @@ class Ends:
                 return None
         return self._descriptors[pid]
 
-    def forget(self, pid: int) -> Optional[int]:
+    def forget(self, pid: int) -> int | None:
         """Remove a process and return its open pidfd, so that the caller can end its watch and then `close` it."""
         return self._descriptors.pop(pid, None)
 

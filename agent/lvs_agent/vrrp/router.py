@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import enum
 import math
+from collections.abc import Hashable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, FrozenSet, Hashable, Optional, Tuple
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     # pylint: disable-next=useless-import-alias
@@ -54,7 +55,7 @@ class Settings:
     priority: int
     advert_int: float
     source: bytes
-    addresses: Tuple[Hashable, ...]
+    addresses: tuple[Hashable, ...]
     preempt: bool = True
     preempt_delay: float = 0.0
     start_master: bool = False
@@ -69,7 +70,7 @@ class Settings:
     garp_lower_prio_repeat: int = 5
     garp_lower_prio_delay: float = 5.0
     garp_extra: float = 0.0
-    garp_extra_addresses: Tuple[Hashable, ...] = ()
+    garp_extra_addresses: tuple[Hashable, ...] = ()
     late_stands_by: bool = False
     linked: bool = False
 
@@ -94,26 +95,26 @@ class Router:
     state: State = State.INIT
     priority: int = 0
     active_adver_interval: float = 0.0
-    deadline: Optional[float] = None
-    garp_master_at: Optional[float] = None
-    garp_refresh_at: Optional[float] = None
-    garp_lower_prio_at: Optional[float] = None
-    garp_extra_at: Optional[float] = None
-    preempt_at: Optional[float] = None
-    assert_at: Optional[float] = None
+    deadline: float | None = None
+    garp_master_at: float | None = None
+    garp_refresh_at: float | None = None
+    garp_lower_prio_at: float | None = None
+    garp_extra_at: float | None = None
+    preempt_at: float | None = None
+    assert_at: float | None = None
     not_before: float = -math.inf
     wants_master: bool = False
-    faults: FrozenSet[str] = frozenset()
-    master: Optional[bytes] = None
+    faults: frozenset[str] = frozenset()
+    master: bytes | None = None
     master_priority: int = 0
     since: float = 0.0
     reason: str = ""
     own: int = 0
-    planned: Optional[int] = None
-    taken_from: Optional[Tuple[int, bytes]] = None
-    farewells: Optional[int] = None
-    let_go_at: Optional[float] = None
-    settle_at: Optional[float] = None
+    planned: int | None = None
+    taken_from: tuple[int, bytes] | None = None
+    farewells: int | None = None
+    let_go_at: float | None = None
+    settle_at: float | None = None
     lower_until: float = -math.inf
     silent_fault: bool = False
     lost_master: bool = False
@@ -135,7 +136,7 @@ if not TYPE_CHECKING:  # type checkers know the names and types of the fields fr
         return changed
 
 
-def create(settings: Settings, priority: Optional[int] = None) -> Router:
+def create(settings: Settings, priority: int | None = None) -> Router:
     """Make a router in INIT. priority: the effective one, if tracking has already changed it."""
     priority = settings.priority if priority is None else priority
     return Router(
@@ -159,7 +160,7 @@ def active_down_interval(router: Router) -> float:
     return router.settings.down_timer_adverts * router.active_adver_interval + skew_time(router)
 
 
-def wake_at(router: Router, now: float = math.inf) -> Optional[float]:
+def wake_at(router: Router, now: float = math.inf) -> float | None:
     """When TimerExpired is due next, or given `now` the wake-up LEAD before it; None if no timer is running."""
     garps = (router.garp_master_at, router.garp_refresh_at, router.garp_lower_prio_at, router.garp_extra_at)
     when = router.deadline

@@ -12,7 +12,7 @@ import contextlib
 import ctypes
 import socket
 import struct
-from typing import Dict, FrozenSet, Iterable, List, Optional, Sequence, Tuple, Union
+from collections.abc import Iterable, Sequence
 
 from ..text import octets
 from .packet import PROTOCOL, TOS, TTL, Datagram, Discard, datagram4
@@ -34,7 +34,7 @@ class AdvertSocket:
         Raises OSError if the interface does not exist or raw sockets are not permitted.
         """
         self.family, self.index, self._protocol = family, index, protocol
-        self._joined: FrozenSet[bytes] = frozenset()
+        self._joined: frozenset[bytes] = frozenset()
         domain = socket.AF_INET if family == 4 else socket.AF_INET6
         self._socket = socket.socket(domain, socket.SOCK_RAW | socket.SOCK_CLOEXEC | socket.SOCK_NONBLOCK, protocol)
         try:
@@ -88,7 +88,7 @@ class AdvertSocket:
                 self._socket.setsockopt(socket.IPPROTO_IPV6, option, struct.pack("=16si", group, self.index))
             self._joined ^= {group}
 
-    def send(self, payload: bytes, source: bytes, destination: bytes) -> Optional[int]:
+    def send(self, payload: bytes, source: bytes, destination: bytes) -> int | None:
         """Send one advert: for IPv4 with its IP header, for IPv6 only the message. Returns the errno of a failure."""
         try:
             if self.family == 4:
@@ -101,9 +101,9 @@ class AdvertSocket:
             return error.errno or -1
         return None
 
-    def receive(self, most: int) -> List[Union[Datagram, Discard]]:
+    def receive(self, most: int) -> list[Datagram | Discard]:
         """Read at most so many packets; the rest stays for the next loop iteration."""
-        found: List[Union[Datagram, Discard]] = []
+        found: list[Datagram | Discard] = []
         for _datagram in range(most):
             try:
                 found.append(self._receive4() if self.family == 4 else self._receive6())
@@ -113,10 +113,10 @@ class AdvertSocket:
                 break
         return found
 
-    def _receive4(self) -> Union[Datagram, Discard]:
+    def _receive4(self) -> Datagram | Discard:
         return datagram4(self._socket.recv(65535), self._protocol)
 
-    def _receive6(self) -> Union[Datagram, Discard]:
+    def _receive6(self) -> Datagram | Discard:
         payload, ancillary, _flags, address = self._socket.recvmsg(65535, 128)
         destination, hops = b"", 0
         for _level, kind, data in ancillary:
@@ -168,9 +168,9 @@ class Frames:
         """The number of frames."""
         return len(self._messages)
 
-    def send(self, descriptor: int) -> Optional[int]:
+    def send(self, descriptor: int) -> int | None:
         """Send all frames in order, skipping refused ones; return the first errno, if any."""
-        refused: Optional[int] = None
+        refused: int | None = None
         at, total, size = 0, len(self._messages), ctypes.sizeof(_Mmsghdr)
         while at < total:
             sent = _LIBC.sendmmsg(descriptor, ctypes.byref(self._messages, at * size), total - at, 0)
@@ -184,9 +184,9 @@ class Announcer:
     """One packet socket per interface for gratuitous ARP and neighbour advertisements; they receive nothing."""
 
     def __init__(self) -> None:
-        self._sockets: Dict[str, Tuple[int, socket.socket]] = {}
+        self._sockets: dict[str, tuple[int, socket.socket]] = {}
 
-    def send(self, interface: str, index: int, frames: Union[Frames, Sequence[bytes]]) -> Optional[int]:
+    def send(self, interface: str, index: int, frames: Frames | Sequence[bytes]) -> int | None:
         """Send all frames; return the first errno, if any."""
         try:
             link = self._open(interface, index)
@@ -194,7 +194,7 @@ class Announcer:
             return error.errno or -1
         return (frames if isinstance(frames, Frames) else Frames(frames)).send(link.fileno())
 
-    def open(self, interface: str, index: int) -> Optional[int]:
+    def open(self, interface: str, index: int) -> int | None:
         """Open the socket in advance; return the errno of a failure."""
         try:
             self._open(interface, index)

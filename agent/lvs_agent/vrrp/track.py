@@ -10,8 +10,9 @@ meaning. The address owner's priority stays 255.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
-from typing import Iterable, List, Mapping, Optional, Tuple
+from typing import Optional
 
 from .router import OWNER, UNKNOWN
 
@@ -28,18 +29,18 @@ class Tracked:
 
 Verdict = Optional[int]
 """None: not known yet. For a file its number; for others 1 for up, 0 for down."""
-Verdicts = Mapping[Tuple[str, str], Verdict]
+Verdicts = Mapping[tuple[str, str], Verdict]
 """By (kind, name)."""
 
 
-def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> Tuple[int, Tuple[str, ...]]:
+def effective(priority: int, tracked: Iterable[Tracked], verdicts: Verdicts) -> tuple[int, tuple[str, ...]]:
     """The effective priority (1 to 254, or 255 for an owner), and the names of the faults.
 
     All unknown objects together are one fault, so that thousands of scripts do not give thousands of events at start.
     """
     total = priority
-    faults: List[str] = []
-    unknown: List[str] = []
+    faults: list[str] = []
+    unknown: list[str] = []
     for each in tracked:
         verdict = verdicts.get((each.kind, each.name))
         change = priority_change(each, verdict)
@@ -62,7 +63,7 @@ def is_failing(each: Tracked, verdict: Verdict) -> bool:
     return change < (0 if each.kind == "file" else priority_change(each, 1 - verdict) or 0)
 
 
-def priority_change(each: Tracked, verdict: Verdict) -> Optional[int]:
+def priority_change(each: Tracked, verdict: Verdict) -> int | None:
     """The change of the priority; None means a fault."""
     if each.kind == "file":
         return _file(each, verdict)
@@ -72,7 +73,7 @@ def priority_change(each: Tracked, verdict: Verdict) -> Optional[int]:
     return (-each.weight if each.reverse else each.weight) if counts else 0
 
 
-def _file(each: Tracked, verdict: Verdict) -> Optional[int]:
+def _file(each: Tracked, verdict: Verdict) -> int | None:
     """A file's number times its weight; -254 and below, or without a weight any number but 0, is a fault."""
     number = verdict or 0
     if not each.weight:
@@ -91,7 +92,7 @@ class Hysteresis:
     rise: int
     fall: int
     score: int = 0
-    verdict: Optional[bool] = None
+    verdict: bool | None = None
 
     @property
     def up(self) -> bool:
@@ -121,12 +122,12 @@ def judged(before: Hysteresis, *, success: bool) -> Hysteresis:
     return replace(after, verdict=after.up)
 
 
-def in_group(tracked: Iterable[Tracked], *, weights: bool) -> Tuple[Tracked, ...]:
+def in_group(tracked: Iterable[Tracked], *, weights: bool) -> tuple[Tracked, ...]:
     """The tracked objects of a sync group's member: without sync_group_tracking_weight no weights are used.
 
     As in keepalived an interface then counts without its weight, and other objects with a weight are not tracked.
     """
-    left: List[Tracked] = []
+    left: list[Tracked] = []
     for each in tracked:
         if weights or not each.weight:
             left.append(each)

@@ -16,7 +16,6 @@ import hashlib
 import hmac
 import struct
 from dataclasses import dataclass
-from typing import Optional, Tuple
 
 from .packet import Discard
 
@@ -38,17 +37,17 @@ class Mode(enum.Enum):
 class Keys:
     """One auth_hmac block. `keys` are (id, 32 to 64 bytes), `active` signs; `window` in seconds, None for monotonic."""
 
-    keys: Tuple[Tuple[int, bytes], ...]
+    keys: tuple[tuple[int, bytes], ...]
     active: int
-    window: Optional[int]
+    window: int | None
     mode: Mode = Mode.ENFORCE
 
-    def key(self, number: int) -> Optional[bytes]:
+    def key(self, number: int) -> bytes | None:
         """The key with that id."""
         return dict(self.keys).get(number)
 
 
-Marks = Tuple[Tuple[bytes, int], ...]
+Marks = tuple[tuple[bytes, int], ...]
 """The highest sequence received from each source, most recent source first."""
 
 
@@ -63,7 +62,7 @@ def _age(now: float, sequence: int) -> int:
     return difference - (1 << 32) if difference >= 1 << 31 else difference
 
 
-def following(last: int, now: float, window: Optional[int]) -> int:
+def following(last: int, now: float, window: int | None) -> int:
     """The next sequence to send; `now` in seconds since the epoch.
 
     It is taken from the clock, or one more than the last if the clock has not advanced. If the last one is further
@@ -93,7 +92,7 @@ def sign(keys: Keys, message: bytes, version: int, source: bytes, sequence: int)
 
 def verify(
     keys: Keys, marks: Marks, message: bytes, trailer: bytes, *, version: int, source: bytes, now: float, senders: int
-) -> Tuple[Optional[Discard], Marks]:
+) -> tuple[Discard | None, Marks]:
     """Verify a message: return None if it is authentic and fresh, else the cause, and the new marks. b"": no trailer.
 
     Marks change only for authentic messages, and at most `senders` are kept, so forged sources cannot displace real

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import errno
 import os
-from typing import TYPE_CHECKING, Callable, Hashable, Iterable
+from collections.abc import Hashable, Iterable
+from typing import TYPE_CHECKING, Callable
 
 from ..link import state as link
 from ..vrrp import announce

@@ -9,7 +9,8 @@ Finds out which routers were MASTER in the previous process, from the addresses 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Dict, Mapping
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from ..vrrp.router import State
 
@@ -19,12 +20,12 @@ if TYPE_CHECKING:
     from .instance import VirtualRouter
 
 
-def goes_on(running: Mapping[str, Instance], wanted: Mapping[str, Instance]) -> Dict[str, str]:
+def goes_on(running: Mapping[str, Instance], wanted: Mapping[str, Instance]) -> dict[str, str]:
     """Present name -> name in the new file, for the routers that continue. As in keepalived a new name alone does not
     make a different virtual router; where several match, the one of the same name is chosen.
     """
     found = {name: name for name, each in running.items() if name in wanted and wanted[name].identity == each.identity}
-    free: Dict[object, str] = {}
+    free: dict[object, str] = {}
     for name, each in wanted.items():
         if name not in found:
             free.setdefault(each.identity, name)
@@ -34,7 +35,7 @@ def goes_on(running: Mapping[str, Instance], wanted: Mapping[str, Instance]) -> 
     return found
 
 
-def resumed_masters(routers: Mapping[str, VirtualRouter], told: Mapping[str, str], links: link.Links) -> Dict[str, str]:
+def resumed_masters(routers: Mapping[str, VirtualRouter], told: Mapping[str, str], links: link.Links) -> dict[str, str]:
     """The states to resume. The last reported state (`told`) counts only for an instance without virtual addresses."""
     states = {name: told[name] for name, router in routers.items() if name in told and not router.virtual}
     masters = (name for name, router in routers.items() if router.virtual and not router.missing(links))

@@ -13,7 +13,8 @@ import gc
 import logging
 import os
 import time
-from typing import TYPE_CHECKING, Dict, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
 
@@ -124,7 +125,7 @@ def run(
     return 0
 
 
-def release(document: model.Document, but: Optional[model.Document] = None) -> None:
+def release(document: model.Document, but: model.Document | None = None) -> None:
     """Remove a document's addresses, routes and rules from this host, except those that `but` has too.
 
     Only for a document whose virtual routers no longer run.
@@ -146,5 +147,5 @@ def release(document: model.Document, but: Optional[model.Document] = None) -> N
         packet_filter.run(plan.guard.removal())
 
 
-def _objects_of(plan: plan_vrrp.Plan) -> Dict[link.Thing, None]:
+def _objects_of(plan: plan_vrrp.Plan) -> dict[link.Thing, None]:
     return dict.fromkeys((*plan.stands, *(thing for each in plan.instances.values() for thing in each.brings)))

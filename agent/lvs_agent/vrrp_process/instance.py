@@ -11,8 +11,10 @@ from __future__ import annotations
 import errno
 import logging
 from collections import Counter
+from collections.abc import Hashable
+from collections.abc import Set as AbstractSet
 from dataclasses import replace
-from typing import TYPE_CHECKING, AbstractSet, Callable, Dict, Hashable, Optional, Tuple, Union
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..link import state as link
@@ -52,13 +54,13 @@ class VirtualRouter:
         self.plan, self.clock = plan, clock
         self.place, self.interfaces = Place(), interfaces_of(plan)
         self.router = create(plan.settings)
-        self.causes: Tuple[str, ...] = ()  # of FAULT, as reported to the state machine
-        self.socket: Optional[AdvertSocket] = None
+        self.causes: tuple[str, ...] = ()  # of FAULT, as reported to the state machine
+        self.socket: AdvertSocket | None = None
         self.receives_on = plan.own.hears[0]
         self.counters: Counter[str] = Counter()
         self.discards: Counter[str] = Counter()
-        self.complaints: Dict[str, Tuple[float, int]] = {}
-        self.socket_faults: Tuple[str, ...] = ()
+        self.complaints: dict[str, tuple[float, int]] = {}
+        self.socket_faults: tuple[str, ...] = ()
         self.kernel = KernelWriter(netlink)
         self.sending = Sending()
         self.announcements = Announcements(pacer, self.counters)
@@ -69,10 +71,10 @@ class VirtualRouter:
         self.identification = 0  # of IP packets that are signed with their header
         self.signed = 0  # auth_hmac's last sequence
         self.marks: trailer.Marks = ()
-        self._accepted: Optional[Tuple[packet.Expect, packet.Datagram, packet.Heard]] = None
-        self._adverts: Dict[Tuple[int, bytes], bytes] = {}
-        self._batches: Dict[Tuple[Hashable, bool], Batch] = {}
-        self._all: Dict[bool, Batch] = {}  # all addresses, by `remove`
+        self._accepted: tuple[packet.Expect, packet.Datagram, packet.Heard] | None = None
+        self._adverts: dict[tuple[int, bytes], bytes] = {}
+        self._batches: dict[tuple[Hashable, bool], Batch] = {}
+        self._all: dict[bool, Batch] = {}  # all addresses, by `remove`
         self._links: link.Links = {}
 
     # interface and addresses
@@ -83,7 +85,7 @@ class VirtualRouter:
         return frozenset(address.address for address in self._addresses)
 
     @property
-    def _addresses(self) -> Tuple[link.Address, ...]:
+    def _addresses(self) -> tuple[link.Address, ...]:
         return self.plan.addresses
 
     def depends_on(self, names: AbstractSet[str]) -> bool:
@@ -95,7 +97,7 @@ class VirtualRouter:
         return read_place(self.plan, links)
 
     @property
-    def keys(self) -> Tuple[Tuple[str, int, int], ...]:
+    def keys(self) -> tuple[tuple[str, int, int], ...]:
         """The sockets it receives on; it sends on the first."""
         return tuple((name, self.plan.family, self.plan.protocol) for name in self.plan.own.hears)
 
@@ -109,7 +111,7 @@ class VirtualRouter:
         """The plan's settings with the interface's source address."""
         return replace(self.plan.settings, source=self.place.source)
 
-    def missing(self, links: link.Links) -> Tuple[link.Address, ...]:
+    def missing(self, links: link.Links) -> tuple[link.Address, ...]:
         """Virtual addresses that the kernel lacks, on existing interfaces and on those of our macvlans that are up."""
         own = {device.name for device in self.plan.devices}
         places = ((each, link.named(links, each.interface)) for each in self._addresses)
@@ -126,7 +128,7 @@ class VirtualRouter:
         if self.plan.routes:
             self.kernel.restore_routes(self._batch(self.plan.routes, remove=False))
 
-    def restore(self, missing: Tuple[link.Address, ...]) -> None:
+    def restore(self, missing: tuple[link.Address, ...]) -> None:
         """Set all addresses of a master again and announce the `missing` ones to the neighbours."""
         wanted = tuple(each for each in self.plan.settings.addresses if each not in self.plan.untracked)
         self._set(wanted)
@@ -138,17 +140,17 @@ class VirtualRouter:
         """Remove what the kernel has refused to remove."""
         self.kernel.remove(self._batch(tuple(self.kernel.kept), remove=True))
 
-    def _set(self, addresses: Tuple[Hashable, ...]) -> None:
+    def _set(self, addresses: tuple[Hashable, ...]) -> None:
         if refused := self.kernel.add(self._batch(addresses, remove=False)):
             self.counters["address_errors"] += refused
 
-    def _remove(self, addresses: Tuple[Hashable, ...]) -> None:
+    def _remove(self, addresses: tuple[Hashable, ...]) -> None:
         self.announcements.cancel(addresses)
         if refused := self.kernel.remove(self._batch(addresses, remove=True)):
             self.counters["address_errors"] += refused
 
     @property
-    def own_faults(self) -> Tuple[str, ...]:
+    def own_faults(self) -> tuple[str, ...]:
         """Why it cannot take part although its interface is in order."""
         errors = (*self.kernel.refused.values(), *self.kernel.kept.values())
         forbidden = ("no permission to set addresses (CAP_NET_ADMIN)",) if errno.EPERM in errors else ()
@@ -196,7 +198,7 @@ class VirtualRouter:
     # messages
 
     @property
-    def _destinations(self) -> Tuple[bytes, ...]:
+    def _destinations(self) -> tuple[bytes, ...]:
         return self.plan.peers or (self.plan.group,)
 
     def _advert(self, priority: int, destination: bytes) -> bytes:
@@ -258,7 +260,7 @@ class VirtualRouter:
         elif self.plan.keys is not None:
             self.signed = trailer.following(self.signed, self.clock(), self.plan.keys.window)
 
-    def _batch(self, addresses: Tuple[Hashable, ...], *, remove: bool) -> Batch:
+    def _batch(self, addresses: tuple[Hashable, ...], *, remove: bool) -> Batch:
         if addresses is self.plan.settings.addresses and remove in self._all:
             return self._all[remove]
         have = self._batches.get((addresses, remove))
@@ -314,7 +316,7 @@ class VirtualRouter:
 
     # receiving
 
-    def judge(self, datagram: packet.Datagram, expect: packet.Expect, now: float) -> Optional[packet.Heard]:
+    def judge(self, datagram: packet.Datagram, expect: packet.Expect, now: float) -> packet.Heard | None:
         """The advertisement, or None if it was discarded: counted by cause and logged once per LOG_PERIOD."""
         heard = self._validate(datagram, expect)
         if isinstance(heard, packet.Discard):
@@ -331,7 +333,7 @@ class VirtualRouter:
             self._log_limited(note.value, f"odd advert from {text(datagram.source)}", now)
         return heard
 
-    def _validate(self, datagram: packet.Datagram, expect: packet.Expect) -> Union[packet.Heard, packet.Discard]:
+    def _validate(self, datagram: packet.Datagram, expect: packet.Expect) -> packet.Heard | packet.Discard:
         plan = self.plan
         if datagram.source == self.place.source:
             return packet.Discard.OWN

@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Iterator, List, Tuple
+from typing import TYPE_CHECKING
 
 from ..link import state as link
 from ..vrrp.router import OWNER
@@ -26,8 +27,8 @@ class Place:
     index: int = 0
     mac: bytes = b""
     source: bytes = b""
-    faults: Tuple[str, ...] = ()
-    others: Tuple[Tuple[str, int, bytes], ...] = ()
+    faults: tuple[str, ...] = ()
+    others: tuple[tuple[str, int, bytes], ...] = ()
     there: bool = False
     up: bool = True
 
@@ -46,7 +47,7 @@ def read_place(plan: Instance, links: link.Links) -> Place:
         return Place(0, b"", plan.source or b"", tuple(_own_faults(plan, links)), others, there=True)
     if interface is None:
         return Place(faults=(f"interface {name} is not there",), others=others)
-    faults: List[str] = []
+    faults: list[str] = []
     if not interface.up and plan.track_primary:
         faults.append(f"interface {name} is down")
     faults += [

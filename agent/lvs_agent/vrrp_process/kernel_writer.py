@@ -7,8 +7,9 @@ from __future__ import annotations
 import errno
 import logging
 import os
+from collections.abc import Container
 from dataclasses import replace
-from typing import TYPE_CHECKING, Container
+from typing import TYPE_CHECKING
 
 from ..link.netlink_io import describe
 

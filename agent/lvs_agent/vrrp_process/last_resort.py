@@ -10,7 +10,8 @@ the offer of an impaired MASTER, so that the addresses stay where they are if no
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Mapping
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ..problem import CRITICAL, Problem
 from ..vrrp.events import Event, PlannedEnd, PlannedStandBy

@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import functools
 import logging
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable, Dict, List, Mapping, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..control import events
 from ..ipc import messages
@@ -29,7 +30,7 @@ log = logging.getLogger("lvs-agent")
 LOOK = 0.01
 """Seconds between two checks whether a switch is done."""
 EVENTS: Mapping[str, Event] = {"takeover": PlannedTakeOver(), "standby": PlannedStandBy(), "end": PlannedEnd()}
-MastershipRequests = Dict[str, Tuple[str, float]]
+MastershipRequests = dict[str, tuple[str, float]]
 """By instance: takeover or standby, and when it expires on the monotonic clock, which all processes of a host share."""
 
 
@@ -40,8 +41,8 @@ class Ports:
     """
 
     routers: Mapping[str, VirtualRouter]
-    groups: Callable[[], Mapping[str, Tuple[str, ...]]]
-    members: Callable[[str], Tuple[str, ...]]
+    groups: Callable[[], Mapping[str, tuple[str, ...]]]
+    members: Callable[[str], tuple[str, ...]]
     give: Callable[[str, Event], None]
     tell: messages.Send
     asked: Callable[[Sequence[str]], None] = lambda _names: None
@@ -117,7 +118,7 @@ class Mastership:
 
     # which instances
 
-    def _select(self, names: Sequence[str]) -> Tuple[List[str], List[str]]:
+    def _select(self, names: Sequence[str]) -> tuple[list[str], list[str]]:
         """The named instances and all members of their groups, in the file's order; and the unknown names."""
         groups, routers = self.ports.groups(), self.ports.routers
         wanted = set(routers) if not names else set()
@@ -129,7 +130,7 @@ class Mastership:
                 unknown.append(name)
         return [name for name in routers if name in wanted], unknown
 
-    def _one_of_each_group(self, names: Sequence[str]) -> List[str]:
+    def _one_of_each_group(self, names: Sequence[str]) -> list[str]:
         seen: set[str] = set()
         first = []
         for name in names:
@@ -164,7 +165,7 @@ class Mastership:
 
     # result
 
-    def _await_switch(self, number: int, kind: str, names: List[str], patience: float, now: float) -> None:
+    def _await_switch(self, number: int, kind: str, names: list[str], patience: float, now: float) -> None:
         routers = {name: self.ports.routers[name].router for name in names if name in self.ports.routers}
         moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
         if moving and now < patience:
@@ -181,7 +182,7 @@ class Mastership:
         self._forget(failed)
         self._answer(number, {"ok": False, "error": _failure_text(kind, failed), "instances": states})
 
-    def _answer(self, number: int, answer: Dict[str, Any]) -> None:
+    def _answer(self, number: int, answer: dict[str, Any]) -> None:
         self.ports.tell(messages.Answer(number, answer))
 
 

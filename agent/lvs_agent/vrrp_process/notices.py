@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Dict, List, Optional, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ..ipc.events import GroupMoved, Happened, InstanceMoved
 from ..notify.fifo import Fifo
@@ -32,8 +32,8 @@ class Notices:
 
     def __init__(self, start: Callable[[Job], None], tell: Callable[[Happened], None] = _nobody) -> None:
         self._start, self._tell = start, tell
-        self._process: Optional[Process] = None
-        self._pipes: Dict[ToldPipe, Fifo] = {}
+        self._process: Process | None = None
+        self._pipes: dict[ToldPipe, Fifo] = {}
 
     def configure(self, process: Process) -> None:
         """Use this configuration's FIFOs and script user; unchanged FIFOs stay open."""
@@ -84,7 +84,7 @@ class Notices:
         """Write a virtual router's present state to the FIFOs only."""
         self._write(f'INSTANCE "{name}" {state} {priority}')
 
-    def status(self) -> List[Dict[str, object]]:
+    def status(self) -> list[dict[str, object]]:
         """JSON-able."""
         return [{"path": pipe.path, "dropped": pipe.dropped} for pipe in self._pipes.values()]
 
@@ -92,7 +92,7 @@ class Notices:
         for pipe in self._pipes.values():
             pipe.write(line)
 
-    def _run(self, scripts: Scripts, notice: Notice, words: Tuple[str, ...], queue: str) -> None:
+    def _run(self, scripts: Scripts, notice: Notice, words: tuple[str, ...], queue: str) -> None:
         """Run the notice's own script, then `notify` with the change as arguments. A `queue`'s scripts run in order."""
         own = scripts.by_notice.get(notice)
         if own is not None:
@@ -100,7 +100,7 @@ class Notices:
         if scripts.always is not None and words:
             self._start(replace(self._job(scripts.always, words), queue=queue))
 
-    def _mail(self, mail: Optional[Mail]) -> None:
+    def _mail(self, mail: Mail | None) -> None:
         if mail is not None:
             self._start(Job((), mail=mail))
 
@@ -108,7 +108,7 @@ class Notices:
         if told.reader is not None:
             self._start(replace(self._job(told.reader, (told.path,)), keep=True))
 
-    def _job(self, script: model.Script, words: Tuple[str, ...]) -> Job:
+    def _job(self, script: model.Script, words: tuple[str, ...]) -> Job:
         user, owners_group = script.user, script.group
         if self._process is not None and user is None and self._process.script_user is not None:
             user, owners_group = self._process.script_user.user, self._process.script_user.group

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import logging
 import shutil
-from typing import TYPE_CHECKING, Callable, List, Optional, Tuple
+from typing import TYPE_CHECKING, Callable
 
 from ..link import filter_io
 from ..link.guard import Guard
@@ -38,7 +38,7 @@ class Filter:
         self._wait, self._logged = _FIRST, ""
         self._guard = Guard()
         self._number = 0
-        self._up: Optional[int] = None
+        self._up: int | None = None
 
     def configure(self, guard: Guard, *, presumed: bool) -> None:
         """Set these rules, and retry refused ones. presumed: assume they are in place until nft answers, because
@@ -68,7 +68,7 @@ class Filter:
             log.warning("no_accept: the table inet %s is missing; it is set again", self._guard.table)
             self.revived()
 
-    def ended(self, results: List[Tuple[str, int]]) -> List[Tuple[str, int]]:
+    def ended(self, results: list[tuple[str, int]]) -> list[tuple[str, int]]:
         """Handle the results of our own jobs and return the others."""
         for ident, status in results:
             if ident == f"{_MARK}{self._number}" and self._guard.addresses:
@@ -99,6 +99,6 @@ class Filter:
         program = shutil.which(filter_io.PROGRAM) or shutil.which(filter_io.PROGRAM, path=_SBIN) or filter_io.PROGRAM
         self._start(Job((program, commands), "root", None, _TIMEOUT, ident=f"{_MARK}{self._number}"))
 
-    def _publish(self, up: Optional[int]) -> None:
+    def _publish(self, up: int | None) -> None:
         self._up = up
         self._tell(_KIND, _NAME, up)

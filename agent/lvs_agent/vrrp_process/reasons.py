@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..ipc import messages
 from ..ipc.events import AdvertRefused
 from ..vrrp.packet import Discard
@@ -22,7 +20,7 @@ class Reasons:
 
     def __init__(self, tell: messages.Send) -> None:
         self._tell = tell
-        self._heard: Optional[int] = None  # the priority of the last advert
+        self._heard: int | None = None  # the priority of the last advert
         self._refused_at = float("-inf")
         self.heard_from = b""
         """The source address of the last advert."""

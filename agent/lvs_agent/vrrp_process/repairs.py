@@ -11,7 +11,8 @@ from __future__ import annotations
 import functools
 import logging
 import math
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..vrrp.router import State
@@ -33,8 +34,8 @@ class Repairs:
 
     def __init__(self, loop: Loop, routers: Mapping[str, VirtualRouter], links: Callable[[], link.Links]) -> None:
         self._loop, self._routers, self._links = loop, routers, links
-        self._waits: Dict[str, float] = {}  # by instance: seconds until its next repair
-        self._routes_in_doubt: Set[str] = set()  # instances that may lack routes or rules
+        self._waits: dict[str, float] = {}  # by instance: seconds until its next repair
+        self._routes_in_doubt: set[str] = set()  # instances that may lack routes or rules
 
     def schedule(self, routers: Iterable[VirtualRouter]) -> None:
         """Schedule repairs after a change of these routers' interfaces or addresses."""

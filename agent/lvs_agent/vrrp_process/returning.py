@@ -8,7 +8,8 @@ peers/hold.py decides. The peers process reports when all connections have arriv
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..peers import hold as machine

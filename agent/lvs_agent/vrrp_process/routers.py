@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import functools
 import logging
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional, Tuple, Union
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipc import messages
@@ -91,9 +92,9 @@ class Routers:
             self.tracking.told,
             lambda seconds, call: loop.wake("packet filter", loop.now() + seconds, lambda _now: call()),
         )
-        self.routers: Dict[str, VirtualRouter] = {}
+        self.routers: dict[str, VirtualRouter] = {}
         self.sockets = AdvertSockets(loop, self._on_advert)
-        self.members: Dict[str, Tuple[str, ...]] = {}
+        self.members: dict[str, tuple[str, ...]] = {}
         self.returning = Returning(loop, self.routers, self._deliver, tell)
         asked = self.returning.asked
         self.mastership = Mastership(
@@ -222,7 +223,7 @@ class Routers:
         self.mastership.configure(names)
         self.returning.rename(names)
 
-    def _group_states(self) -> Dict[str, State]:
+    def _group_states(self) -> dict[str, State]:
         """The states of sync groups whose members all run."""
         found = {}
         for each in self.plan.groups:
@@ -248,7 +249,7 @@ class Routers:
         self.sysctls.configure(self.plan, self.view.reported)
         self.pacer.configure(self.plan.paces)
 
-    def _add_routers(self, plan: plan_vrrp.Plan, new: Tuple[str, ...]) -> None:
+    def _add_routers(self, plan: plan_vrrp.Plan, new: tuple[str, ...]) -> None:
         """Create the new routers and configure everything they use."""
         self.returning.wait = plan.process.peer_wait
         for name in new:
@@ -258,7 +259,7 @@ class Routers:
             self._settle(self.routers[name])
         self._arrange_sockets()
 
-    def _start(self, new: Tuple[str, ...], resume: Mapping[str, str]) -> None:
+    def _start(self, new: tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
         for name in new:
             router = self.routers[name]
@@ -371,7 +372,7 @@ class Routers:
             if cause not in left:
                 self._deliver(name, FaultCleared(cause))
 
-    def _raise_faults(self, router: VirtualRouter, causes: Tuple[str, ...]) -> None:
+    def _raise_faults(self, router: VirtualRouter, causes: tuple[str, ...]) -> None:
         """Raise the faults that are not raised yet."""
         known = set(router.causes)
         new = tuple(cause for cause in causes if cause not in known)
@@ -379,7 +380,7 @@ class Routers:
         for cause in new:
             self._deliver(router.plan.name, FaultRaised(cause))
 
-    def _effective(self, router: VirtualRouter) -> Tuple[int, Tuple[str, ...]]:
+    def _effective(self, router: VirtualRouter) -> tuple[int, tuple[str, ...]]:
         priority, faults = track.effective(router.plan.settings.priority, router.plan.tracked, self.tracking.verdicts)
         return self.last_resort.limit(router, priority), faults
 
@@ -476,7 +477,7 @@ class Routers:
             group.rehearse({each: self.routers[each].router for each in self.members[name]}, name, self.loop.now())
         self._deliver(name, _EXPIRED)
 
-    def _deliver(self, name: str, event: Union[Event, group.Regrouped], now: Optional[float] = None) -> None:
+    def _deliver(self, name: str, event: Event | group.Regrouped, now: float | None = None) -> None:
         """Deliver one event to one router, with all consequences for its sync group."""
         if self._deliver_quietly(name, event, now):
             return
@@ -500,7 +501,7 @@ class Routers:
         if (moved and not isinstance(event, group.Regrouped)) or isinstance(event, FaultRaised):
             self._group_moved(name, group.state(before), group.state(after))
 
-    def _deliver_quietly(self, name: str, event: Union[Event, group.Regrouped], now: Optional[float]) -> bool:
+    def _deliver_quietly(self, name: str, event: Event | group.Regrouped, now: float | None) -> bool:
         """Deliver a timer or an advert to a router without a group, if it stays in its state; return whether it does.
 
         That is most of the work of this process: many routers send or receive ten adverts a second each.
@@ -520,7 +521,7 @@ class Routers:
         self._wake(name)
         return True
 
-    def _groups(self) -> Dict[str, Tuple[str, ...]]:
+    def _groups(self) -> dict[str, tuple[str, ...]]:
         return {each.name: each.members for each in self.plan.groups}
 
     def _wake(self, name: str) -> None:

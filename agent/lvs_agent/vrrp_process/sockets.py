@@ -11,7 +11,8 @@ from __future__ import annotations
 import errno
 import logging
 import os
-from typing import TYPE_CHECKING, Callable, Collection, Dict, List, Optional, Tuple
+from collections.abc import Collection
+from typing import TYPE_CHECKING, Callable
 
 from ..link import state as link
 from ..vrrp import ah, packet
@@ -28,9 +29,9 @@ PER_TURN = 64
 PERIOD = 60.0
 """Seconds between two log lines about the same unknown virtual router."""
 _READ = 0x001  # EPOLLIN
-Key = Tuple[str, int, int]
+Key = tuple[str, int, int]
 """Which socket: interface, family, IP protocol."""
-Receivers = Dict[int, List[Tuple["VirtualRouter", packet.Expect]]]
+Receivers = dict[int, list[tuple["VirtualRouter", packet.Expect]]]
 
 
 class AdvertSockets:
@@ -40,17 +41,17 @@ class AdvertSockets:
         self.unheard = 0  # packets for virtual routers that are not ours, and invalid packets
         self.tell_unknown = False
         self._loop, self._heard = loop, heard
-        self._sockets: Dict[Key, AdvertSocket] = {}
-        self._receivers: Dict[Key, Receivers] = {}
-        self._buffers: Dict[Key, int] = {}
-        self._logged_at: Dict[Tuple[str, int], float] = {}
+        self._sockets: dict[Key, AdvertSocket] = {}
+        self._receivers: dict[Key, Receivers] = {}
+        self._buffers: dict[Key, int] = {}
+        self._logged_at: dict[tuple[str, int], float] = {}
 
     def arrange(self, routers: Collection[VirtualRouter], links: link.Links) -> None:
         """Open the sockets of these routers and join their multicast groups; close all others.
 
         Sets each router's `socket_faults`. Another call tries again what has failed.
         """
-        groups: Dict[Key, List[bytes]] = {}
+        groups: dict[Key, list[bytes]] = {}
         self._receivers, self._buffers = {}, {}
         there = [router for router in routers if router.place.there]
         for router in there:
@@ -70,7 +71,7 @@ class AdvertSockets:
             own = (*(faults[key] for key in router.keys), _open_sender(router)) if router.place.there else ()
             router.socket_faults = tuple(filter(None, own))
 
-    def _join(self, key: Key, groups: List[bytes], links: link.Links) -> str:
+    def _join(self, key: Key, groups: list[bytes], links: link.Links) -> str:
         """Open a socket if need be and join these groups; return the fault, '' on success."""
         where = f" on {key[0]}" if key[0] else ""
         try:
@@ -84,7 +85,7 @@ class AdvertSockets:
             return f"no membership of the VRRP group{where}: {error.strerror}"
         return ""
 
-    def _open(self, key: Key, links: link.Links) -> Optional[AdvertSocket]:
+    def _open(self, key: Key, links: link.Links) -> AdvertSocket | None:
         """None if the interface does not exist. Raises OSError."""
         have, index = self._sockets.get(key), _index(links, key[0])
         if have is not None or index is None:
@@ -137,12 +138,12 @@ def _reason(error: int) -> str:
     return os.strerror(error) + (" (it needs CAP_NET_RAW)" if error == errno.EPERM else "")
 
 
-def _index(links: link.Links, name: str) -> Optional[int]:
+def _index(links: link.Links, name: str) -> int | None:
     """The interface's index, 0 for an empty name (any interface), None if it does not exist."""
     interface = link.named(links, name)
     return 0 if not name else None if interface is None else interface.index
 
 
-def _vrid(datagram: packet.Datagram, key: Key) -> Optional[int]:
+def _vrid(datagram: packet.Datagram, key: Key) -> int | None:
     """The VRID in a datagram, with or without an Authentication Header before it."""
     return packet.vrid_of(datagram.payload[ah.LENGTH :] if key[2] == ah.AH else datagram.payload)

@@ -11,7 +11,8 @@ ipvlan belongs to another program and is not changed.
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING, Callable
 
 from ..link import settings_io
 from ..link import state as link

@@ -7,7 +7,9 @@ udev applies the host's sysctl.d to every new interface, a moment after we have 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, AbstractSet, Callable, Collection, Mapping
+from collections.abc import Collection, Mapping
+from collections.abc import Set as AbstractSet
+from typing import TYPE_CHECKING, Callable
 
 from ..link import device, settings_io
 from ..link import state as link

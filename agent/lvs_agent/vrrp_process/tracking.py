@@ -10,7 +10,8 @@ router.
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Dict, List, Mapping, Set, Tuple
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Callable
 
 from ..bfd_process.sessions import BfdSessions
 from ..link import state as link
@@ -38,15 +39,15 @@ class Tracking:
         changed: Callable[[], None],
         settled: Callable[[Mapping[str, int]], None],
     ) -> None:
-        self.verdicts: Dict[Tuple[str, str], track.Verdict] = {}
+        self.verdicts: dict[tuple[str, str], track.Verdict] = {}
         self._loop, self._start, self._changed = loop, start, changed
-        self._plans: Dict[str, TrackScript] = {}
-        self._scores: Dict[str, track.Hysteresis] = {}
-        self._generations: Dict[str, int] = {}  # of plans; name and generation identify a run
+        self._plans: dict[str, TrackScript] = {}
+        self._scores: dict[str, track.Hysteresis] = {}
+        self._generations: dict[str, int] = {}  # of plans; name and generation identify a run
         self._generation = 0
-        self._running: Set[str] = set()
-        self._late: Set[str] = set()  # scripts that exceed their interval, already logged
-        self._said: Dict[str, int] = {}
+        self._running: set[str] = set()
+        self._late: set[str] = set()  # scripts that exceed their interval, already logged
+        self._said: dict[str, int] = {}
         self._check_names: frozenset[str] = frozenset()
         self._check_verdicts: Mapping[str, bool] = {}
         self._check_texts: Mapping[str, str] = {}
@@ -111,7 +112,7 @@ class Tracking:
                 self._publish(name)
                 self._run(name)
 
-    def look(self, links: link.Links, names: Set[str]) -> None:
+    def look(self, links: link.Links, names: set[str]) -> None:
         """Update the verdicts of the interfaces in `names`."""
         for key in [key for key in self.verdicts if key[0] == "interface" and key[1] not in names]:
             del self.verdicts[key]
@@ -119,7 +120,7 @@ class Tracking:
             interface = link.named(links, name)
             self.verdicts["interface", name] = int(interface is not None and interface.up)
 
-    def ended(self, results: List[Tuple[str, int]]) -> None:
+    def ended(self, results: list[tuple[str, int]]) -> None:
         """Evaluate finished scripts: (ident of the job, status).
 
         As in keepalived, a script that could not be started does not count as failed: it existed when the file was
@@ -146,7 +147,7 @@ class Tracking:
         """The results of running scripts are lost; their verdicts stay until the next run."""
         self._running.clear()
 
-    def status(self) -> Dict[str, Dict[str, object]]:
+    def status(self) -> dict[str, dict[str, object]]:
         """JSON-able: the verdict of each tracked object."""
         return {
             f"{kind} {name}": {"verdict": _verdict_text(kind, verdict), **self._last(kind, name)}
@@ -169,13 +170,13 @@ class Tracking:
             "last": self._last(each.kind, each.name).get("last", ""),
         }
 
-    def _last(self, kind: str, name: str) -> Dict[str, object]:
+    def _last(self, kind: str, name: str) -> dict[str, object]:
         if kind == "check":
             return {"last": self._check_texts.get(name, "")}
         if kind != "script":
             return {}
         status = self._said.get(name)
-        found: Dict[str, object] = {} if status is None else {"last": _how(status)}
+        found: dict[str, object] = {} if status is None else {"last": _how(status)}
         return {**found, "running": True} if name in self._running else found
 
     def _publish(self, name: str) -> None:
@@ -200,7 +201,7 @@ def _never(_now: float) -> None:
 
 
 def _verdict_text(kind: str, verdict: track.Verdict) -> str:
-    words: Dict[track.Verdict, str] = {None: "not known yet", 0: "down", 1: "up"}
+    words: dict[track.Verdict, str] = {None: "not known yet", 0: "down", 1: "up"}
     return str(verdict) if kind == "file" else words[verdict]
 
 

@@ -8,7 +8,8 @@ Each loop iteration checks only a few of them, because a host may have thousands
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING, Callable, Collection, Dict, List, Mapping, Optional, Set
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING, Callable, Optional
 
 from ..checks.protocols.track_file import parse
 from ..system import watched_files_io as files
@@ -36,8 +37,8 @@ class Files:
     def __init__(self, loop: Loop, tell: Tell) -> None:
         self._loop, self._tell = loop, tell
         self._plans: Mapping[str, TrackFile] = {}
-        self._watch: Optional[files.Watch] = None
-        self._reported: Set[str] = set()
+        self._watch: files.Watch | None = None
+        self._reported: set[str] = set()
 
     def configure(self, plans: Mapping[str, TrackFile], *, initialise: bool) -> None:
         """Track these files from now on. initialise: create new ones that have an init_file."""
@@ -83,10 +84,10 @@ class Processes:
     def __init__(self, loop: Loop, tell: Tell) -> None:
         self._loop, self._tell = loop, tell
         self._plans: Mapping[str, TrackProcess] = {}
-        self._standings: Dict[str, process.ProcessState] = {}
-        self._found: Dict[str, Set[int]] = {}
-        self._new: Dict[str, Set[int]] = {}
-        self._left: List[int] = []
+        self._standings: dict[str, process.ProcessState] = {}
+        self._found: dict[str, set[int]] = {}
+        self._new: dict[str, set[int]] = {}
+        self._left: list[int] = []
         self._ends = processes.Ends()
 
     def configure(self, plans: Mapping[str, TrackProcess], *, presumed: bool) -> None:

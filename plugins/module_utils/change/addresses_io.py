@@ -15,7 +15,8 @@ import ipaddress
 import json
 import socket
 import struct
-from typing import Collection, NamedTuple
+from collections.abc import Collection
+from typing import NamedTuple
 
 from ..host.real_server import LINKS
 from ..segment import frames

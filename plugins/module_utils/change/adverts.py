@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Sequence
 from dataclasses import replace
-from typing import Sequence
 
 from ..conf import model, write
 from ..conf.kinds.fields import keywords

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 import os
-from typing import Sequence
+from collections.abc import Sequence
 
 from ..director_files import file_io
 from ..director_files.original_state import File, read_file_state

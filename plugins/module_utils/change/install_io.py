@@ -8,7 +8,8 @@ from __future__ import annotations
 import os
 import shutil
 import time
-from typing import TYPE_CHECKING, Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, Callable
 
 from ..director_files import file_io, original_state, scripts
 from ..engine import commands, layout, systemd_io

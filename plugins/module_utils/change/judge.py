@@ -9,12 +9,13 @@ stay down, and real servers that answered ARP for the virtual address before may
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Dict, FrozenSet, Iterator, Mapping, NamedTuple, Tuple
+from typing import Any, NamedTuple
 
 from ..segment.frames import SHARED_MAC
 
-NOBODY: FrozenSet[str] = frozenset()
+NOBODY: frozenset[str] = frozenset()
 SELF = "this host"
 FAULT = "FAULT"
 HOLD_NAME = "lvs_cluster_hold"
@@ -50,12 +51,12 @@ class View:
 
     engine: str = ""
     deaths: int = 0
-    ill: Tuple[str, ...] = ()
+    ill: tuple[str, ...] = ()
     instances: Mapping[str, str] = field(default_factory=dict)
-    holders: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
-    adverts: Mapping[RouterKey, FrozenSet[str]] = field(default_factory=dict)
-    up: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
-    local: FrozenSet[str] = NOBODY
+    holders: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    adverts: Mapping[RouterKey, frozenset[str]] = field(default_factory=dict)
+    up: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    local: frozenset[str] = NOBODY
     reached: Mapping[str, bool] = field(default_factory=dict)
     scripts: Mapping[str, bool] = field(default_factory=dict)
 
@@ -69,14 +70,14 @@ class Expected:
     """
 
     engine: str = ""
-    addresses: Tuple[str, ...] = ()
-    routers: Tuple[RouterKey, ...] = ()
-    interfaces: Tuple[str, ...] = ()
-    servers: Mapping[str, FrozenSet[str]] = field(default_factory=dict)
-    probes: Tuple[str, ...] = ()
+    addresses: tuple[str, ...] = ()
+    routers: tuple[RouterKey, ...] = ()
+    interfaces: tuple[str, ...] = ()
+    servers: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    probes: tuple[str, ...] = ()
     advert_int: float = 1.0
-    direct: Tuple[str, ...] = ()
-    held: Tuple[str, ...] = ()
+    direct: tuple[str, ...] = ()
+    held: tuple[str, ...] = ()
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Expected:
@@ -86,7 +87,7 @@ class Expected:
         lists["routers"] = tuple(RouterKey(*router) for router in lists["routers"])
         return cls(str(data.get("engine", "")), servers=servers, advert_int=data.get("advert_int", 1.0), **lists)
 
-    def as_json(self) -> Dict[str, Any]:
+    def as_json(self) -> dict[str, Any]:
         """The JSON document that `of` reads."""
         servers = {name: sorted(each) for name, each in self.servers.items()}
         lists = {name: list(getattr(self, name)) for name in _LISTS}
@@ -106,7 +107,7 @@ class Complaint(NamedTuple):
     patience: float
 
 
-def complaints(before: View, started: View, after: View, expected: Expected) -> Tuple[Complaint, ...]:
+def complaints(before: View, started: View, after: View, expected: Expected) -> tuple[Complaint, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
     found = [*_engine(started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
     return (*found, *_services(before, after, expected))
@@ -156,12 +157,12 @@ def _scripts(before: View, after: View) -> Iterator[Complaint]:
             yield Complaint(f"script {name}", f"vrrp_script {name} fails, it succeeded before", 1.5)
 
 
-def _rivals(who: FrozenSet[str]) -> bool:
+def _rivals(who: frozenset[str]) -> bool:
     """Whether there are several holders. Directors that share the address by active_active are one."""
     return len({SELF if each.startswith(SHARED_MAC) else each for each in who}) > 1
 
 
-def holders(view: View, address: str) -> FrozenSet[str]:
+def holders(view: View, address: str) -> frozenset[str]:
     """The hosts that answer for an address on any interface."""
     return NOBODY.union(*(who for place, who in view.holders.items() if place.split()[0] == address))
 
@@ -189,6 +190,6 @@ def _services(before: View, after: View, expected: Expected) -> Iterator[Complai
             yield Complaint(f"probe {probe}", f"{probe} answers no more", 2.5)
 
 
-def _listed(servers: FrozenSet[str]) -> str:
+def _listed(servers: frozenset[str]) -> str:
     first = sorted(servers)[:5]
     return ", ".join(first) + (f" and {len(servers) - len(first)} more" if len(servers) > len(first) else "")

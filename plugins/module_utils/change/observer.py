@@ -14,7 +14,8 @@ import select
 import socket
 import subprocess
 import time
-from typing import Any, Dict, FrozenSet, List, Optional, Sequence, Set, Tuple
+from collections.abc import Sequence
+from typing import Any
 
 from ..director_files import file_io as configuration
 from ..engine import commands
@@ -35,7 +36,7 @@ PROBE_TIMEOUT = 0.8
 _PROPERTIES = "Id,ActiveState,SubState,MainPID,NRestarts"
 
 
-def run(words: Sequence[str], text: Optional[str] = None) -> Tuple[int, str, str]:
+def run(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
     """Run a program with a text as its input. AnsibleModule.run_command would end the guard if it is missing."""
     try:
         done = subprocess.run(  # pylint: disable=ansible-bad-function
@@ -60,10 +61,10 @@ class Observer:
 
     def __init__(self, expected: Expected, interfaces: Sequence[str]) -> None:
         self.expected = expected
-        self._seen: Dict[Tuple[str, str, str], float] = {}
-        self._heard: Dict[Tuple[RouterKey, str], float] = {}
+        self._seen: dict[tuple[str, str, str], float] = {}
+        self._heard: dict[tuple[RouterKey, str], float] = {}
         self._loop = Loop(lambda _late: None)
-        self._listeners: List[SegmentListener] = []
+        self._listeners: list[SegmentListener] = []
         for name in dict.fromkeys(interfaces):
             try:
                 self._listeners.append(SegmentListener(self._loop, name, expected.addresses, ASK, self._log(name)))
@@ -111,12 +112,12 @@ class Observer:
             engine.scripts,
         )
 
-    def _holders(self, address: str, interface: str, since: float) -> FrozenSet[str]:
+    def _holders(self, address: str, interface: str, since: float) -> frozenset[str]:
         """The MAC addresses that answered for an address on an interface since this time."""
         found = self._seen.items()
         return frozenset(mac for (ip, name, mac), when in found if (ip, name) == (address, interface) and when >= since)
 
-    def _masters(self, router: RouterKey, now: float, window: float) -> FrozenSet[str]:
+    def _masters(self, router: RouterKey, now: float, window: float) -> frozenset[str]:
         """The senders of adverts for a virtual router in about the last two intervals, or else in the last `window`
         seconds."""
         last = {source: when for (name, source), when in self._heard.items() if name == router}
@@ -135,7 +136,7 @@ class Probe:
     def __init__(self, name: str) -> None:
         self.name, self._socket = name, None
         address, port = name.split()
-        sock: Optional[socket.socket] = None
+        sock: socket.socket | None = None
         try:
             sock = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_STREAM)
             sock.setblocking(False)
@@ -158,7 +159,7 @@ class Probe:
         return good
 
 
-def own_addresses() -> Set[str]:
+def own_addresses() -> set[str]:
     """The addresses of this host, without the virtual addresses that it has as a real server."""
     status, out, _error = run(["ip", "-json", "address", "show"])
     try:
@@ -173,7 +174,7 @@ def own_addresses() -> Set[str]:
     }
 
 
-def engine_view() -> Tuple[str, int, Tuple[str, ...], Dict[str, str]]:
+def engine_view() -> tuple[str, int, tuple[str, ...], dict[str, str]]:
     """(the running engine, how often it has died, the problems that it reports, the states of its VRRP instances)."""
     view = read_engine(ask_keepalived=False)
     return view.engine, view.deaths, view.ill, dict(view.instances)
@@ -209,13 +210,13 @@ def read_engine(*, ask_keepalived: bool) -> View:
     return View(engine, deaths, tuple(ill), {name: _state(each) for name, each in instances.items()}, scripts=scripts)
 
 
-def _state(instance: Dict[str, Any]) -> str:
+def _state(instance: dict[str, Any]) -> str:
     state = str(instance.get("state", ""))
     faults = ", ".join(str(fault) for fault in instance.get("faults", ()) if HOLD_NAME not in str(fault))
     return f"{state} on {instance.get('interface')} ({faults})" if faults else state
 
 
-def _unit() -> Tuple[str, int, int]:
+def _unit() -> tuple[str, int, int]:
     """The engine whose unit is active, how often systemd has restarted it, and its main process."""
     _status, out, _error = run(["systemctl", "show", f"--property={_PROPERTIES}", *ENGINES.values()])
     names = {service: engine for engine, service in ENGINES.items()}
@@ -227,7 +228,7 @@ def _unit() -> Tuple[str, int, int]:
     return "", 0, 0
 
 
-def saved_table() -> Optional[str]:
+def saved_table() -> str | None:
     """The kernel's table in the format of `ipvsadm -Sn`. None if the host has no program that can print it."""
     if not ipvs_table.servers_by_service(text_of(IP_VS)):
         return ""
@@ -244,7 +245,7 @@ def saved_table() -> Optional[str]:
 _FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 
 
-def connections() -> Dict[str, Tuple[int, int]]:
+def connections() -> dict[str, tuple[int, int]]:
     """The active and inactive connections, by `service -> destination`."""
     return {
         f"{row.service} -> {row.destination}": (row.active, row.inactive) for row in ipvs_table.rows(text_of(IP_VS))
@@ -261,7 +262,7 @@ class DirectorState:
         self.before = configuration.content(path)
         self.private = self.before is not None and configuration.is_private(path)
         self.units = service.read_units(run) if systemd else {}
-        self.engine: Optional[str] = next((name for name, unit in self.units.items() if unit.runs), None)
+        self.engine: str | None = next((name for name, unit in self.units.items() if unit.runs), None)
         answer = service.ask_agent("status") if self.engine == "agent" else None
         self.program = str(answer["status"].get("program", "")) if answer and answer.get("ok") else None
         self.stale, self.outdated = service.is_stale(answer), service.is_outdated(answer)
@@ -270,7 +271,7 @@ class DirectorState:
         """Whether the file differs from the one with this digest."""
         return self.before is None or configuration.digest(self.before) != digest
 
-    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> Tuple[commands.Command, ...]:
+    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> tuple[commands.Command, ...]:
         """The arguments for systemctl that apply the file with this digest."""
         units = dict(self.units)
         if check_mode and not units[engine].exists:

@@ -8,8 +8,9 @@ from __future__ import annotations
 import stat
 import sys
 import time
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, Mapping
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..director_files import file_io, output, scripts
 from ..engine import install_io as package

@@ -13,7 +13,8 @@ import fcntl
 import json
 import os
 import time
-from typing import TYPE_CHECKING, Any, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io
 from . import undo, watch

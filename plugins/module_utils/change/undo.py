@@ -14,7 +14,8 @@ import json
 import os
 import shlex
 import time
-from typing import TYPE_CHECKING, List, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from ..director_files import file_io as configuration
 from ..engine import layout
@@ -58,11 +59,11 @@ class UndoError(Exception):
 def script(
     path: str,
     old: bool,
-    engine: Optional[str],
-    engine_was: Optional[str],
-    program_was: Optional[str],
+    engine: str | None,
+    engine_was: str | None,
+    program_was: str | None,
     state: str,
-    others: Optional[Mapping[str, File]] = None,
+    others: Mapping[str, File] | None = None,
 ) -> str:
     """The shell script that restores the file, the version of the agent, and the engine; pure.
 
@@ -97,7 +98,7 @@ def script(
     return "\n".join([*lines, f"  printf '%s' {shlex.quote(said)} >{state}", ""])
 
 
-def _restore_lines(files: Mapping[str, File]) -> List[str]:
+def _restore_lines(files: Mapping[str, File]) -> list[str]:
     """The lines that restore these files from their copies. A new unit stays, because it has to be stopped."""
     lines = []
     for number, (path, file) in enumerate(files.items()):
@@ -112,7 +113,7 @@ def _restore_lines(files: Mapping[str, File]) -> List[str]:
     return [*lines, "systemctl daemon-reload || :"] if any(path.startswith(UNITS) for path in files) else lines
 
 
-def arm(text: str, old: Optional[bytes], lock: str, others: Optional[Mapping[str, File]] = None) -> None:
+def arm(text: str, old: bytes | None, lock: str, others: Mapping[str, File] | None = None) -> None:
     """Save the script and the old files, and start the unit that waits for the lock of the guard. Raises UndoError."""
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
     wants = f"{UNITS}/multi-user.target.wants"
@@ -159,7 +160,7 @@ def disarm(*folders: str) -> None:
     run(["systemctl", "daemon-reload"])
 
 
-def left() -> List[str]:
+def left() -> list[str]:
     """The existing files of an unconfirmed change."""
     inside = [f"{FOLDER}/{name}" for name in os.listdir(FOLDER)] if os.path.isdir(FOLDER) else []
     return [*inside, *filter(os.path.lexists, (f"{UNITS}/multi-user.target.wants/{UNIT}", f"{UNITS}/{UNIT}"))]

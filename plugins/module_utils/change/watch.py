@@ -9,7 +9,7 @@ All access to the director goes through `World`, so that the tests can run with 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Dict, List, Protocol, Tuple
+from typing import Protocol
 
 from .judge import ABANDONED, FOREVER, RIVALS, SELF, Complaint, Expected, View, complaints
 
@@ -37,7 +37,7 @@ class World(Protocol):
     def apply(self) -> None:
         """Make the change. Raises ApplyError."""
 
-    def take_back(self, reasons: Tuple[str, ...]) -> List[str]:
+    def take_back(self, reasons: tuple[str, ...]) -> list[str]:
         """Revert the change. Returns the errors."""
 
     def confirmed(self) -> bool:
@@ -52,7 +52,7 @@ class World(Protocol):
     def announce(self) -> None:
         """Make sure that the clients know who holds the addresses that this director has or had."""
 
-    def publish_state(self, state: str, reasons: Tuple[str, ...]) -> None:
+    def publish_state(self, state: str, reasons: tuple[str, ...]) -> None:
         """Publish the state of the change."""
 
 
@@ -88,7 +88,7 @@ def guard(world: World, before: View, expected: Expected, times: Times) -> str:
     return CONFIRMED
 
 
-def guard_held(world: World, before: View, expected: Expected, held: Tuple[str, ...], times: Times) -> str:
+def guard_held(world: World, before: View, expected: Expected, held: tuple[str, ...], times: Times) -> str:
     """Like `guard`, for a director that is held while the holder of the addresses gets a joint change.
 
     The confirmation releases it. Without one it follows the holder: it returns to the old revision, and takes the new
@@ -113,7 +113,7 @@ def guard_held(world: World, before: View, expected: Expected, held: Tuple[str, 
     return CONFIRMED
 
 
-def _try(world: World, before: View, expected: Expected, times: Times) -> Tuple[Tuple[str, ...], bool]:
+def _try(world: World, before: View, expected: Expected, times: Times) -> tuple[tuple[str, ...], bool]:
     """Apply and watch the change. Returns the reasons to revert it, and whether it had passed the watch."""
     try:
         world.publish_state(WATCHING, ())
@@ -129,11 +129,11 @@ def _try(world: World, before: View, expected: Expected, times: Times) -> Tuple[
     return (), True
 
 
-def _revert(world: World, reasons: Tuple[str, ...]) -> Tuple[str, ...]:
+def _revert(world: World, reasons: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(f"taking it back: {text}" for text in world.take_back(reasons))
 
 
-def _end(world: World, state: str, reasons: Tuple[str, ...]) -> str:
+def _end(world: World, state: str, reasons: tuple[str, ...]) -> str:
     """End a change in which there may have been two holders."""
     try:
         world.announce()
@@ -156,7 +156,7 @@ def _is_second_holder(world: World, before: View, expected: Expected, seconds: f
 def _watch(world: World, before: View, expected: Expected, times: Times, *, confirms: bool) -> None:
     """Watch the change until it is confirmed, or until it is good if it needs no confirmation. Raises Regression."""
     ends, good, had_rivals = world.now() + times.watch, 0.0, False
-    since: Dict[str, float] = {}
+    since: dict[str, float] = {}
     started = after = world.look(LOOK)
     while True:
         now = world.now()
@@ -186,12 +186,12 @@ def _watch(world: World, before: View, expected: Expected, times: Times, *, conf
         after = world.look(LOOK)
 
 
-def _complaint_starts(since: Dict[str, float], found: Tuple[Complaint, ...], now: float) -> Dict[str, float]:
+def _complaint_starts(since: dict[str, float], found: tuple[Complaint, ...], now: float) -> dict[str, float]:
     """The time since which each current complaint has lasted."""
     return {complaint.code: since.get(complaint.code, now) for complaint in found}
 
 
-def _check_patience(found: Tuple[Complaint, ...], since: Dict[str, float], now: float, *, over: bool) -> None:
+def _check_patience(found: tuple[Complaint, ...], since: dict[str, float], now: float, *, over: bool) -> None:
     """Raises Regression with all complaints that have lasted longer than their patience."""
     lost = [
         complaint.text

@@ -15,7 +15,8 @@ from __future__ import annotations
 
 import re
 import zlib
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
+from collections.abc import Collection, Iterator
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from . import model
 from .model.spec import BLOCK, Spec, spec
@@ -30,8 +31,6 @@ from .syntax.tree import Builder
 from .syntax.words import split
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
     from .findings import Finding
     from .rules.context import Left
     from .syntax.tree import Node
@@ -70,7 +69,7 @@ class Cache:
         self._known: Known = {}
         self.reads = 0
 
-    def read(self, text: str, file: str, exists: Optional[Callable[[str], bool]]) -> Optional[Reading]:
+    def read(self, text: str, file: str, exists: Callable[[str], bool] | None) -> Reading | None:
         """Parse the text in pieces. None if it has to be parsed as a whole."""
         if len(text) > _LONGEST_TEXT:
             return None
@@ -95,7 +94,7 @@ class _Pieces:
         self.servers: set[int] = set()
         self.findings: list[Finding] = []
 
-    def read(self, text: str, exists: Optional[Callable[[str], bool]]) -> Reading:
+    def read(self, text: str, exists: Callable[[str], bool] | None) -> Reading:
         whole = spec(model.Document)
         values: dict[str, Any] = {}
         for lines, part, large in _cut(text, ""):

@@ -16,16 +16,15 @@ import errno
 import glob
 import os
 import socket
+from collections.abc import Iterator
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Any, Callable, Optional
+from typing import TYPE_CHECKING, Any, Callable
 
 from .parse import read
 from .rules.machine import Machine, OwnHost
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from .cache import Cache
     from .result import Reading
 
@@ -39,11 +38,11 @@ _PART = 1 << 20  # read in parts of this size, so that a small file needs little
 def read_file(
     path: str,
     *,
-    config_id: Optional[str] = None,
+    config_id: str | None = None,
     ask_machine: bool = True,
-    cache: Optional[Cache] = None,
-    text: Optional[str] = None,
-    noted: Optional[Noted] = None,
+    cache: Cache | None = None,
+    text: str | None = None,
+    noted: Noted | None = None,
 ) -> Reading:
     """Read a keepalived.conf with its includes. Raises OSError if the file itself cannot be read.
 
@@ -64,7 +63,7 @@ def read_file(
     )
 
 
-def host_id(config_id: Optional[str]) -> str:
+def host_id(config_id: str | None) -> str:
     """The name for @ID lines: the given one, or else the short host name."""
     return socket.gethostname().partition(".")[0] if config_id is None else config_id
 
@@ -84,11 +83,11 @@ def read_text(path: str) -> str:
 class Opener:
     """Finds and reads included files (expand.Opener)."""
 
-    def __init__(self, main: str, noted: Optional[Noted] = None) -> None:
+    def __init__(self, main: str, noted: Noted | None = None) -> None:
         self._main = main
         self._noted = noted or _ignore
 
-    def __call__(self, pattern: str, including: str, variant: str) -> list[tuple[str, Optional[str]]]:
+    def __call__(self, pattern: str, including: str, variant: str) -> list[tuple[str, str | None]]:
         """(path, text) of every file that matches the pattern. The text is None if the file is missing. Raises
         OSError."""
         folder = os.path.dirname(os.path.abspath(including) if os.path.exists(including) else self._main)
@@ -104,7 +103,7 @@ class Opener:
             if missing and variant and (not wild or variant in ("w", "b", "a")):
                 raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
             found += matches
-        texts: list[tuple[str, Optional[str]]] = []
+        texts: list[tuple[str, str | None]] = []
         size = 0
         for path in found:
             text = _text(path) if os.path.lexists(path) else None
@@ -120,7 +119,7 @@ def _ignore(_kind: str, _path: str, _content: Any) -> None:
     """Note nothing."""
 
 
-def _names(folder: str) -> Optional[list[str]]:
+def _names(folder: str) -> list[str] | None:
     try:
         return os.listdir(folder)
     except OSError:

@@ -6,13 +6,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Callable, Union
+from typing import Callable, Union
 
 from ..text import printable, printable_lines
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 ERROR = "error"
 WARNING = "warning"

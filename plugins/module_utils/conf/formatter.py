@@ -13,7 +13,6 @@ a condition or variable opens a block), or if its meaning would change.
 from __future__ import annotations
 
 import re
-from typing import Optional
 
 from . import model
 from .findings import InvalidValue, SuspectValue
@@ -56,7 +55,7 @@ class _Entry:
 
     def __init__(self, depth: int, words: str, comment: str = "") -> None:
         self.depth, self.words, self.comment = depth, words, comment
-        self.agent: Optional[int] = None
+        self.agent: int | None = None
 
     def __str__(self) -> str:
         both = f"{self.words}  {self.comment}" if self.words and self.comment else self.words or self.comment
@@ -74,10 +73,10 @@ class _Layout:
 
     def __init__(self) -> None:
         self.entries: list[_Entry] = []
-        self.blocks: list[Optional[Spec]] = [spec(model.Document)]
+        self.blocks: list[Spec | None] = [spec(model.Document)]
         self.number = 0
         self.defining = False
-        self.unseen: Optional[int] = None
+        self.unseen: int | None = None
 
     def lay(self, text: str) -> str:
         for number, raw in enumerate(text.split("\n"), 1):
@@ -212,7 +211,7 @@ def _without_comment(raw: str) -> tuple[str, str]:
     return raw.strip(), ""
 
 
-def _today(of: Optional[Spec], text: str) -> str:
+def _today(of: Spec | None, text: str) -> str:
     """The words of a line, with an old keyword replaced by its current name."""
     words = text.split(" ")
     entry = of.words.get(words[0]) if of is not None else None

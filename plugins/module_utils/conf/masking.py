@@ -11,6 +11,7 @@ colon or an equals sign. The definitions of variables that are used there are se
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
@@ -21,8 +22,6 @@ from .model.spec import homes
 from .suggest import nearest
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from .findings import Finding
     from .kinds.fields import Keyword
 

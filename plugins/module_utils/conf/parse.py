@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import gc
-from typing import TYPE_CHECKING, Callable, NamedTuple, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from .reader.blocks import Reader
 from .reader.braces import extra, harmless, unclosed
@@ -19,8 +20,6 @@ from .syntax.positions import Positions
 from .syntax.tree import Builder
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from .cache import Cache
     from .findings import Finding
     from .rules.context import Left
@@ -29,20 +28,20 @@ if TYPE_CHECKING:
 class Sources(NamedTuple):
     """The environment that a text can refer to."""
 
-    opener: Optional[Opener]
-    config_id: Optional[str]
-    environ: Optional[Mapping[str, str]]
+    opener: Opener | None
+    config_id: str | None
+    environ: Mapping[str, str] | None
 
 
 def read(
     text: str,
     file: str,
     *,
-    opener: Optional[Opener] = None,
-    config_id: Optional[str] = None,
-    environ: Optional[Mapping[str, str]] = None,
-    exists: Optional[Callable[[str], bool]] = None,
-    cache: Optional[Cache] = None,
+    opener: Opener | None = None,
+    config_id: str | None = None,
+    environ: Mapping[str, str] | None = None,
+    exists: Callable[[str], bool] | None = None,
+    cache: Cache | None = None,
 ) -> Reading:
     """Parse a keepalived.conf. Mistakes in the text are returned as findings and never raise an exception.
 
@@ -68,7 +67,7 @@ def _without_secrets(reading: Reading) -> Reading:
     return Reading(reading.document, tuple(without_secrets(reading.findings)), reading.left_out)
 
 
-def _whole(text: str, file: str, sources: Sources, exists: Optional[Callable[[str], bool]]) -> Reading:
+def _whole(text: str, file: str, sources: Sources, exists: Callable[[str], bool] | None) -> Reading:
     places = Positions()
     builder = Builder(places)
     Expander(builder, places, sources.opener, sources.config_id, sources.environ).file(file, text)

@@ -15,7 +15,7 @@ import time
 from dataclasses import dataclass
 from functools import lru_cache
 from types import SimpleNamespace
-from typing import Any, Optional
+from typing import Any
 
 OPTIONS = (
     "allow_empty_class", "alt_bsux", "auto_callout", "caseless", "dollar_endonly", "dotall", "dupnames", "extended",
@@ -56,7 +56,7 @@ class Expression:
         """Raises ValueError with the reason if the expression is not valid, and Missing if PCRE2 is not installed."""
         _compiled(self.pattern, self.options)
 
-    def search(self, text: bytes, start: int = 0) -> Optional[int]:
+    def search(self, text: bytes, start: int = 0) -> int | None:
         """The position of the first match from `start` on, in bytes. None if there is no match.
 
         Raises ValueError with the reason if the search is aborted.

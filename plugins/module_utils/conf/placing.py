@@ -7,8 +7,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from .masking import without_secrets
 from .syntax.expand import Expander, Opener
@@ -16,8 +17,6 @@ from .syntax.positions import Positions
 from .syntax.tree import Builder
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
     from .findings import Finding
     from .syntax.tree import Node
 
@@ -26,7 +25,7 @@ _MAX_PLACED = 50
 
 
 def place(
-    findings: Sequence[Finding], text: str, file: str, opener: Optional[Opener] = None, config_id: Optional[str] = None
+    findings: Sequence[Finding], text: str, file: str, opener: Opener | None = None, config_id: str | None = None
 ) -> list[Finding]:
     """The findings, those without a column moved to the line that their message names best."""
     unplaced = [number for number, finding in enumerate(findings) if not finding.column][:_MAX_PLACED]

@@ -9,6 +9,7 @@ Removes from a document the blocks, keywords and items that keepalived reports a
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -18,8 +19,6 @@ from .model.spec import spec
 from .reader.blocks import build
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
     from .model import Document
     from .rules.context import Left
 

@@ -7,10 +7,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, NamedTuple, Optional
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+from collections.abc import Iterable
+from typing import NamedTuple
 
 _LONGEST = 64
 _UNIT = re.compile(r"(\d+(?:\.\d+)?)(us|ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)\Z", re.IGNORECASE)
@@ -39,7 +37,7 @@ class SuspectCharacter(NamedTuple):
     help: str
 
 
-def nearest(word: str, known: Iterable[str]) -> Optional[str]:
+def nearest(word: str, known: Iterable[str]) -> str | None:
     """The most similar known word, if at most a third of the letters differ."""
     if len(word) > _LONGEST:
         return None
@@ -70,7 +68,7 @@ def _distance(left: str, right: str, limit: int) -> int:
     return min(previous[-1], limit)
 
 
-def odd_character(text: str) -> Optional[SuspectCharacter]:
+def odd_character(text: str) -> SuspectCharacter | None:
     """The first suspicious character outside quotes."""
     bare = _STRING.sub(lambda found: " " * len(found.group()), text)
     for at, char in enumerate(bare):

@@ -9,11 +9,11 @@ import grp
 import os
 import re
 import shutil
-from typing import Callable, List, Optional, Tuple
+from typing import Callable
 
 from . import file_io, original_state
 
-Run = Callable[[List[str]], Tuple[int, str, str]]
+Run = Callable[[list[str]], tuple[int, str, str]]
 
 MARK = "# Written by the Ansible collection lvs.cluster; changes here are lost."
 """The first line of the file, by which it is known as ours."""
@@ -36,12 +36,12 @@ def path() -> str:
     return next((one for one in PATHS if os.path.exists(one)), PATHS[0] if os.path.isdir("/etc/bird") else PATHS[1])
 
 
-def is_ours(data: Optional[bytes]) -> bool:
+def is_ours(data: bytes | None) -> bool:
     """Whether this collection has written a file with this content."""
     return data is not None and data.startswith(MARK.encode())
 
 
-def is_free(run: Run, where: str, data: Optional[bytes]) -> bool:
+def is_free(run: Run, where: str, data: bytes | None) -> bool:
     """Whether the file may be replaced: there is none, it is ours, or it is as the distribution's package made it."""
     if data is None or is_ours(data) or data in map(file_io.content, PACKAGED):
         return True
@@ -91,7 +91,7 @@ def runs(run: Run) -> bool:
     return run(["systemctl", "is-active", "--quiet", SERVICE])[0] == 0
 
 
-def differs(run: Run, wanted: Optional[str], *, systemd: bool) -> bool:
+def differs(run: Run, wanted: str | None, *, systemd: bool) -> bool:
     """Whether the file or the service needs a change. wanted: the digest of the file, None if nothing is announced."""
     data = file_io.content(path())
     if wanted is None:

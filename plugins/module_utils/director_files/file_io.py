@@ -10,14 +10,13 @@ import os
 import stat
 import tempfile
 import time
-from typing import List, Optional
 
 PATH = "/etc/keepalived/keepalived.conf"
 MODE = 0o640  # the file can contain passwords
 KEEPALIVED = ("/usr/sbin/keepalived", "/usr/local/sbin/keepalived", "/sbin/keepalived")
 
 
-def content(path: str) -> Optional[bytes]:
+def content(path: str) -> bytes | None:
     """The content of the file, or None if it does not exist."""
     try:
         with open(path, "rb") as file:
@@ -68,11 +67,11 @@ def keep(path: str, data: bytes) -> str:
     return copy
 
 
-def keepalived() -> Optional[str]:
+def keepalived() -> str | None:
     """The path of keepalived on this host, or None if it is not installed."""
     return next((path for path in KEEPALIVED if os.access(path, os.X_OK)), None)
 
 
-def config_test(program: str, staged: str) -> List[str]:
+def config_test(program: str, staged: str) -> list[str]:
     """The command with which keepalived tests a file. It prints the errors."""
     return [program, "--config-test", f"--use-file={staged}"]

@@ -13,7 +13,7 @@ import json
 import os
 import stat
 import urllib.parse
-from typing import TYPE_CHECKING, Any, Dict, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import file_io
 
@@ -28,15 +28,15 @@ class File(NamedTuple):
     """A saved file. content: its bytes as latin-1 text, or None if there was no file. folder: whether its directory
     existed. link: the target, if it was a symbolic link."""
 
-    content: Optional[str]
+    content: str | None
     folder: bool
     mode: int = 0
     uid: int = 0
     gid: int = 0
-    link: Optional[str] = None
+    link: str | None = None
 
     @property
-    def data(self) -> Optional[bytes]:
+    def data(self) -> bytes | None:
         """The content as bytes."""
         return None if self.content is None else self.content.encode("latin-1")
 
@@ -51,7 +51,7 @@ def read_file_state(path: str) -> File:
     return File(content, folder, stat.S_IMODE(found.st_mode), found.st_uid, found.st_gid, link)
 
 
-def file(path: str) -> Optional[File]:
+def file(path: str) -> File | None:
     """The saved state of a file. None if this collection never changed it."""
     found = _read(path)
     return None if found is None else File(**found)
@@ -103,7 +103,7 @@ class Service(NamedTuple):
         return cls(unit.enabled == "enabled", unit.runs)
 
 
-def service() -> Optional[Service]:
+def service() -> Service | None:
     """The saved state of keepalived. None if this collection has never changed a service."""
     found = _read(KEEPALIVED)
     return None if found is None else Service(**found)
@@ -126,12 +126,12 @@ def _place(name: str) -> str:
     return f"{FOLDER}/{urllib.parse.quote(name, safe='')}.json"
 
 
-def _read(name: str) -> Optional[Dict[str, Any]]:
+def _read(name: str) -> dict[str, Any] | None:
     data = file_io.content(_place(name))
     return None if data is None else dict(json.loads(data))
 
 
-def _save(name: str, words: Dict[str, Any]) -> bool:
+def _save(name: str, words: dict[str, Any]) -> bool:
     place = _place(name)
     if os.path.exists(place):
         return False

@@ -13,7 +13,7 @@ Converts findings and texts of a file to data that a module can return.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, Optional
+from typing import TYPE_CHECKING, Any
 
 from ..text import printable_lines
 
@@ -40,7 +40,7 @@ def masked_as_in(message: str, config: str) -> str:
     return masking.without(message, masking.secrets(config))
 
 
-def diff(path: str, before: str, after: str, *, differ: Optional[bool] = None) -> Dict[str, str]:
+def diff(path: str, before: str, after: str, *, differ: bool | None = None) -> dict[str, str]:
     """A diff of the two texts for --diff, with secrets masked. If only secrets differ, a comment says so.
 
     differ: whether the files differ. Needed if one of the texts is already masked.
@@ -54,7 +54,7 @@ def diff(path: str, before: str, after: str, *, differ: Optional[bool] = None) -
 FINDING_KEYS = ("level", "code", "message", "help", "file", "line", "column")
 
 
-def finding_data(finding: Finding, text: str) -> Dict[str, Any]:
+def finding_data(finding: Finding, text: str) -> dict[str, Any]:
     """One finding as data, with the secrets of the file masked."""
     shown = {word: getattr(finding, word) for word in FINDING_KEYS}
     for word in ("message", "help"):

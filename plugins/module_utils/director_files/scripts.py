@@ -9,7 +9,8 @@ import grp
 import json
 import os
 import pwd
-from typing import Any, List, Mapping, NamedTuple, Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
 
 from . import file_io, original_state
 
@@ -62,7 +63,7 @@ def note_written(paths: Sequence[str]) -> None:
     os.replace(file_io.stage(LIST, json.dumps(sorted({*written(), *paths})).encode()), LIST)
 
 
-def written() -> List[str]:
+def written() -> list[str]:
     """The paths of the scripts that this collection has written."""
     data = file_io.content(LIST)
     return [] if data is None else [str(path) for path in json.loads(data)]

@@ -5,17 +5,18 @@
 
 from __future__ import annotations
 
-from typing import Callable, List, Sequence, Tuple
+from collections.abc import Sequence
+from typing import Callable
 
 from ..text import from_octets
 from . import file_io, output
 
 RUNS_ANYHOW = 5  # keepalived's exit status for "errors, but it will run"
-Run = Callable[[List[str]], Tuple[int, str, str]]
+Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 
-def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> Tuple[List[str], List[str]]:
+def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> tuple[list[str], list[str]]:
     """(errors, warnings) about the temporary file `staged`, which has the content `text` and will replace `path`.
 
     Secrets are masked.
@@ -37,7 +38,7 @@ def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> Tuple[
     return [output.masked_as_in(line, text) for line in errors], [output.masked_as_in(line, text) for line in warnings]
 
 
-def scripts_refused(path: str, scripts: Sequence[str]) -> List[str]:
+def scripts_refused(path: str, scripts: Sequence[str]) -> list[str]:
     """The reasons why this host would not run some of these scripts for the file `path`, for example its
     script_user."""
     from ..conf.files_io import read_file  # noqa: PLC0415
@@ -46,7 +47,7 @@ def scripts_refused(path: str, scripts: Sequence[str]) -> List[str]:
     return [one.message for one in found if one.message.split(" ", 1)[0] in scripts]
 
 
-def _keepalived(run: Run, staged: str, path: str) -> Tuple[List[str], List[str]]:
+def _keepalived(run: Run, staged: str, path: str) -> tuple[list[str], list[str]]:
     program = file_io.keepalived()
     if program is None:
         return ["keepalived is not installed on this host"], []

@@ -11,7 +11,8 @@ any number except 0 makes the check fail.
 from __future__ import annotations
 
 import ipaddress
-from typing import TYPE_CHECKING, Dict, Iterator, NamedTuple, Optional, Sequence, Set, Tuple
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
 from .plan import as_asked
 
@@ -38,7 +39,7 @@ class ConfiguredServer(NamedTuple):
 
     place: Place
     weight: int
-    watches: Tuple[Watch, ...] = ()
+    watches: tuple[Watch, ...] = ()
 
 
 def pool_entries(document: model.Document) -> Iterator[ConfiguredServer]:
@@ -60,7 +61,7 @@ def pool_entries(document: model.Document) -> Iterator[ConfiguredServer]:
             yield ConfiguredServer(place, effective.weight(block, server), tuple(watches))
 
 
-def followed(document: model.Document) -> Set[str]:
+def followed(document: model.Document) -> set[str]:
     """The files that VRRP instances track too. Writing to them would also change VRRP."""
     paths = {block.name: block.file for block in document.track_files if block.file}
     names = {line.name for one in document.vrrp_instances for line in one.track_file}
@@ -68,12 +69,12 @@ def followed(document: model.Document) -> Set[str]:
     return {path for name, path in paths.items() if name in names}
 
 
-def numbers(found: Sequence[ConfiguredServer], others: Set[str], asked: Asked) -> Dict[str, int]:
+def numbers(found: Sequence[ConfiguredServer], others: set[str], asked: Asked) -> dict[str, int]:
     """The number to write to each file so that only this server is taken out. others: files that must not be
     written."""
     mine = [entry for entry in found if asked.means(entry.place[1], entry.place[0])]
     others = others | {watch.path for entry in found if entry not in mine for watch in entry.watches}
-    made: Dict[str, int] = {}
+    made: dict[str, int] = {}
     for path in dict.fromkeys(watch.path for entry in mine for watch in entry.watches if watch.path not in others):
         uses = [(entry.weight, watch) for entry in mine for watch in entry.watches if watch.path == path]
         good = [number for number in (_number(*use) for use in uses) if all(_out(number, *use) for use in uses)]
@@ -83,7 +84,7 @@ def numbers(found: Sequence[ConfiguredServer], others: Set[str], asked: Asked) -
 
 
 def doubts(
-    found: Sequence[ConfiguredServer], files: Set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
+    found: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
 ) -> Iterator[str]:
     """Warnings about services in which keepalived may send new connections to this server again.
 
@@ -116,7 +117,7 @@ def _out(number: int, weight: int, watch: Watch) -> bool:
     return weight + number * watch.factor * (-1 if watch.reverse else 1) <= 0
 
 
-def _service(block: model.VirtualServer, protocol: Optional[str]) -> Optional[str]:
+def _service(block: model.VirtualServer, protocol: str | None) -> str | None:
     """The name of the service in the kernel's table. None for a group, which has several services."""
     if block.fwmark is not None:
         return f"FWM {block.fwmark}"

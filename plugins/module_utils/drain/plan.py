@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
 if TYPE_CHECKING:
     from ..host.ipvs_table import Row
@@ -19,9 +20,9 @@ class Plan(NamedTuple):
     """changes: table entries with their new weights. record: the weights to save. refused: the reasons if it is
     refused."""
 
-    changes: Tuple[Tuple[Row, int], ...] = ()
+    changes: tuple[tuple[Row, int], ...] = ()
     record: Record = MappingProxyType({})
-    refused: Tuple[str, ...] = ()
+    refused: tuple[str, ...] = ()
 
 
 def place(row: Row) -> str:
@@ -29,7 +30,7 @@ def place(row: Row) -> str:
     return f"{row.service} -> {row.destination}"
 
 
-def as_asked(server: str, port: Optional[int]) -> str:
+def as_asked(server: str, port: int | None) -> str:
     """The name of a server in the agent's drain command."""
     if port is None:
         return server
@@ -39,11 +40,11 @@ def as_asked(server: str, port: Optional[int]) -> str:
 class Asked(NamedTuple):
     """The real server to drain or restore: its addresses, and optionally only one port or one service."""
 
-    servers: Tuple[str, ...]
-    port: Optional[int] = None
-    service: Optional[str] = None
+    servers: tuple[str, ...]
+    port: int | None = None
+    service: str | None = None
 
-    def means(self, destination: str, service: Optional[str]) -> bool:
+    def means(self, destination: str, service: str | None) -> bool:
         """Whether this destination is the server. service: None matches any service."""
         address, _colon, port = destination.rpartition(":")
         if address.strip("[]") not in self.servers or (self.port is not None and int(port) != self.port):
@@ -51,7 +52,7 @@ class Asked(NamedTuple):
         return None in (self.service, service) or self.service == service
 
 
-Place = Tuple[Optional[str], str]
+Place = tuple[Optional[str], str]
 """The service of a real server, or None for any service, and its `ADDRESS:PORT`."""
 
 
@@ -66,19 +67,19 @@ def unknown(places: Sequence[Place], asked: Asked) -> str:
     return f"{names} is {where} here; real servers here: {', '.join(there[:MOST]) or 'none'}{more}"
 
 
-def places_of_agent(status: Mapping[str, Any]) -> List[Place]:
+def places_of_agent(status: Mapping[str, Any]) -> list[Place]:
     """All real servers of a running agent, from its status, where they have names such as `[192.0.2.11]:tcp:80`."""
     services = (status.get("checker") or {}).get("services", ())
     names = (server["name"].rsplit(":", 2) for service in services for server in service["servers"])
     return [(None, as_asked(address.strip("[]"), int(port))) for address, _protocol, port in names]
 
 
-def concerned(rows: Iterable[Row], asked: Asked) -> List[Row]:
+def concerned(rows: Iterable[Row], asked: Asked) -> list[Row]:
     """The table entries of this server."""
     return [row for row in rows if asked.means(row.destination, row.service)]
 
 
-def drain(rows: List[Row], mine: List[Row], record: Record, floor: int) -> Plan:
+def drain(rows: list[Row], mine: list[Row], record: Record, floor: int) -> Plan:
     """Set the weight of each entry in `mine` to 0. Refused if a service would have fewer than `floor` active servers
     left."""
     refused = []
@@ -89,11 +90,11 @@ def drain(rows: List[Row], mine: List[Row], record: Record, floor: int) -> Plan:
             refused.append(f"{service} would have {len(left)} servers left, the floor is {floor}")
     if refused:
         return Plan(refused=tuple(refused))
-    kept: Dict[str, int] = {**record, **{place(row): row.weight for row in mine if row.weight}}
+    kept: dict[str, int] = {**record, **{place(row): row.weight for row in mine if row.weight}}
     return Plan(tuple((row, 0) for row in mine if row.weight), kept)
 
 
-def restore(mine: List[Row], record: Record, asked: Asked) -> Plan:
+def restore(mine: list[Row], record: Record, asked: Asked) -> Plan:
     """Restore the saved weights of drained entries. Entries that were not drained, or no longer are, stay unchanged."""
     changes = tuple((row, record[place(row)]) for row in mine if not row.weight and record.get(place(row)))
     kept = {}
@@ -104,13 +105,13 @@ def restore(mine: List[Row], record: Record, asked: Asked) -> Plan:
     return Plan(changes, kept)
 
 
-def split(name: str) -> Tuple[str, str]:
+def split(name: str) -> tuple[str, str]:
     """The service and destination from the name of an entry in a record."""
     service, _arrow, destination = name.partition(" -> ")
     return service, destination
 
 
-def command(row: Row, weight: int) -> List[str]:
+def command(row: Row, weight: int) -> list[str]:
     """The arguments of ipvsadm that set the weight of an entry and keep its forwarding method."""
     kind, name = row.service.split(" ", 1)
     option = {"TCP": "-t", "UDP": "-u", "SCTP": "--sctp-service", "FWM": "-f"}[kind]

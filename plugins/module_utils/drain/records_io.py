@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import json
 import os
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, NamedTuple, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..change import observer
 from ..host.linux_io import write_file
@@ -28,16 +29,16 @@ class Held(NamedTuple):
     """A file that keeps servers (`ADDRESS:PORT`) out of service. says: its content for that. said: its previous
     content, or None if it did not exist."""
 
-    servers: List[str]
+    servers: list[str]
     says: str
-    said: Optional[str]
+    said: str | None
 
     def of(self, asked: Asked) -> bool:
         """Whether the file keeps this server out of service."""
         return any(asked.means(server, None) for server in self.servers)
 
 
-def weights() -> Dict[str, int]:
+def weights() -> dict[str, int]:
     """The saved weights, by `service -> destination`."""
     return {str(name): int(weight) for name, weight in _read(WEIGHTS).items()}
 
@@ -48,12 +49,12 @@ def remember_weights(record: Mapping[str, int]) -> None:
     write_file(WEIGHTS, json.dumps(dict(record)), 0o600)
 
 
-def held() -> Dict[str, Held]:
+def held() -> dict[str, Held]:
     """The files that keep servers out of service, by path."""
     return {path: Held(*words) for path, words in _read(FILES).items()}
 
 
-def hold(texts: Mapping[str, str], servers: List[str]) -> None:
+def hold(texts: Mapping[str, str], servers: list[str]) -> None:
     """Save the previous contents of these files, then write the new ones. texts: the new contents by path."""
     known = held()
     for path, says in texts.items():
@@ -73,7 +74,7 @@ def release_drain(asked: Asked) -> None:
     _save_files({path: one for path, one in known.items() if not one.of(asked)})
 
 
-def left() -> List[str]:
+def left() -> list[str]:
     """The paths of the existing records."""
     return [path for path in (WEIGHTS, FILES) if os.path.exists(path)]
 
@@ -96,7 +97,7 @@ def _restore_contents(files: Mapping[str, Held]) -> None:
             _write_in_place(path, one.said)
 
 
-def document(path: str) -> Optional[model.Document]:
+def document(path: str) -> model.Document | None:
     """The document of keepalived's configuration file. None if it cannot be read."""
     from ..conf import files_io  # noqa: PLC0415 - takes half a second, and only hosts with keepalived need it
 
@@ -112,7 +113,7 @@ def _write_in_place(path: str, says: str) -> None:
         file.write(says)
 
 
-def text(path: str) -> Optional[str]:
+def text(path: str) -> str | None:
     """The text of a file, or None if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
@@ -138,7 +139,7 @@ def _remove(path: str) -> None:
         os.rmdir(folder)
 
 
-def _read(path: str) -> Dict[str, Any]:
+def _read(path: str) -> dict[str, Any]:
     try:
         found = json.loads(observer.text_of(path))
     except ValueError:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Dict
+from typing import TYPE_CHECKING
 
 from ..segment import socket_io
 from ..segment.loop import READ
@@ -25,7 +25,7 @@ class Datagrams:
     def __init__(self, loop: Loop, settings: Settings, log: Log) -> None:
         self.settings, self.log = settings, log
         self.socket = socket_io.datagrams(settings.address, settings.udp_port, settings.source)
-        self.waiting: Dict[int, float] = {}
+        self.waiting: dict[int, float] = {}
         self._number = 0
         loop.watch(self.socket.fileno(), READ, self._ready)
         loop.every(socket_io.now() + settings.udp_interval, settings.udp_interval, self._due)

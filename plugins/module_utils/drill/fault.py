@@ -18,7 +18,7 @@ import socket
 import subprocess
 import time
 from dataclasses import dataclass
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any
 
 from ..host.detach import detach
 from . import records
@@ -40,11 +40,11 @@ class Fault:
     """
 
     name: str
-    do: Tuple[str, ...]
-    undo: Tuple[str, ...]
+    do: tuple[str, ...]
+    undo: tuple[str, ...]
     delay: float
     hold: float
-    probes: Tuple[Tuple[str, int], ...]
+    probes: tuple[tuple[str, int], ...]
     token: str
     host: str
 
@@ -112,9 +112,9 @@ def _cause(fault: Fault, tell: Any) -> None:
     _write(fault.name + ".done", {"results": results, "at": time.time()})
 
 
-def _run(commands: Tuple[str, ...]) -> List[Dict[str, Any]]:
+def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
     """Run all commands in order, even if one fails. Each is ended after COMMAND_LIMIT seconds."""
-    results: List[Dict[str, Any]] = []
+    results: list[dict[str, Any]] = []
     environment = dict(os.environ, PATH="/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin", LC_ALL="C")
     for command in commands:
         try:
@@ -134,14 +134,14 @@ def _run(commands: Tuple[str, ...]) -> List[Dict[str, Any]]:
     return results
 
 
-def _write(name: str, value: Dict[str, Any]) -> None:
+def _write(name: str, value: dict[str, Any]) -> None:
     temporary = _path(f".{name}.{os.getpid()}")
     with open(temporary, "w", encoding="utf-8") as file:
         json.dump(value, file)
     os.replace(temporary, _path(name))
 
 
-def _read(name: str) -> Optional[Dict[str, Any]]:
+def _read(name: str) -> dict[str, Any] | None:
     try:
         with open(_path(name), encoding="utf-8") as file:
             value = json.load(file)
@@ -150,7 +150,7 @@ def _read(name: str) -> Optional[Dict[str, Any]]:
     return value if isinstance(value, dict) else None
 
 
-def state(name: str) -> Dict[str, Any]:
+def state(name: str) -> dict[str, Any]:
     """`armed`: the process ID of the waiting repair, or 0. `done` and `undone`: the results of the commands, or
     None."""
     armed = 0
@@ -168,7 +168,7 @@ def state(name: str) -> Dict[str, Any]:
     return {"armed": armed, "done": _read(name + ".done"), "undone": _read(name + ".undone")}
 
 
-def restore(name: str, limit: float) -> Dict[str, Any]:
+def restore(name: str, limit: float) -> dict[str, Any]:
     """Repair the fault now and wait for the end of that, at most `limit` seconds. Returns the state. Raises
     FaultError."""
     armed = state(name)["armed"]

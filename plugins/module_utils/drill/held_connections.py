@@ -9,7 +9,7 @@ that the rest of the drill is observed too. By these numbers, the report counts 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ..segment import socket_io
 from ..segment.loop import READ, WRITE
@@ -32,10 +32,10 @@ class Held:
 
     def __init__(self, job: HeldConnections) -> None:
         self.job = job
-        self.socket: Optional[socket.socket] = None
+        self.socket: socket.socket | None = None
         self.key = 0
         self.number = 0
-        self.asked: Optional[float] = None
+        self.asked: float | None = None
         self.began = 0.0
         self.established = False
         self.response = Response()

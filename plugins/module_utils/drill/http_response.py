@@ -9,7 +9,6 @@ It supports the parts of RFC 9112 that a probe needs: status line, Content-Lengt
 from __future__ import annotations
 
 import re
-from typing import Optional
 
 LONGEST = 262144
 """The largest size in octets of a response that a probe reads."""
@@ -25,8 +24,8 @@ class Response:
 
     def __init__(self) -> None:
         self._data = b""
-        self._head: Optional[bytes] = None
-        self.status: Optional[int] = None
+        self._head: bytes | None = None
+        self.status: int | None = None
 
     def feed(self, data: bytes) -> None:
         """Add bytes from the connection. Raises ResponseError."""
@@ -41,7 +40,7 @@ class Response:
         if self._head is None and b"\r\n\r\n" in self._data:
             self._head, _end, self._data = self._data.partition(b"\r\n\r\n")
 
-    def header(self, name: str) -> Optional[str]:
+    def header(self, name: str) -> str | None:
         """The value of a header. None if it is missing, or if the headers are not complete yet."""
         if self._head is None:
             return None

@@ -10,7 +10,7 @@ http) or that of the end of the handshake (tcp).
 from __future__ import annotations
 
 import errno
-from typing import TYPE_CHECKING, Dict, Optional
+from typing import TYPE_CHECKING
 
 from ..segment import socket_io
 from ..segment.loop import READ, WRITE
@@ -50,10 +50,10 @@ class Attempt:
 
     def __init__(self, job: NewConnections, number: int, now: float) -> None:
         self.job, self.number, self.began = job, number, now
-        self.connected: Optional[float] = None
-        self.answered: Optional[float] = None
+        self.connected: float | None = None
+        self.answered: float | None = None
         self.response = Response()
-        self.socket: Optional[socket.socket] = None
+        self.socket: socket.socket | None = None
         self.source = 0
 
     def open(self) -> None:
@@ -119,7 +119,7 @@ class Attempt:
         if self.socket is not None:
             self.job.loop.forget(self.socket.fileno())
             self.socket.close()
-        rest: Dict[str, object] = {
+        rest: dict[str, object] = {
             "n": self.number,
             "p": self.source,
             "c": self.connected,
@@ -138,7 +138,7 @@ class NewConnections:
 
     def __init__(self, loop: Loop, settings: Settings, log: Log) -> None:
         self.loop, self.settings, self.log = loop, settings, log
-        self.open: Dict[int, Attempt] = {}
+        self.open: dict[int, Attempt] = {}
         self.request = request(settings, close=True)
         self._number = 0
         loop.every(socket_io.now() + settings.interval, settings.interval, self._due)

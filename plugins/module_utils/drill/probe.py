@@ -17,7 +17,8 @@ import os
 import platform
 import signal
 import time
-from typing import TYPE_CHECKING, Any, Callable, Iterator, List
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..host.detach import DetachError, detach
 from ..segment import socket_io
@@ -45,7 +46,7 @@ class Log:
 
     def __init__(self, path: str) -> None:
         self.fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC, 0o600)
-        self._lines: List[str] = []
+        self._lines: list[str] = []
         self.size = 0
 
     def __call__(self, kind: str, t: float, **rest: Any) -> None:
@@ -75,7 +76,7 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     except PermissionError:
         pass
     _begin(settings, log)
-    jobs: List[Any] = []
+    jobs: list[Any] = []
 
     def observe() -> None:
         if not jobs:

@@ -12,7 +12,8 @@ Where all directors serve the address, all of them try. Those that get their dat
 
 from __future__ import annotations
 
-from typing import Any, Collection, Dict, List, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
 
 from ..segment.findings import holds
 from ..segment.frames import SHARED_MAC
@@ -22,7 +23,7 @@ LIMIT = 120.0
 """The time in seconds that a probe behind a router waits for the proof."""
 
 
-def macs(address: str, view: Mapping[str, Any], *, shared: bool = False) -> List[str]:
+def macs(address: str, view: Mapping[str, Any], *, shared: bool = False) -> list[str]:
     """The MAC addresses with which a host answers for an address that it has. view: the result of observe.observe
     there.
 
@@ -42,7 +43,7 @@ def routed(way: Mapping[str, str]) -> bool:
     return bool(way.get("via"))
 
 
-def refusal(address: str, way: Mapping[str, str], seen: Sequence[Dict[str, Any]], directors: Collection[str]) -> str:
+def refusal(address: str, way: Mapping[str, str], seen: Sequence[dict[str, Any]], directors: Collection[str]) -> str:
     """Why nothing may be sent to an address on this host's own segment. '' if only a director answers for it.
 
     way: the route to it as {"via", "dev"}, empty if there is none. seen: the sightings in this host's view.

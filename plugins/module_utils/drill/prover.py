@@ -9,7 +9,6 @@ import contextlib
 import select
 import socket
 import time
-from typing import List, Optional, Tuple
 
 from ..segment import socket_io
 from . import proof, records
@@ -23,14 +22,14 @@ class ProverError(Exception):
     """The probe did not answer, or this host does not have the address. The message says which."""
 
 
-def prove(address: str, probe: Tuple[str, int], token: str, host: str, limit: float, *, routed: bool = False) -> None:
+def prove(address: str, probe: tuple[str, int], token: str, host: str, limit: float, *, routed: bool = False) -> None:
     """Send from `address` to the probe until it has returned both datagrams. Raises ProverError.
 
     routed: this host has the address by a local route. Routers that hash ports may give the returned datagram to
     another director, so each attempt has a new port until one leads back here.
     """
     until = time.monotonic() + limit
-    sockets: List[socket.socket] = []
+    sockets: list[socket.socket] = []
     with contextlib.ExitStack() as opened:
         for label in (proof.PROVE, proof.PROVEN):
             data = records.pack_mark(token, label, host, time.time())
@@ -59,13 +58,13 @@ def _bind(sock: socket.socket, address: str, *, routed: bool) -> None:
         raise ProverError(f"this host does not have {address}: {error.strerror}") from error
 
 
-def _returned(sockets: List[socket.socket], data: bytes, probe: Tuple[str, int]) -> Optional[socket.socket]:
+def _returned(sockets: list[socket.socket], data: bytes, probe: tuple[str, int]) -> socket.socket | None:
     """Send the data once from the last socket. Returns the socket that gets the same data within AGAIN seconds."""
     end = time.monotonic() + AGAIN
     try:
         sockets[-1].sendto(data, probe)
         while time.monotonic() < end:
-            ready: List[socket.socket] = select.select(sockets, [], [], max(0.0, end - time.monotonic()))[0]
+            ready: list[socket.socket] = select.select(sockets, [], [], max(0.0, end - time.monotonic()))[0]
             for sock in ready:
                 if sock.recv(1024) == data:
                     return sock

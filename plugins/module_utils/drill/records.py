@@ -30,10 +30,11 @@ from __future__ import annotations
 
 import hmac
 import json
-from typing import Any, Dict, Iterable, List, Optional, Tuple
+from collections.abc import Iterable
+from typing import Any
 
 VERSION = 1
-Record = Dict[str, Any]
+Record = dict[str, Any]
 
 
 def line(kind: str, t: float, **rest: Any) -> str:
@@ -44,12 +45,12 @@ def line(kind: str, t: float, **rest: Any) -> str:
     return json.dumps(record, separators=(",", ":")) + "\n"
 
 
-def parse(lines: Iterable[str]) -> Tuple[List[Record], int]:
+def parse(lines: Iterable[str]) -> tuple[list[Record], int]:
     """The records in the order of their times, and the number of lines that could not be parsed.
 
     If the probe was killed, its last line can be incomplete. Such a line is only counted.
     """
-    records: List[Record] = []
+    records: list[Record] = []
     broken = 0
     for text in lines:
         if not text.strip():
@@ -72,7 +73,7 @@ def pack_mark(token: str, label: str, host: str, wall: float) -> bytes:
     return json.dumps({"token": token, "label": label, "host": host, "w": round(wall, 6)}).encode()
 
 
-def unpack_mark(data: bytes, token: str) -> Optional[Tuple[str, str, float]]:
+def unpack_mark(data: bytes, token: str) -> tuple[str, str, float] | None:
     """(label, host, wall clock of the sender). None if it is not a mark with this token."""
     try:
         value = json.loads(data)

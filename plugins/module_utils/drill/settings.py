@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import ipaddress
+from collections.abc import Mapping
 from dataclasses import asdict, dataclass
-from typing import Any, Dict, List, Mapping, Tuple
+from typing import Any
 
 
 @dataclass(frozen=True)
@@ -27,7 +28,7 @@ class Settings:
     protocol: str = "http"
     path: str = "/"
     virtualhost: str = ""
-    status_codes: Tuple[int, ...] = (200,)
+    status_codes: tuple[int, ...] = (200,)
     name_header: str = ""
     source: str = ""
     interval: float = 0.01
@@ -39,21 +40,21 @@ class Settings:
     udp_port: int = 0
     udp_interval: float = 0.02
     interface: str = ""
-    watch: Tuple[str, ...] = ()
+    watch: tuple[str, ...] = ()
     arp_interval: float = 0.1
     mark_port: int = 0
     mark_token: str = ""
     waits: bool = False
     host: str = ""
 
-    def as_json(self) -> Dict[str, Any]:
+    def as_json(self) -> dict[str, Any]:
         """The settings for the first record of the log, without the token."""
         values = asdict(self)
         del values["mark_token"]
         return values
 
 
-LIMITS: Mapping[str, Tuple[float, float]] = {
+LIMITS: Mapping[str, tuple[float, float]] = {
     "limit": (0.1, 3600),
     "interval": (0.001, 10),
     "timeout": (0.01, 60),
@@ -79,7 +80,7 @@ def rate(settings: Settings) -> float:
     return connections + (1 / settings.udp_interval if settings.udp_port else 0.0)
 
 
-def problems(settings: Settings) -> List[str]:
+def problems(settings: Settings) -> list[str]:
     """The errors in the settings as texts. Empty if there are none."""
     found = []
     for name, (low, high) in LIMITS.items():

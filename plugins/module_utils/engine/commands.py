@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-from typing import Dict, Iterator, Mapping, NamedTuple, Optional, Tuple
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
 from . import alias
 
-ENGINES: Dict[str, str] = {"agent": "lvs-agent.service", "keepalived": "keepalived.service"}
+ENGINES: dict[str, str] = {"agent": "lvs-agent.service", "keepalived": "keepalived.service"}
 
 
 class Unit(NamedTuple):
@@ -37,7 +38,7 @@ class Unit(NamedTuple):
         return self.active in ("inactive", "failed") and self.enabled != "enabled"
 
 
-Command = Tuple[str, ...]
+Command = tuple[str, ...]
 """The arguments for systemctl, or one of the two commands below, which alias.py implements."""
 ADD_ALIAS: Command = ("alias", alias.NAME)
 REMOVE_ALIAS: Command = ("unalias", alias.NAME)
@@ -47,7 +48,7 @@ class UnitError(Exception):
     """The unit of the engine cannot be used. The message says why."""
 
 
-def plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: bool, restart: bool) -> Tuple[Command, ...]:
+def plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, restart: bool) -> tuple[Command, ...]:
     """The arguments for systemctl, in order, so that only `engine` runs. None stops all engines. Raises UnitError.
 
     A running engine gets a new configuration by a reload and not by a restart, because a restart gives up the virtual
@@ -56,7 +57,7 @@ def plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: bool
     return tuple(_plan_commands(units, engine, reload, restart))
 
 
-def _plan_commands(units: Mapping[str, Unit], engine: Optional[str], reload: bool, restart: bool) -> Iterator[Command]:
+def _plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, restart: bool) -> Iterator[Command]:
     for name, unit in units.items():
         if name != engine and unit.exists and not unit.rests:
             yield ("disable", "--now", ENGINES[name])
@@ -89,7 +90,7 @@ def switch_back_script(engine: str, previous: str | None) -> list[str]:
     return [*lines, *([f"systemctl enable {ENGINES[previous]} || :"] if previous else [])]
 
 
-def restored(unit: Unit, enabled: bool, ran: bool) -> Tuple[Command, ...]:
+def restored(unit: Unit, enabled: bool, ran: bool) -> tuple[Command, ...]:
     """The arguments for systemctl that enable and start keepalived again, if it was enabled and running before."""
     if not unit.exists:
         return ()

@@ -14,7 +14,7 @@ import subprocess
 import sys
 import tempfile
 import zipfile
-from typing import Dict, List, NamedTuple, Optional
+from typing import NamedTuple
 
 from . import alias, layout
 
@@ -50,7 +50,7 @@ def interpreter(running: str = sys.executable) -> Interpreter:
     return Interpreter(system, tag) if new_enough == "True" else Interpreter(running, str(sys.implementation.cache_tag))
 
 
-def installed() -> Optional[str]:
+def installed() -> str | None:
     """The digest of the version that the next start uses.
 
     None if no version is installed, or if it was compiled for another Python than the one that runs it now. In that
@@ -64,7 +64,7 @@ def installed() -> Optional[str]:
     return name if os.path.isfile(compiled) else None
 
 
-def content(path: str) -> Optional[str]:
+def content(path: str) -> str | None:
     """The text of a file, or None if it does not exist."""
     try:
         with open(path, encoding="utf-8") as file:
@@ -73,7 +73,7 @@ def content(path: str) -> Optional[str]:
         return None
 
 
-def small_files(python: str, config_file: str, *, systemd: bool) -> Dict[str, str]:
+def small_files(python: str, config_file: str, *, systemd: bool) -> dict[str, str]:
     """The launcher and the unit, by path. On hosts without keepalived also the command `keepalived` and the D-Bus
     policy."""
     files = {layout.LAUNCHER: layout.launcher(interpreter(python).path)}
@@ -119,7 +119,7 @@ def _is_foreign(path: str) -> bool:
         return os.path.lexists(path)
 
 
-def differing(files: Dict[str, str]) -> List[Dict[str, str]]:
+def differing(files: dict[str, str]) -> list[dict[str, str]]:
     """A diff for each file that is missing or has another content."""
     return [
         {"before_header": path, "after_header": path, "before": content(path) or "", "after": text}
@@ -181,7 +181,7 @@ def switch(digest: str) -> None:
     os.replace(temporary, layout.CURRENT)
 
 
-def prune(current: str, previous: Optional[str]) -> List[str]:
+def prune(current: str, previous: str | None) -> list[str]:
     """Remove all versions except these two. Returns the names of the removed ones."""
     gone = layout.outdated(os.listdir(layout.TOP), current, previous)
     for name in gone:
@@ -199,12 +199,12 @@ def remove() -> None:
         os.rmdir(os.path.dirname(layout.PROGRAM_DROP_IN))
 
 
-def present() -> List[str]:
+def present() -> list[str]:
     """The paths that `remove` would remove."""
     return [*(path for path in (layout.TOP, layout.STATE) if os.path.lexists(path)), *_existing_files()]
 
 
-def _existing_files() -> List[str]:
+def _existing_files() -> list[str]:
     """The existing small files that belong to this collection."""
     places = (layout.LAUNCHER, layout.UNIT, layout.COMMAND, layout.BUS_POLICY, layout.PROGRAM_DROP_IN)
     ours = (layout.LAUNCHER, layout.UNIT)

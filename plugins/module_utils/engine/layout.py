@@ -15,7 +15,7 @@ So there is no restriction that gives the service its own view of files, devices
 from __future__ import annotations
 
 import re
-from typing import Iterable, List, Optional
+from collections.abc import Iterable
 
 from . import service_options
 
@@ -179,7 +179,7 @@ def argument(word: str) -> str:
     return escaped if escaped == word and not re.search(r"[\s';]", word) else f'"{escaped}"'
 
 
-def outdated(names: Iterable[str], current: str, previous: Optional[str]) -> List[str]:
+def outdated(names: Iterable[str], current: str, previous: str | None) -> list[str]:
     """The names in `TOP` that can be removed: all except the current and the previous version, and the link."""
     keep = {current, previous, CURRENT.rsplit("/", 1)[1]}
     return sorted(name for name in names if name not in keep)

@@ -10,7 +10,7 @@ still apply after a change of the engine, and so do later changes of these files
 from __future__ import annotations
 
 import shlex
-from typing import List, Mapping, Optional
+from collections.abc import Mapping
 
 FILES = {"/etc/default/keepalived": "DAEMON_ARGS", "/etc/sysconfig/keepalived": "KEEPALIVED_OPTIONS"}
 """The environment files of Debian and Red Hat, each with the variable that has the options."""
@@ -25,7 +25,7 @@ _VALUED = "fSupcrbAis"
 _MAY_HAVE_VALUE = "gMt"
 
 
-def named_file(texts: Mapping[str, str]) -> Optional[str]:
+def named_file(texts: Mapping[str, str]) -> str | None:
     """The configuration file that the option `-f` of keepalived's service selects. None for the default file.
 
     texts: the contents of the existing files among FILES, by path.
@@ -51,7 +51,7 @@ def named_file(texts: Mapping[str, str]) -> Optional[str]:
     return found
 
 
-def other_file(texts: Mapping[str, str], path: str) -> Optional[str]:
+def other_file(texts: Mapping[str, str], path: str) -> str | None:
     """The warning that keepalived's service reads another file than `path`, or None. texts: as for `named_file`."""
     named = named_file(texts)
     if named in (None, path):
@@ -63,9 +63,9 @@ def other_file(texts: Mapping[str, str], path: str) -> Optional[str]:
     )
 
 
-def _words(text: str, name: str) -> List[str]:
+def _words(text: str, name: str) -> list[str]:
     """The words of one variable of an environment file, as systemd splits them."""
-    words: List[str] = []
+    words: list[str] = []
     for line in text.splitlines():
         variable, given, value = line.strip().partition("=")
         if given and variable == name:

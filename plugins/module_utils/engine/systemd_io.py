@@ -10,12 +10,13 @@ import json
 import os
 import socket
 import time
-from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import Any, Callable
 
 from . import alias, layout
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
-Run = Callable[[List[str]], Tuple[int, str, str]]
+Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 CONTROL = "/run/lvs-agent/control.sock"
@@ -29,7 +30,7 @@ class ServiceError(Exception):
     """A systemd command failed. The message has its error output and the end of the unit's journal."""
 
 
-def read_units(run: Run) -> Dict[str, Unit]:
+def read_units(run: Run) -> dict[str, Unit]:
     """The units of all engines. Raises ServiceError.
 
     While keepalived's name is an alias of the agent, its unit is given as it will be without the alias.
@@ -39,7 +40,7 @@ def read_units(run: Run) -> Dict[str, Unit]:
     asked = ["systemctl", "show", f"--property={','.join(_PROPERTIES)}", *ENGINES.values()]
     # On a very busy host, systemctl once returned status 0 without any output. So an empty answer is tried again.
     text = _done(run, asked) or _done(run, asked)
-    units: Dict[str, Unit] = {}
+    units: dict[str, Unit] = {}
     names = {service: engine for engine, service in ENGINES.items()}
     for block in text.strip().split("\n\n"):
         of = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
@@ -59,7 +60,7 @@ def read_units(run: Run) -> Dict[str, Unit]:
     return units
 
 
-def ask_agent(command: str, path: str = CONTROL, **words: Any) -> Optional[Dict[str, Any]]:
+def ask_agent(command: str, path: str = CONTROL, **words: Any) -> dict[str, Any] | None:
     """The answer of the running agent to a command. None if no agent answers. words: the arguments of the command."""
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as control:
@@ -73,7 +74,7 @@ def ask_agent(command: str, path: str = CONTROL, **words: Any) -> Optional[Dict[
     return answer if isinstance(answer, dict) else None
 
 
-def is_stale(answer: Optional[Dict[str, Any]]) -> bool:
+def is_stale(answer: dict[str, Any] | None) -> bool:
     """Whether the configuration file has changed since the agent loaded it. answer: the agent's answer to `status`."""
     if not answer or not answer.get("ok"):
         return False
@@ -85,7 +86,7 @@ def is_stale(answer: Optional[Dict[str, Any]]) -> bool:
         return False
 
 
-def is_outdated(answer: Optional[Dict[str, Any]]) -> bool:
+def is_outdated(answer: dict[str, Any] | None) -> bool:
     """Whether the running agent is another version than the installed one. That is so if a play ended before the
     restart."""
     if not answer or not answer.get("ok"):
@@ -125,7 +126,7 @@ def _restart_agent(run: Run) -> None:
     raise ServiceError(f"lvs-agent does not come back as the program on disk within {_PATIENCE:g} s")
 
 
-def _ready(status: Dict[str, Any]) -> bool:
+def _ready(status: dict[str, Any]) -> bool:
     return all(process.get("ready") for process in status.get("processes", {}).values())
 
 
@@ -159,7 +160,7 @@ def _journal(run: Run, service: str) -> str:
     return f"The last lines of its journal:\n{run(words)[1]}".strip()
 
 
-def _done(run: Run, words: List[str]) -> str:
+def _done(run: Run, words: list[str]) -> str:
     status, out, error = run(words)
     if status:
         raise ServiceError(f"{' '.join(words)}: exit {status}: {error.strip()}")

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import ipaddress
 import shlex
-from typing import TYPE_CHECKING, Iterator, NamedTuple
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, NamedTuple
 
 from . import ruleset
 from .records import ERROR, WARNING, Finding, list_addresses

@@ -11,7 +11,8 @@ import os
 import selectors
 import socket
 import time
-from typing import TYPE_CHECKING, Collection, Mapping
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING
 
 from ..segment import frames
 from ..segment.socket_io import Segment

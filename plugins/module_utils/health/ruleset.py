@@ -11,7 +11,8 @@ prediction can miss a closed port, but does not report an open one.
 from __future__ import annotations
 
 import ipaddress
-from typing import Iterable, NamedTuple
+from collections.abc import Iterable
+from typing import NamedTuple
 
 ACCEPT, DROP, RETURN, JUMP, GOTO = "accept", "drop", "return", "jump", "goto"
 NOTRACK, DNAT, SNAT, MARK = "notrack", "dnat", "snat", "mark"

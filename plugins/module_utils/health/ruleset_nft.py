@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import json
-from typing import Any, Iterator
+from collections.abc import Iterator
+from typing import Any
 
 from .ruleset import ACCEPT, DNAT, DROP, GOTO, JUMP, MARK, NOTRACK, RETURN, SNAT, UNKNOWN, Match, Rule, Table
 

@@ -10,7 +10,8 @@ its checks and refuse every client.
 from __future__ import annotations
 
 import ipaddress
-from typing import TYPE_CHECKING, Iterator, Mapping, NamedTuple
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, NamedTuple
 
 from . import ruleset
 from .director_checks import RP_FILTER, suggest_opening

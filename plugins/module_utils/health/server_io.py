@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import ipaddress
-from typing import TYPE_CHECKING, Mapping
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from . import host_io, server_checks
 from .director_checks import RP_FILTER

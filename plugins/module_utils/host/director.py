@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from typing import Dict, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 from .settings import Kind, Setting, Want
 
@@ -43,7 +43,7 @@ def mistake(modules: Sequence[str], sysctls: Mapping[str, str]) -> str:
 
 def kernel(modules: Sequence[str], sysctls: Mapping[str, str]) -> Want:
     """The settings for these modules and sysctls, and the files that apply them at boot."""
-    want: Dict[Setting, str] = {Setting(Kind.MODULE, name): "loaded" for name in modules}
+    want: dict[Setting, str] = {Setting(Kind.MODULE, name): "loaded" for name in modules}
     want.update({Setting(Kind.SYSCTL, key): value for key, value in sysctls.items()})
     if modules:
         want[Setting(Kind.FILE, MODULES_FILE)] = _HEAD + "".join(f"{name}\n" for name in sorted(set(modules)))

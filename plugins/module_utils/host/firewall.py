@@ -14,7 +14,8 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
-from typing import Any, List, Mapping, NamedTuple, Sequence, Tuple
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
 
 from . import openings as syntax
 from .openings import Opening
@@ -59,21 +60,21 @@ class Passage(NamedTuple):
     kind: str
     interface: str
     family: int
-    sources: Tuple[str, ...]
+    sources: tuple[str, ...]
     port: int = 0
 
 
 def passages(
     needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]], *, widen: bool = False
-) -> Tuple[List[Passage], List[str]]:
+) -> tuple[list[Passage], list[str]]:
     """The traffic to limit, and the interfaces on which no other director is known.
 
     needs: the option of the module director_firewall. networks: the addresses of each interface, with prefix length.
     A director counts as a peer on an interface if its address is in a network of that interface. widen: where no
     other director is known, accept the networks of the interface, because a closed firewall would give two masters.
     """
-    found: List[Passage] = []
-    unknown: List[str] = []
+    found: list[Passage] = []
+    unknown: list[str] = []
     for router in needs.get("routers") or ():
         interface, family = str(router["interface"]), int(router.get("family") or 4)
         peers = [str(one) for one in router.get("peers") or ()]
@@ -126,7 +127,7 @@ def _networks_of(own: Sequence[str], family: int) -> list[str]:
     return [str(network) for network in networks if network.version == family and network.num_addresses > 1]
 
 
-def _in_networks(peers: Sequence[str], own: Sequence[str], family: int) -> List[str]:
+def _in_networks(peers: Sequence[str], own: Sequence[str], family: int) -> list[str]:
     networks = [ipaddress.ip_network(address, strict=False) for address in own]
     near = [ipaddress.ip_address(peer) for peer in peers]
     return [str(peer) for peer in near if peer.version == family and any(peer in network for network in networks)]

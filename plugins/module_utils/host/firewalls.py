@@ -10,11 +10,12 @@ A firewall that is not installed counts as one without rules.
 from __future__ import annotations
 
 import re
-from typing import Callable, Dict, Iterable, List, Optional, Sequence, Tuple
+from collections.abc import Iterable, Sequence
+from typing import Callable, Optional
 
 from .settings import Kind, Setting, Step, Value
 
-Run = Callable[[Sequence[str], Optional[str]], Tuple[int, str, str]]
+Run = Callable[[Sequence[str], Optional[str]], tuple[int, str, str]]
 NOT_FOUND = 127
 KINDS = frozenset(kind for kind in Kind if kind >= Kind.TABLE)
 FIREWALLD_CONF = "/etc/firewalld/firewalld.conf"
@@ -83,7 +84,7 @@ def plan_steps(run: Run, steps: Sequence[Step]) -> list[list[str]]:
     return [[*key[:-1], *rules] for key, rules in merged.items()]
 
 
-def plan_commands(setting: Setting, value: Value) -> List[List[str]]:
+def plan_commands(setting: Setting, value: Value) -> list[list[str]]:
     """The commands that give a setting this value, or remove it (value None)."""
     kind, words = setting.kind, setting.name.split()
     if kind is Kind.TABLE:
@@ -157,7 +158,7 @@ def _split_zone(name: str) -> tuple[list[str], str]:
     return ([f"--{zone}"], rest) if name.startswith("zone=") else ([], name)
 
 
-def _firewalld(setting: Setting, *orders: str) -> List[List[str]]:
+def _firewalld(setting: Setting, *orders: str) -> list[list[str]]:
     """The commands for the running configuration and for the permanent one, each with its order."""
     where, rest = _split_zone(setting.name)
     word = _FIREWALLD_WORDS[setting.kind]
@@ -167,13 +168,13 @@ def _firewalld(setting: Setting, *orders: str) -> List[List[str]]:
     ]
 
 
-def zones(run: Run, interfaces: Iterable[str]) -> Dict[str, str]:
+def zones(run: Run, interfaces: Iterable[str]) -> dict[str, str]:
     """The firewalld zones of these interfaces, without the interfaces that have none."""
     asked = {name: run(["firewall-cmd", f"--get-zone-of-interface={name}"], None) for name in sorted(set(interfaces))}
     return {name: out.strip() for name, (status, out, _error) in asked.items() if status == 0}
 
 
-def active(run: Run) -> Optional[str]:
+def active(run: Run) -> str | None:
     """The firewall that runs on this host, firewalld or ufw. None if neither does."""
     if run(["firewall-cmd", "--state"], None)[0] == 0:
         return "firewalld"

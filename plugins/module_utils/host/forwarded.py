@@ -14,7 +14,8 @@ its rules may accept only `ct state new`, which an untracked packet does not hav
 
 from __future__ import annotations
 
-from typing import Iterable, Mapping, NamedTuple, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
 
 from . import nft_rules, watcher
 from .openings import Opening, family_of, nft_match

@@ -15,15 +15,16 @@ ip_vs.
 from __future__ import annotations
 
 import ipaddress
-from typing import Any, Container, Dict, FrozenSet, Iterator, List, NamedTuple, Optional, Set, Tuple
+from collections.abc import Container, Iterator
+from typing import Any, NamedTuple
 
 _METHODS = {"Masq": "NAT", "Local": "NAT", "Route": "DR", "Tunnel": "TUN", "Bypass": "BYPASS"}
-Service = Dict[str, Any]
+Service = dict[str, Any]
 
 
-def services(text: str) -> List[Service]:
+def services(text: str) -> list[Service]:
     """The virtual services in the kernel's order, each with its real servers."""
-    found: List[Service] = []
+    found: list[Service] = []
     for line in text.splitlines():
         words = line.split()
         if len(words) < 3 or words[0] in ("IP", "Prot") or words[1] == "RemoteAddress:Port":
@@ -39,7 +40,7 @@ def services(text: str) -> List[Service]:
     return found
 
 
-def _service(words: List[str]) -> Service:
+def _service(words: list[str]) -> Service:
     mark = words[0] == "FWM"
     address, port = (None, None) if mark else _place(words[1])
     persistent = words.index("persistent") if "persistent" in words[3:] else None
@@ -57,7 +58,7 @@ def _service(words: List[str]) -> Service:
     }
 
 
-def _real_server(words: List[str]) -> Dict[str, Any]:
+def _real_server(words: list[str]) -> dict[str, Any]:
     address, port = _place(words[1])
     return {
         "address": address,
@@ -69,7 +70,7 @@ def _real_server(words: List[str]) -> Dict[str, Any]:
     }
 
 
-def _place(text: str) -> Tuple[str, int]:
+def _place(text: str) -> tuple[str, int]:
     """The address and port in C0A88C8C:0050 or [2001:0db8:...]:0050."""
     address, port = text.rsplit(":", 1)
     if address.startswith("["):
@@ -77,7 +78,7 @@ def _place(text: str) -> Tuple[str, int]:
     return str(ipaddress.IPv4Address(int(address, 16))), int(port, 16)
 
 
-def _granularity(text: str, place: str) -> Optional[str]:
+def _granularity(text: str, place: str) -> str | None:
     """The IPv4 netmask or IPv6 prefix length for persistence. None if each client address counts separately.
 
     The kernel converts both values from network byte order. A prefix length is not stored in that order, so its bytes
@@ -115,7 +116,7 @@ def rows(text: str) -> Iterator[Row]:
             yield Row(_name(service), _endpoint(server), *numbers, server["lvs_method"])
 
 
-def servers_by_service(text: str) -> FrozenSet[str]:
+def servers_by_service(text: str) -> frozenset[str]:
     """All virtual services, including those without real servers."""
     return frozenset(map(_name, services(text)))
 
@@ -126,19 +127,19 @@ def _name(service: Service) -> str:
     )
 
 
-def _endpoint(place: Dict[str, Any]) -> str:
+def _endpoint(place: dict[str, Any]) -> str:
     address = place["address"]
     return f"[{address}]:{place['port']}" if ":" in address else f"{address}:{place['port']}"
 
 
-def local_servers(text: str, own: Container[str]) -> FrozenSet[str]:
+def local_servers(text: str, own: Container[str]) -> frozenset[str]:
     """The services for which the host with these addresses is a real server."""
     return frozenset(row.service for row in rows(text) if row.destination.rpartition(":")[0].strip("[]") in own)
 
 
-def servers_up(text: str) -> Dict[str, FrozenSet[str]]:
+def servers_up(text: str) -> dict[str, frozenset[str]]:
     """The real servers that accept connections, by service."""
-    found: Dict[str, Set[str]] = {}
+    found: dict[str, set[str]] = {}
     for row in rows(text):
         if row.weight > 0:
             found.setdefault(row.service, set()).add(row.destination)

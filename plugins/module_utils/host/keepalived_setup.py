@@ -12,7 +12,8 @@ import os
 import pwd
 import shutil
 import stat
-from typing import Iterator, TypedDict
+from collections.abc import Iterator
+from typing import TypedDict
 
 from ..conf import model
 from ..conf.files_io import read_file

@@ -12,7 +12,8 @@ import json
 import os
 import re
 import tempfile
-from typing import Any, Callable, Dict, Iterable, List, Optional, Sequence, Set, Tuple
+from collections.abc import Iterable, Sequence
+from typing import Any, Callable, Optional
 
 from . import firewalls, sysctl_order
 from .settings import Facts, Kind, Plan, Record, Setting, Step, Value, family, from_text, ip_words, to_text
@@ -21,7 +22,7 @@ RECORD = "/var/lib/lvs-cluster/host.json"
 
 _BY_IP = (Kind.LINK, Kind.ADDRESS, Kind.ROUTE, Kind.RULE)
 
-Run = Callable[[Sequence[str], Optional[str]], Tuple[int, str, str]]
+Run = Callable[[Sequence[str], Optional[str]], tuple[int, str, str]]
 """Runs a program with a text on its standard input. Returns exit status, output and error output."""
 
 
@@ -72,7 +73,7 @@ def carry_out(run: Run, plan: Plan, path: str = RECORD) -> None:
     The record is written before the first step, so that the previous values are not lost if the module is interrupted.
     """
     _save_record(plan.during, path)
-    late: Dict[Setting, Value] = {}
+    late: dict[Setting, Value] = {}
     for batch in _batches(plan.steps):
         setting, now, value = batch[0]
         # This sysctl exists only since its module was loaded.
@@ -111,18 +112,18 @@ def reload_units(run: Run) -> None:
     _run_checked(run, ["systemctl", "daemon-reload"])
 
 
-def sysctl_files() -> Dict[str, str]:
+def sysctl_files() -> dict[str, str]:
     """The texts of the files that systemd-sysctl and `sysctl --system` read, by path.
 
     If several directories have a file of the same name, only that of the first directory is read.
     """
-    found: Dict[str, str] = {}
+    found: dict[str, str] = {}
     for folder in sysctl_order.FOLDERS:
         for name in os.listdir(folder) if os.path.isdir(folder) else ():
             if name.endswith(".conf"):
                 found.setdefault(name, f"{folder}/{name}")
     paths = [*(found[name] for name in sorted(found)), sysctl_order.LAST]
-    texts: Dict[str, str] = {}
+    texts: dict[str, str] = {}
     for path in dict.fromkeys(os.path.realpath(path) for path in paths):
         try:
             with open(path, encoding="utf-8", errors="replace") as file:
@@ -165,9 +166,9 @@ def _save_record(record: Record, path: str) -> None:
         _remove_directory(os.path.dirname(path))
 
 
-def _batches(steps: Iterable[Step]) -> Iterable[List[Step]]:
+def _batches(steps: Iterable[Step]) -> Iterable[list[Step]]:
     """Group consecutive steps that one program can do together. Every other step is alone in its group."""
-    batch: List[Step] = []
+    batch: list[Step] = []
     for step in steps:
         if batch and (_batch_key(step) is None or _batch_key(step) != _batch_key(batch[0])):
             yield batch
@@ -261,12 +262,12 @@ def _ip_line(step: Step) -> str:
     return f"address replace {address} dev {link}{' nodad' if ':' in address else ''}\n"
 
 
-def _ip(run: Run, version: Optional[str], batch: str) -> None:
+def _ip(run: Run, version: str | None, batch: str) -> None:
     if batch:
         _run_checked(run, ["ip", *([f"-{version}"] if version else []), "-batch", "-"], batch)
 
 
-def _run_checked(run: Run, words: Sequence[str], text: Optional[str] = None) -> str:
+def _run_checked(run: Run, words: Sequence[str], text: str | None = None) -> str:
     status, out, error = run(words, text)
     if status:
         tried = " ".join(words) + (": " + "; ".join(text.splitlines()) if text else "")
@@ -274,7 +275,7 @@ def _run_checked(run: Run, words: Sequence[str], text: Optional[str] = None) -> 
     return out
 
 
-def _links(run: Run) -> Tuple[Dict[str, str], Set[str]]:
+def _links(run: Run) -> tuple[dict[str, str], set[str]]:
     """The state of each link, `up` or `down`, and all addresses as `address/length link`."""
     try:
         rows = json.loads(_run_checked(run, ["ip", "-json", "address", "show"]) or "[]")
@@ -290,9 +291,9 @@ def _links(run: Run) -> Tuple[Dict[str, str], Set[str]]:
     return links, addresses
 
 
-def networks(run: Run) -> Dict[str, List[str]]:
+def networks(run: Run) -> dict[str, list[str]]:
     """The addresses of each link, with prefix length. Raises HostError."""
-    found: Dict[str, List[str]] = {}
+    found: dict[str, list[str]] = {}
     for name in sorted(_links(run)[1]):
         address, link = name.split()
         found.setdefault(link, []).append(address)
@@ -330,7 +331,7 @@ def _routes_and_rules(run: Run) -> dict[Setting, str]:
     return found
 
 
-def _listed(run: Run, version: str, *words: str) -> List[Dict[str, Any]]:
+def _listed(run: Run, version: str, *words: str) -> list[dict[str, Any]]:
     """The rows that `ip` lists. Empty if the kernel does not support the address family."""
     status, out, _error = run(["ip", "-json", f"-{version}", *words], None)
     try:
@@ -352,7 +353,7 @@ def _sysctl(key: str) -> str:
     return "/proc/sys/" + key if "/" in key else "/proc/sys/" + key.replace(".", "/")
 
 
-def _read(path: str) -> Optional[str]:
+def _read(path: str) -> str | None:
     try:
         with open(path, encoding="utf-8", newline="") as file:
             return file.read()
@@ -362,7 +363,7 @@ def _read(path: str) -> Optional[str]:
         raise HostError(f"{path}: {error.strerror}") from error
 
 
-def _stripped(text: Optional[str]) -> Value:
+def _stripped(text: str | None) -> Value:
     return None if text is None else text.strip()
 
 

@@ -6,7 +6,8 @@ with the diff."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Mapping, Optional, Sequence, Tuple
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Optional
 
 from . import firewalls, linux_io, settings, sysctl_order
 from .settings import ConflictError, Kind, Record, RecordError, Want, concerned, plan, settled, wanted, with_owners
@@ -19,7 +20,7 @@ def runner(module: AnsibleModule) -> linux_io.Run:
     """The function that runs programs for linux_io. If a firewall's program is missing, it returns status 127 like a
     shell."""
 
-    def run(words: Sequence[str], text: Optional[str]) -> Tuple[int, str, str]:
+    def run(words: Sequence[str], text: str | None) -> tuple[int, str, str]:
         optional = words[0] not in ("ip", "modprobe", "rmmod", "systemctl")
         program = module.get_bin_path(words[0], required=not optional)  # type: ignore[no-untyped-call]
         if program is None:
@@ -34,7 +35,7 @@ Wants = Mapping[str, Optional[Want]]
 """The settings that each owner needs, by its name. None: the owner needs none any more."""
 
 
-def settle(module: AnsibleModule, owner: str, want: Optional[Want], **results: Any) -> None:
+def settle(module: AnsibleModule, owner: str, want: Want | None, **results: Any) -> None:
     """Apply the settings of `owner` (None: restore the values from before), then exit the module. Does not return."""
     settle_all(module, read_record(module), [{owner: want}], **results)
 

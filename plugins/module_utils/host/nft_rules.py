@@ -12,7 +12,8 @@ from __future__ import annotations
 import hashlib
 import re
 import shlex
-from typing import Iterable, NamedTuple, Sequence
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from . import watcher
 from .settings import Kind, Setting, Want

@@ -8,8 +8,9 @@ from __future__ import annotations
 import os
 import re
 import socket
+from collections.abc import Iterable, Sequence
 from glob import glob
-from typing import Any, Dict, Iterable, List, NamedTuple, Sequence
+from typing import Any, NamedTuple
 
 FILES = (
     "/etc/ha.d/ldirectord.cf", "/etc/ha.d/conf/ldirectord.cf", "/etc/ldirectord.cf", "/etc/ha.d/ha.cf",
@@ -53,7 +54,7 @@ def text_of(path: str) -> str:
         return ""
 
 
-def files() -> Dict[str, str]:
+def files() -> dict[str, str]:
     """The texts of these tools' files on this host, by path. authkeys is not read."""
     found = {path: text for path in FILES for text in [text_of(path)] if text}
     for name in _RESOURCE.findall(found.get("/etc/ha.d/haresources", "")):
@@ -63,7 +64,7 @@ def files() -> Dict[str, str]:
     return found
 
 
-def running() -> List[str]:
+def running() -> list[str]:
     """The names of these tools' daemons that are running."""
     names = {text_of(path).strip() for path in glob("/proc/[0-9]*/comm")} | {
         os.path.basename(word)
@@ -73,7 +74,7 @@ def running() -> List[str]:
     return [name for name in DAEMONS if name in names]
 
 
-def held(text: str) -> List[Held]:
+def held(text: str) -> list[Held]:
     """The addresses in what `ip -o address show` prints."""
     return [
         Held(link, address, int(length or (128 if ":" in address else 32)))
@@ -81,10 +82,10 @@ def held(text: str) -> List[Held]:
     ]
 
 
-def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> List[Dict[str, Any]]:
+def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict[str, Any]]:
     """The lines in these files that contain one of the addresses, each with its path, line number and address."""
     wanted = {address: re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)") for address in addresses}
-    found: List[Dict[str, Any]] = []
+    found: list[dict[str, Any]] = []
     seen = set()
     for path in sorted({path for place in places for path in glob(place)}):
         real = os.path.realpath(path)
@@ -102,7 +103,7 @@ def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> List[Dict
     return found
 
 
-def sysctls(links: Iterable[str]) -> Dict[str, str]:
+def sysctls(links: Iterable[str]) -> dict[str, str]:
     """The current values of the ARP sysctls, for `all` and for these links."""
     names = [f"net/ipv4/conf/{link}/{name}" for link in dict.fromkeys(("all", *links)) for name in SYSCTLS]
     return {
@@ -110,11 +111,11 @@ def sysctls(links: Iterable[str]) -> Dict[str, str]:
     }
 
 
-def names(texts: Iterable[str]) -> Dict[str, Any]:
+def names(texts: Iterable[str]) -> dict[str, Any]:
     """The host and port names in ldirectord's files, resolved on this host: {"hosts": {name: [addresses]}, "ports":
     {name: {protocol: number}}}."""
-    hosts: Dict[str, List[str]] = {}
-    ports: Dict[str, Dict[str, int]] = {}
+    hosts: dict[str, list[str]] = {}
+    ports: dict[str, dict[str, int]] = {}
     for text in texts:
         for first, last, port in _NAMED.findall(text):
             for name in (first.strip("[]"), last):
@@ -125,14 +126,14 @@ def names(texts: Iterable[str]) -> Dict[str, Any]:
     return {"hosts": hosts, "ports": ports}
 
 
-def _addresses(name: str) -> List[str]:
+def _addresses(name: str) -> list[str]:
     try:
         return list(dict.fromkeys(str(one[4][0]) for one in socket.getaddrinfo(name, None, 0, socket.SOCK_STREAM)))
     except (OSError, UnicodeError):
         return []
 
 
-def _ports(name: str) -> Dict[str, int]:
+def _ports(name: str) -> dict[str, int]:
     found = {}
     for protocol in ("tcp", "udp"):
         try:

@@ -30,7 +30,8 @@ from __future__ import annotations
 
 import ipaddress
 import zlib
-from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Set, Tuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from . import tunnels
 from .settings import Kind, Record, Setting, Want, gateway
@@ -74,7 +75,7 @@ def live(services: Sequence[Service], route: str = "policy") -> Want:
 
     services: in the format of the module real_server.
     """
-    want: Dict[Setting, str] = {}
+    want: dict[Setting, str] = {}
     for service in services:
         method = service.get("lvs_method") or "DR"
         if method == "NAT":
@@ -96,7 +97,7 @@ def tunnel_entries(services: Sequence[Service]) -> Iterator[TunnelEntry]:
 
 def _virtual_address(text: str, service: Service) -> Want:
     """The settings for one virtual address of a DR or TUN service."""
-    want: Dict[Setting, str] = {}
+    want: dict[Setting, str] = {}
     address, version = _address(text)
     link = "lo"
     if version == 4:
@@ -128,7 +129,7 @@ def check_together(services: Sequence[Service], wants: Sequence[Want]) -> None:
             f"{gateway(route)} is the gateway of a NAT service and also a virtual address of DR or TUN on this host,"
             " which cannot route through itself: give the directors another address as the gateway"
         )
-    checksums: Dict[str, str] = {}
+    checksums: dict[str, str] = {}
     for _address_text, own, tunnel in tunnel_entries(services):
         if tunnel.type == "gre" and checksums.setdefault(own, tunnel.checksum) != tunnel.checksum:
             raise AddressError(
@@ -165,14 +166,14 @@ def _answer_selector(service: Service, family: int) -> str:
     return f"from {own} ipproto {service['protocol']} sport {service['port']}" if ports else f"from {own}"
 
 
-def owners(record: Record) -> List[str]:
+def owners(record: Record) -> list[str]:
     """The clusters for which the host is a real server, from its record."""
     return sorted(name[len(OWNER) :] for name in record.owners if name.startswith(OWNER))
 
 
 def one_way(wants: Iterable[Want], route: str) -> None:
     """Raises AddressError if the route is `default` and the services have different gateways."""
-    ways: Dict[str, Set[str]] = {}
+    ways: dict[str, set[str]] = {}
     for setting in (one for want in wants for one in want if one.kind is Kind.ROUTE):
         ways.setdefault(setting.name[0], set()).add(gateway(setting))
     for family, gateways in ways.items() if route == "default" else ():
@@ -190,7 +191,7 @@ def _parsed(text: Any) -> Any:
         raise AddressError(f"{text!r} is not an address: {error}") from error
 
 
-def _address(text: str) -> Tuple[str, int]:
+def _address(text: str) -> tuple[str, int]:
     try:
         interface = ipaddress.ip_interface(text.strip())
     except ValueError as error:

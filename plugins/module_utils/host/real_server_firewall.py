@@ -11,7 +11,8 @@ avoids it.
 from __future__ import annotations
 
 import ipaddress
-from typing import Any, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from . import firewall_host, firewalls, linux_io, nft_rules, real_server, tunnels
 from .openings import Opening, family_of

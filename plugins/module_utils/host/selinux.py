@@ -8,7 +8,8 @@ Source: policy/modules/contrib/keepalived.te and keepalived.fc of fedora-selinux
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Iterable
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 from . import firewalls
 from .settings import Kind, Setting

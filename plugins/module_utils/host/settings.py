@@ -18,8 +18,9 @@ from __future__ import annotations
 
 import enum
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Tuple
+from typing import Any, NamedTuple, Optional
 
 UNITS = "/etc/systemd/system"
 """The directory for units of the local administrator."""
@@ -107,7 +108,7 @@ class Step(NamedTuple):
 class Plan(NamedTuple):
     """The steps in order, the record to save before the first step, and the record to save after the last one."""
 
-    steps: Tuple[Step, ...]
+    steps: tuple[Step, ...]
     during: Record
     after: Record
 
@@ -122,8 +123,8 @@ class RecordError(Exception):
 
 def wanted(owners: Mapping[str, Want]) -> Want:
     """The settings of all owners together. Raises ConflictError."""
-    union: Dict[Setting, str] = {}
-    by: Dict[Setting, str] = {}
+    union: dict[Setting, str] = {}
+    by: dict[Setting, str] = {}
     for owner, want in sorted(owners.items()):
         for setting, value in want.items():
             if union.setdefault(setting, value) != value:
@@ -132,7 +133,7 @@ def wanted(owners: Mapping[str, Want]) -> Want:
     return union
 
 
-def with_owner(record: Record, owner: str, want: Optional[Want]) -> Record:
+def with_owner(record: Record, owner: str, want: Want | None) -> Record:
     """The record after `owner` changes its settings to `want`. None or an empty mapping removes the owner."""
     owners = {name: old for name, old in record.owners.items() if name != owner}
     if want:
@@ -140,14 +141,14 @@ def with_owner(record: Record, owner: str, want: Optional[Want]) -> Record:
     return Record(owners, record.before)
 
 
-def with_owners(record: Record, wants: Mapping[str, Optional[Want]]) -> Record:
+def with_owners(record: Record, wants: Mapping[str, Want | None]) -> Record:
     """The record after several owners change their settings."""
     for owner, want in wants.items():
         record = with_owner(record, owner, want)
     return record
 
 
-def concerned(record: Record, changed: Record) -> Tuple[Setting, ...]:
+def concerned(record: Record, changed: Record) -> tuple[Setting, ...]:
     """The settings whose current values `plan` needs, sorted."""
     return tuple(sorted(set(wanted(changed.owners)) | set(record.before)))
 
@@ -187,7 +188,7 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
     return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, kept))
 
 
-def settled(planned: Plan, facts: Facts) -> Tuple[Record, Facts]:
+def settled(planned: Plan, facts: Facts) -> tuple[Record, Facts]:
     """The record and the facts after the steps of a plan."""
     return planned.after, {**facts, **{step.setting: step.value for step in planned.steps}}
 
@@ -199,7 +200,7 @@ def with_directories(want: Want) -> Want:
     return {**want, **{Setting(Kind.DIRECTORY, path): "present" for path in paths}}
 
 
-def family(setting: Setting) -> Optional[str]:
+def family(setting: Setting) -> str | None:
     """The address family of a route or rule, "4" or "6". None for other settings."""
     return setting.name[0] if setting.kind in (Kind.ROUTE, Kind.RULE) else None
 
@@ -250,12 +251,12 @@ def from_text(text: str) -> Record:
         raise RecordError(f"not a record of this collection: {error!r}") from error
 
 
-def _rows(values: Mapping[Setting, Value]) -> List[List[Value]]:
+def _rows(values: Mapping[Setting, Value]) -> list[list[Value]]:
     return [[setting.kind.name, setting.name, value] for setting, value in sorted(values.items())]
 
 
-def _settings(rows: Any) -> Dict[Setting, Value]:
-    values: Dict[Setting, Value] = {}
+def _settings(rows: Any) -> dict[Setting, Value]:
+    values: dict[Setting, Value] = {}
     for kind, name, value in rows:
         if not isinstance(name, str) or not (value is None or isinstance(value, str)):
             raise RecordError(f"not a setting: {[kind, name, value]!r}")
@@ -263,7 +264,7 @@ def _settings(rows: Any) -> Dict[Setting, Value]:
     return values
 
 
-def diffs(plan: Plan) -> List[Dict[str, str]]:
+def diffs(plan: Plan) -> list[dict[str, str]]:
     """One diff for the settings of the running host, and one for each file."""
     live = [step for step in plan.steps if step.setting.kind is not Kind.FILE and step.now != step.value]
     shown = [

@@ -11,7 +11,7 @@ such as `net.ipv4.conf.*.rp_filter` does not change sysctls that are set by thei
 
 from __future__ import annotations
 
-from typing import Dict, List, Mapping
+from collections.abc import Mapping
 
 from .settings import Kind, Want
 
@@ -23,9 +23,9 @@ _DISTRIBUTION = ("/usr/lib/", "/lib/", "/etc/sysctl.d/10-network-security.conf")
 The last one is Ubuntu's setting of rp_filter."""
 
 
-def lines(text: str) -> Dict[str, str]:
+def lines(text: str) -> dict[str, str]:
     """The sysctls that a file sets, by their dotted names, without patterns."""
-    found: Dict[str, str] = {}
+    found: dict[str, str] = {}
     for line in text.splitlines():
         name, given, value = line.strip().partition("=")
         if given and not name.startswith(("#", ";")) and "*" not in name:
@@ -33,7 +33,7 @@ def lines(text: str) -> Dict[str, str]:
     return found
 
 
-def warnings(want: Want, files: Mapping[str, str]) -> List[str]:
+def warnings(want: Want, files: Mapping[str, str]) -> list[str]:
     """A warning for each sysctl in `want` that another file sets to a different value.
 
     files: the texts by path, in the order in which they are read.

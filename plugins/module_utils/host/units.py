@@ -13,7 +13,6 @@
 from __future__ import annotations
 
 import shlex
-from typing import Dict, List
 
 from . import watcher
 from .settings import Kind, Setting, Want, family, gateway, ip_words
@@ -61,7 +60,7 @@ def at_boot(name: str, settings: Want, systemd: bool = True) -> Want:
     """
     early = {setting: value for setting, value in settings.items() if setting.kind <= Kind.ADDRESS}
     late = sorted(setting for setting in settings if setting.kind in _LATER)
-    want: Dict[Setting, str] = {}
+    want: dict[Setting, str] = {}
     if early:
         unit = _unit(f"Virtual addresses of the real servers of LVS cluster {name}", early)
         want.update(watcher.enabled(f"lvs-real-server@{name}.service", unit))
@@ -112,7 +111,7 @@ def _watch_addresses(name: str, settings: Want, systemd: bool) -> Want:
     return watcher.service(f"lvs-addresses@{name}.service", title, ADDRESSES + name, text, order=order, systemd=systemd)
 
 
-def _watch_routes(name: str, settings: List[Setting], systemd: bool) -> Want:
+def _watch_routes(name: str, settings: list[Setting], systemd: bool) -> Want:
     routes = (one for one in settings if one.kind is Kind.ROUTE)
     restore = [f"remove_other_route -{family(one)} {one.name.split()[2]} {gateway(one)}" for one in routes]
     restore += [f"add -{family(one)} {ip_words(one, 'add')}" for one in settings]
@@ -138,9 +137,9 @@ WantedBy=multi-user.target
 """
 
 
-def _commands(settings: Want) -> List[str]:
+def _commands(settings: Want) -> list[str]:
     """The shell commands that apply these settings, one line for each kind of setting, in order."""
-    words: Dict[Kind, List[str]] = {}
+    words: dict[Kind, list[str]] = {}
     for setting, value in sorted(settings.items()):
         words.setdefault(setting.kind, []).append(_command(setting, value))
     return ["; ".join(commands) for commands in words.values()]

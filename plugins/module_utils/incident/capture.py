@@ -10,7 +10,7 @@ Captured are ARP and Neighbor Discovery, VRRP with or without AH, the connection
 from __future__ import annotations
 
 import struct
-from typing import Iterator, Optional, Tuple
+from collections.abc import Iterator
 
 FILTER = (
     "arp or ip proto 112 or ip proto 51 or ip6 proto 112 or (icmp6 and (ip6[40] == 135 or ip6[40] == 136))"
@@ -71,7 +71,7 @@ def record(at: float, frame: bytes) -> bytes:
     return struct.pack("=IIII", *divmod(microseconds, 1_000_000), len(frame), len(frame)) + frame
 
 
-def form(data: bytes) -> Optional[Tuple[str, int]]:
+def form(data: bytes) -> tuple[str, int] | None:
     """(byte order, fractions of a second) of a file. None if it is not a pcap file."""
     for order in "<>":
         if len(data) >= _HEADER:
@@ -81,7 +81,7 @@ def form(data: bytes) -> Optional[Tuple[str, int]]:
     return None
 
 
-def records(data: bytes) -> Iterator[Tuple[int, int]]:
+def records(data: bytes) -> Iterator[tuple[int, int]]:
     """The places (begin, end) of the complete records in a file."""
     found = form(data)
     place = _HEADER
@@ -93,7 +93,7 @@ def records(data: bytes) -> Iterator[Tuple[int, int]]:
         place = end
 
 
-def whole(data: bytes, most: int) -> Tuple[bytes, int, bool]:
+def whole(data: bytes, most: int) -> tuple[bytes, int, bool]:
     """(the file with its complete records up to `most` octets, their number, whether some were cut off)."""
     end, count = min(_HEADER, len(data)), 0
     for _begin, after in records(data):

@@ -11,8 +11,9 @@ import os
 import shutil
 import signal
 import subprocess
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Callable, Dict, List, Sequence
+from typing import Callable
 
 from ..segment import socket_io
 from ..segment.loop import READ, Loop
@@ -157,7 +158,7 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
     return bytes(found + rest)
 
 
-def kept(patterns: Sequence[str], since: float, left_out: List[str]) -> List[Dict[str, str]]:
+def kept(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dict[str, str]]:
     """{path, data in base64} of this host's capture files that were written since then, the latest first.
 
     Together they are at most KEPT MiB; a text about each other one is added to `left_out`.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import difflib
 import os
-from typing import Any, Callable, Dict, List, Optional
+from typing import Any, Callable
 
 from ..change import director_io, watch
 from ..conf import masking, model, write
@@ -22,7 +22,7 @@ _TOGETHER = 5.0
 """The time in seconds within which both saved files of one change are written."""
 
 
-def texts(path: str) -> Dict[str, str]:
+def texts(path: str) -> dict[str, str]:
     """The director's current file, the last confirmed one and the one before it, if they exist."""
     files = {
         "now": path,
@@ -41,15 +41,15 @@ def document(path: str) -> model.Document:
         return model.Document()
 
 
-def hider(found: Dict[str, str], served: model.Document) -> Callable[[str], str]:
+def hider(found: dict[str, str], served: model.Document) -> Callable[[str], str]:
     """A function that masks the secrets of these files in a text, and everything after a keyword with a secret."""
     known = masking.secrets("\n".join([*found.values(), write(served)]))
     return lambda line: masking.without(masking.masked(line), known)
 
 
-def history(path: str, found: Dict[str, str]) -> List[Dict[str, Any]]:
+def history(path: str, found: dict[str, str]) -> list[dict[str, Any]]:
     """{at, what, reasons, difference} for each known change. Times are by the host's clock."""
-    rows: List[Dict[str, Any]] = []
+    rows: list[dict[str, Any]] = []
     current, previous = (_written(f"{director_io.STORE}/{name}.conf") for name in ("current", "previous"))
     if current is not None and "current" in found:
         differs = previous is not None and abs(current - previous) < _TOGETHER and "previous" in found
@@ -67,14 +67,14 @@ def history(path: str, found: Dict[str, str]) -> List[Dict[str, Any]]:
     return [row for row in rows if row["at"]]
 
 
-def _written(path: str) -> Optional[float]:
+def _written(path: str) -> float | None:
     try:
         return os.stat(path).st_mtime
     except OSError:
         return None
 
 
-def _difference(before: str, after: str) -> List[str]:
+def _difference(before: str, after: str) -> list[str]:
     old, new = (printable_lines(output.masked(text)).splitlines() for text in (before, after))
     lines = [line for line in difflib.unified_diff(old, new, lineterm="", n=1) if not line.startswith(("---", "+++"))]
     if not lines and before != after:
@@ -83,13 +83,13 @@ def _difference(before: str, after: str) -> List[str]:
     return lines[:DIFFERENCE] + ([f"{more} more lines"] if more > 0 else [])
 
 
-def known_routers(served: model.Document) -> List[Dict[str, Any]]:
+def known_routers(served: model.Document) -> list[dict[str, Any]]:
     """Those of the file, and those that only the file confirmed last has: one with a mistake is not what is served."""
     found = {row["instance"]: row for row in routers(document(f"{director_io.STORE}/current.conf"))}
     return list({**found, **{row["instance"]: row for row in routers(served)}}.values())
 
 
-def routers(served: model.Document) -> List[Dict[str, Any]]:
+def routers(served: model.Document) -> list[dict[str, Any]]:
     """The virtual routers of a document. patience: the time in seconds without an advert before each takes over."""
     rows = []
     for each in served.vrrp_instances:

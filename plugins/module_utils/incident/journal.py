@@ -12,7 +12,8 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional
+from collections.abc import Iterable, Mapping
+from typing import Any, Callable
 
 ENGINES = (
     "SYSLOG_IDENTIFIER=lvs-agent",
@@ -47,11 +48,11 @@ def is_relevant(entry: Mapping[str, Any]) -> bool:
     return loud or bool(_TELLING.search(entry["text"]))
 
 
-def entry(line: str) -> Optional[Dict[str, Any]]:
+def entry(line: str) -> dict[str, Any] | None:
     """The entry from one line of `journalctl --output=json`. None if the line is not valid."""
     try:
         found = json.loads(line)
-        made: Dict[str, Any] = {
+        made: dict[str, Any] = {
             "at": int(found["__REALTIME_TIMESTAMP"]) / 1e6,
             "mono": int(found["__MONOTONIC_TIMESTAMP"]) / 1e6,
             "boot": str(found["_BOOT_ID"]),
@@ -75,7 +76,7 @@ def entry(line: str) -> Optional[Dict[str, Any]]:
     return made
 
 
-def _date_by_kernel(made: Dict[str, Any], microseconds: str) -> None:
+def _date_by_kernel(made: dict[str, Any], microseconds: str) -> None:
     """Set the time of a kernel message. journald gives all messages from before its own start the time of that."""
     if microseconds.isdigit():
         mono = int(microseconds) / 1e6
@@ -92,9 +93,9 @@ def _text(value: Any) -> str:
     return "" if value is None else str(value)
 
 
-def without_secrets(entries: Iterable[Dict[str, Any]], hide: Callable[[str], str]) -> List[Dict[str, Any]]:
+def without_secrets(entries: Iterable[dict[str, Any]], hide: Callable[[str], str]) -> list[dict[str, Any]]:
     """The entries with `hide` applied to every text. Results for repeated texts are cached."""
-    known: Dict[str, str] = {}
+    known: dict[str, str] = {}
 
     def hidden(text: str) -> str:
         if text not in known:

@@ -9,8 +9,9 @@ import math
 import subprocess
 import threading
 import time
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence
+from typing import Any, Callable
 
 from . import journal
 
@@ -32,7 +33,7 @@ class Bounds:
 
     lines: int
     octets: int
-    left_out: List[str] = field(default_factory=list)
+    left_out: list[str] = field(default_factory=list)
 
 
 def read(
@@ -40,11 +41,11 @@ def read(
     matches: Sequence[str],
     bounds: Bounds,
     wanted: Callable[[Mapping[str, Any]], bool] = lambda _entry: True,
-) -> List[Dict[str, Any]]:
+) -> list[dict[str, Any]]:
     """The entries for these matches, the oldest first, until the limits are reached. Raises JournalError."""
     words = ["journalctl", "--quiet", "--no-pager", "--output=json", *asked]
     words += [word for match in matches for word in ("+", match)][1:]
-    found: List[Dict[str, Any]] = []
+    found: list[dict[str, Any]] = []
     over = error_text = ""
     ends = time.monotonic() + READ_TIMEOUT
     try:
@@ -92,9 +93,9 @@ def _clock(at: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(at))
 
 
-def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str, Any]) -> List[Dict[str, Any]]:
+def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str, Any]) -> list[dict[str, Any]]:
     """The starts of this host since then: {boot, at, last: the journal's last entry before it, None without one}."""
-    begins: Dict[str, float] = {}
+    begins: dict[str, float] = {}
     for one in (*entries, now):
         begins.setdefault(one["boot"], one["at"] - one["mono"])
     found = []
@@ -104,7 +105,7 @@ def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str,
     return found
 
 
-def before(at: float, lines: int, matches: Sequence[str]) -> List[Dict[str, Any]]:
+def before(at: float, lines: int, matches: Sequence[str]) -> list[dict[str, Any]]:
     """The last entries before this time, the oldest first. Raises JournalError."""
     # With --reverse, because older versions of journalctl otherwise count --lines from the end of the journal and
     # ignore --until.
@@ -112,7 +113,7 @@ def before(at: float, lines: int, matches: Sequence[str]) -> List[Dict[str, Any]
     return read(asked, matches, Bounds(lines + 1, 1 << 24))[::-1]
 
 
-def _last_before(at: float) -> Optional[Dict[str, Any]]:
+def _last_before(at: float) -> dict[str, Any] | None:
     try:
         return next(iter(before(at, 1, ())), None)
     except JournalError:

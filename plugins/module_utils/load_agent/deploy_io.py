@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import inspect
-from typing import TYPE_CHECKING, Any, Mapping
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ..engine.install_io import interpreter
 from ..host.linux_io import has_systemd

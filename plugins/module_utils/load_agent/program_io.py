@@ -29,7 +29,8 @@ import socket
 import subprocess
 import sys
 import time
-from typing import Any, Deque, Dict, Mapping, NamedTuple, Optional, Sequence, Set, Tuple, Union
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple, Union
 
 INTERVAL = 2.0
 """Seconds between two samples of a figure."""
@@ -89,8 +90,8 @@ class Figure(NamedTuple):
 class Settings(NamedTuple):
     """allow: who is answered. listen: the own address, "" for all. floor: the least share that is ever told."""
 
-    allow: Tuple[Network, ...]
-    figures: Tuple[Figure, ...] = (Figure("processor"),)
+    allow: tuple[Network, ...]
+    figures: tuple[Figure, ...] = (Figure("processor"),)
     port: int = 3333
     listen: str = ""
     floor: int = 10
@@ -102,7 +103,7 @@ def figure(words: Sequence[str]) -> Figure:
     if of not in FIGURES:
         raise SettingsError(f"{of!r} cannot be measured: {', '.join(FIGURES)} can")
     known = ("importance", "threshold", *FIGURES[of])
-    found: Dict[str, Any] = {}
+    found: dict[str, Any] = {}
     for word in rest:
         name, _equals, value = word.partition("=")
         if name not in known:
@@ -170,14 +171,14 @@ def _command(text: str) -> Sequence[str]:
         return ()
 
 
-def processor_times(stat: str) -> Tuple[int, int]:
+def processor_times(stat: str) -> tuple[int, int]:
     """(busy, all) ticks of all processors since boot, from /proc/stat. What a hypervisor gave to others is busy."""
     user, nice, system, idle, iowait, irq, softirq, steal = (int(word) for word in stat.split(None, 9)[1:9])
     busy = user + nice + system + irq + softirq + steal
     return busy, busy + idle + iowait
 
 
-def processor_busy(before: Tuple[int, int], now: Tuple[int, int]) -> float:
+def processor_busy(before: tuple[int, int], now: tuple[int, int]) -> float:
     """Percent between two times; raises ValueError when none has passed."""
     whole = now[1] - before[1]
     if whole <= 0:
@@ -211,7 +212,7 @@ def command_busy(said: bytes) -> float:
     return float(found[1])
 
 
-def load(busy: Mapping[Figure, Optional[float]]) -> Optional[float]:
+def load(busy: Mapping[Figure, float | None]) -> float | None:
     """The load in percent: the mean by importance, drawn towards whatever is beyond its threshold; None when no figure
     is known. It has no jumps, for weights that follow it would swing at each."""
     known = {one: max(0.0, min(100.0, value)) for one, value in busy.items() if value is not None}
@@ -227,12 +228,12 @@ def load(busy: Mapping[Figure, Optional[float]]) -> Optional[float]:
     return max([mean, *beyond])
 
 
-def line(found: Optional[float], floor: int) -> bytes:
+def line(found: float | None, floor: int) -> bytes:
     """What directors are told of a load; nothing when it is not known."""
     return b"" if found is None else b"%d%%\n" % max(floor, round(100 - found))
 
 
-def metrics(busy: Mapping[Figure, Optional[float]], share: bytes, refused: int) -> str:
+def metrics(busy: Mapping[Figure, float | None], share: bytes, refused: int) -> str:
     """The figures as Prometheus' text. share: the line."""
     rows = [
         f'lvs_load_agent_busy_ratio{{figure="{_label(one.name)}"}} {value / 100:.4f}'
@@ -275,12 +276,14 @@ class Meter:
     """Measures the figures, each in its own time: a slow command delays no other one."""
 
     def __init__(self, figures: Sequence[Figure]) -> None:
-        self._samples: Dict[Figure, Deque[float]] = {one: collections.deque(maxlen=SAMPLES) for one in figures}
+        self._samples: dict[Figure, collections.deque[float]] = {
+            one: collections.deque(maxlen=SAMPLES) for one in figures
+        }
         self._times = processor_times(_text("stat"))
-        self._lost: Set[Figure] = set()
+        self._lost: set[Figure] = set()
 
     @property
-    def busy(self) -> Dict[Figure, Optional[float]]:
+    def busy(self) -> dict[Figure, float | None]:
         """Each figure in percent, None for those that cannot be measured now."""
         return {one: sum(seen) / len(seen) if seen else None for one, seen in self._samples.items()}
 
@@ -365,8 +368,8 @@ class Server:
 
     def __init__(self, chosen: Settings, meter: Meter) -> None:
         self._settings, self._meter = chosen, meter
-        self._open: Dict[str, int] = collections.Counter()
-        self._logged: Set[str] = set()
+        self._open: dict[str, int] = collections.Counter()
+        self._logged: set[str] = set()
         self._refused = 0
 
     async def meet(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import hashlib
-from typing import Any, Dict, List, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from ..engine.layout import argument
 from ..host.settings import UNITS, Kind, Setting, Want
@@ -83,7 +84,7 @@ WantedBy=multi-user.target
 """
 
 
-def arguments(options: Mapping[str, Any]) -> List[str]:
+def arguments(options: Mapping[str, Any]) -> list[str]:
     """The program's arguments for the option load_agent of the module real_server."""
     words = [word for address in sorted(set(options["allow"])) for word in ("--allow", address)]
     words += ["--port", str(options["port"]), "--floor", str(options["floor"])]
@@ -103,7 +104,7 @@ def want(words: Sequence[str], source: str, python: str, *, systemd: bool) -> Wa
     command = " ".join(argument(word) for word in (python, "-ISB", "-X", "utf8", PROGRAM, *words))
     version = hashlib.sha256(source.encode()).hexdigest()[:16]
     file = f"{UNITS}/{UNIT}"
-    found: Dict[Setting, str] = {
+    found: dict[Setting, str] = {
         Setting(Kind.FILE, PROGRAM): source,
         Setting(Kind.FILE, file): _SERVICE.format(unit=UNIT, version=version, command=command),
         Setting(Kind.SYMLINK, f"{UNITS}/multi-user.target.wants/{UNIT}"): file,

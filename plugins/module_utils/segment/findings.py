@@ -10,8 +10,9 @@ names what was seen (a frame, an address or a count), the host, and how to fix i
 from __future__ import annotations
 
 import ipaddress
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Dict, Iterable, List, Mapping, Sequence, Set, Tuple
+from typing import Any
 
 from .frames import SHARED_MAC, VIRTUAL_MAC
 
@@ -42,15 +43,15 @@ class Cluster:
     routers with proxy ARP.
     """
 
-    addresses: Tuple[str, ...]
+    addresses: tuple[str, ...]
     roles: Mapping[str, str]
-    gateways: Mapping[str, Tuple[str, ...]]
-    allowed: Tuple[str, ...] = ()
+    gateways: Mapping[str, tuple[str, ...]]
+    allowed: tuple[str, ...] = ()
 
 
-def judge(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
+def judge(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """All findings. For each address, the most serious ones come first."""
-    found: List[Finding] = []
+    found: list[Finding] = []
     for address in cluster.addresses:
         found += answers(cluster, views, address)
         found += leaks(cluster, views, address)
@@ -61,13 +62,13 @@ def judge(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
     return list(dict.fromkeys(found))
 
 
-def _hosts(views: Mapping[str, View]) -> Dict[str, str]:
+def _hosts(views: Mapping[str, View]) -> dict[str, str]:
     return {str(view["mac"]).lower(): host for host, view in views.items()}
 
 
-def _seen(views: Mapping[str, View], address: str, kinds: Iterable[str]) -> Dict[str, List[str]]:
+def _seen(views: Mapping[str, View], address: str, kinds: Iterable[str]) -> dict[str, list[str]]:
     """The MAC addresses that used the address in frames of these kinds, each with the hosts that saw it."""
-    found: Dict[str, List[str]] = {}
+    found: dict[str, list[str]] = {}
     for observer, view in views.items():
         for row in view["sightings"]:
             if row["address"] == address and row["how"] in kinds and observer not in found.get(row["mac"], []):
@@ -80,7 +81,7 @@ def is_virtual(mac: str) -> bool:
     return mac[:14] in VIRTUAL_MAC or mac[:14] == SHARED_MAC
 
 
-def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> List[Finding]:
+def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
     """Findings about hosts that answer for the address but are no directors."""
     found = []
     hosts = _hosts(views)
@@ -113,7 +114,7 @@ def _put_on_lo(address: str, place: Sequence[str]) -> str:
     return "; ".join([*words, f"ip address replace {address}/{length} dev lo"])
 
 
-def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> List[Finding]:
+def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
     """Findings about real servers that send ARP requests with the address as sender. Other hosts store that in their
     caches."""
     found = []
@@ -131,7 +132,7 @@ def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> List[Fin
     return found
 
 
-def _directors(cluster: Cluster, views: Mapping[str, View]) -> List[str]:
+def _directors(cluster: Cluster, views: Mapping[str, View]) -> list[str]:
     return [host for host, role in cluster.roles.items() if role == DIRECTOR and host in views]
 
 
@@ -150,7 +151,7 @@ def mode(cluster: Cluster, views: Mapping[str, View], address: str) -> str:
     return ACTIVE_ACTIVE if answering and all(mac[:14] == SHARED_MAC for mac in answering) else VRRP
 
 
-def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> List[Finding]:
+def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
     """Findings about an address that no director or more than one director has. The adverts show the reason."""
     directors, served = _directors(cluster, views), mode(cluster, views, address)
     # The director's own addresses count, not its answers, because the address may have moved during the observation.
@@ -212,7 +213,7 @@ def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, hearer: str
     )
 
 
-def _sent(view: View, address: str) -> Dict[str, int]:
+def _sent(view: View, address: str) -> dict[str, int]:
     """The number of adverts that the host sent, by source address and VRID.
 
     Only adverts with the address count, or all of them if none has it.
@@ -235,7 +236,7 @@ def _sent_adverts_text(host: str, view: View) -> str:
     return f"{host} sends {' and '.join(rows)}"
 
 
-def unheard(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
+def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about directors that do not receive the adverts of another one, even if that has caused no fault yet."""
     found = []
     directors = _directors(cluster, views)
@@ -254,9 +255,9 @@ def unheard(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
     return found
 
 
-def speakers(views: Mapping[str, View]) -> List[Dict[str, Any]]:
+def speakers(views: Mapping[str, View]) -> list[dict[str, Any]]:
     """All senders of adverts on the segment, each with the hosts that received or sent them."""
-    rows: Dict[Tuple[int, int, str], Dict[str, Any]] = {}
+    rows: dict[tuple[int, int, str], dict[str, Any]] = {}
     for observer, view in views.items():
         for row in view["adverts"]:
             key = (row["vrid"], row["version"], row["source"])
@@ -270,7 +271,7 @@ def speakers(views: Mapping[str, View]) -> List[Dict[str, Any]]:
     return [rows[key] for key in sorted(rows)]
 
 
-def clashes(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
+def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about a VRID of this cluster that another cluster uses too, or that two directors use for different
     addresses."""
     found = []
@@ -312,11 +313,11 @@ def free_vrids(view: View) -> str:
 
 
 def _free(heard: Sequence[Mapping[str, Any]]) -> str:
-    taken: Set[int] = {int(row["vrid"]) for row in heard}
+    taken: set[int] = {int(row["vrid"]) for row in heard}
     return ", ".join(str(vrid) for vrid in [v for v in range(1, 256) if v not in taken][:3])
 
 
-def routes(cluster: Cluster, views: Mapping[str, View]) -> List[Finding]:
+def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about real servers behind NAT that do not send their answers through the directors."""
     found = []
     for host, allowed in cluster.gateways.items():

@@ -14,7 +14,6 @@ from __future__ import annotations
 import ipaddress
 import struct
 from dataclasses import dataclass
-from typing import Optional, Tuple, Union
 
 ETH_ARP, ETH_IPV4, ETH_IPV6 = 0x0806, 0x0800, 0x86DD
 VRRP, AH, ICMPV6 = 112, 51, 58
@@ -51,7 +50,7 @@ class Advert:
     vrid: int
     priority: int
     interval: float
-    addresses: Tuple[str, ...]
+    addresses: tuple[str, ...]
 
 
 def mac_text(mac: bytes) -> str:
@@ -118,7 +117,7 @@ def icmpv6_checksum(source: bytes, destination: bytes, body: bytes) -> int:
     return ~total & 0xFFFF
 
 
-def read(frame: bytes) -> Optional[Union[Sighting, Advert]]:
+def read(frame: bytes) -> Sighting | Advert | None:
     """The owner of an address or the VRRP advert in an Ethernet frame. None for other and for malformed frames."""
     if len(frame) < 14:
         return None
@@ -136,7 +135,7 @@ def read(frame: bytes) -> Optional[Union[Sighting, Advert]]:
     return None
 
 
-def _arp(body: bytes) -> Optional[Sighting]:
+def _arp(body: bytes) -> Sighting | None:
     hardware, protocol, hlen, plen, operation = struct.unpack("!HHBBH", body[:8])
     if (hardware, protocol, hlen, plen) != (1, ETH_IPV4, 6, 4) or len(body) < 28:
         return None
@@ -148,7 +147,7 @@ def _arp(body: bytes) -> Optional[Sighting]:
     return Sighting(mac_text(mac), str(ipaddress.IPv4Address(sender)), how, str(ipaddress.IPv4Address(target)))
 
 
-def read_ipv4(mac: str, body: bytes) -> Optional[Advert]:
+def read_ipv4(mac: str, body: bytes) -> Advert | None:
     """The VRRP advert in an IPv4 packet, or None. Raises IndexError and ValueError for a malformed packet."""
     length = (body[0] & 0x0F) * 4
     total = int.from_bytes(body[2:4], "big")
@@ -160,7 +159,7 @@ def read_ipv4(mac: str, body: bytes) -> Optional[Advert]:
     return read_vrrp(mac, source, payload, 4) if protocol == VRRP else None
 
 
-def _ipv6(mac: str, body: bytes) -> Optional[Union[Sighting, Advert]]:
+def _ipv6(mac: str, body: bytes) -> Sighting | Advert | None:
     size, protocol = int.from_bytes(body[4:6], "big"), body[6]
     source, payload = ipaddress.IPv6Address(body[8:24]), body[40 : 40 + size]
     if protocol == VRRP:
@@ -170,7 +169,7 @@ def _ipv6(mac: str, body: bytes) -> Optional[Union[Sighting, Advert]]:
     return None
 
 
-def _neighbor(mac: str, source: ipaddress.IPv6Address, message: bytes) -> Optional[Sighting]:
+def _neighbor(mac: str, source: ipaddress.IPv6Address, message: bytes) -> Sighting | None:
     if len(message) < 24:
         return None
     target = str(ipaddress.IPv6Address(message[8:24]))
@@ -186,7 +185,7 @@ def _neighbor(mac: str, source: ipaddress.IPv6Address, message: bytes) -> Option
     return Sighting(mac, target, "reply" if message[4] & 0x40 else "announce", target)
 
 
-def read_vrrp(mac: str, source: str, data: bytes, size: int) -> Optional[Advert]:
+def read_vrrp(mac: str, source: str, data: bytes, size: int) -> Advert | None:
     """The VRRP advert in an IP payload, with addresses of `size` octets. Raises IndexError if it is truncated."""
     version, kind = data[0] >> 4, data[0] & 0x0F
     if kind != 1 or version not in (2, 3) or len(data) < 8:

@@ -11,8 +11,9 @@ server, and the route of its answers.
 from __future__ import annotations
 
 import ipaddress
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Dict, Iterable, List, Mapping, Tuple
+from typing import Any
 
 from .findings import REAL_SERVER_ARP, Finding, View, free_vrids, in_words, is_virtual
 
@@ -27,8 +28,8 @@ class Router:
     (virtual_ipaddress_excluded)."""
 
     vrid: int
-    addresses: Tuple[str, ...]
-    others: Tuple[str, ...] = ()
+    addresses: tuple[str, ...]
+    others: tuple[str, ...] = ()
 
     @property
     def version(self) -> int:
@@ -43,14 +44,14 @@ class Own:
     """
 
     name: str
-    routers: Tuple[Router, ...]
+    routers: tuple[Router, ...]
     servers: Mapping[str, str]
     others: Mapping[str, str] = field(default_factory=dict)
 
 
-def judge(own: Own, view: View) -> List[Finding]:
+def judge(own: Own, view: View) -> list[Finding]:
     """All findings. An address that is moving between directors at this moment causes none."""
-    found: List[Finding] = []
+    found: list[Finding] = []
     for router in own.routers:
         peers = _peers(router, view)
         for address in (*router.addresses, *router.others):
@@ -61,7 +62,7 @@ def judge(own: Own, view: View) -> List[Finding]:
     return list(dict.fromkeys(found))
 
 
-def _peers(router: Router, view: View) -> List[Dict[str, Any]]:
+def _peers(router: Router, view: View) -> list[dict[str, Any]]:
     """The adverts of other directors for this virtual router, without those with priority 0."""
     rows = (row for row in view["adverts"] if row["vrid"] == router.vrid and not row["sent"] and row["priority"])
     return [dict(row) for row in rows if ipaddress.ip_address(row["source"]).version == router.version]
@@ -71,17 +72,17 @@ def _has(view: View, address: str) -> bool:
     return any(own == address for own, _device in view["addresses"])
 
 
-def _seen(view: View, address: str, *kinds: str) -> List[Mapping[str, Any]]:
+def _seen(view: View, address: str, *kinds: str) -> list[Mapping[str, Any]]:
     """The frames of these kinds in which other hosts used the address."""
     rows = (row for row in view["sightings"] if row["address"] == address and row["mac"] != view["mac"])
     return [row for row in rows if row["how"] in kinds]
 
 
-def _macs(rows: Iterable[Mapping[str, Any]]) -> List[str]:
+def _macs(rows: Iterable[Mapping[str, Any]]) -> list[str]:
     return list(dict.fromkeys(row["mac"] for row in rows))
 
 
-def _answers(own: Own, view: View, router: Router, address: str, peers: List[Dict[str, Any]]) -> List[Finding]:
+def _answers(own: Own, view: View, router: Router, address: str, peers: list[dict[str, Any]]) -> list[Finding]:
     masters = {row["mac"] for row in peers}
     seen = _macs(_seen(view, address, "reply", "announce"))
     lasting = [row["mac"] for row in _seen(view, address, "reply") if row["span"] >= view["seconds"] * LASTING]
@@ -110,7 +111,7 @@ def _answers(own: Own, view: View, router: Router, address: str, peers: List[Dic
     return found
 
 
-def _leaks(own: Own, view: View, address: str) -> List[Finding]:
+def _leaks(own: Own, view: View, address: str) -> list[Finding]:
     found = []
     for mac in _macs(_seen(view, address, "request")):
         server = own.servers.get(mac)
@@ -121,7 +122,7 @@ def _leaks(own: Own, view: View, address: str) -> List[Finding]:
     return found
 
 
-def _split(own: Own, view: View, router: Router, peers: List[Dict[str, Any]]) -> List[Finding]:
+def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) -> list[Finding]:
     """Findings about a second master. Both must have sent at least two adverts, because one can belong to a
     takeover."""
     sent = sum(
@@ -154,7 +155,7 @@ def _split(own: Own, view: View, router: Router, peers: List[Dict[str, Any]]) ->
     return found
 
 
-def _clash(own: Own, view: View, router: Router, peers: List[Dict[str, Any]]) -> List[Finding]:
+def _clash(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) -> list[Finding]:
     found = []
     for peer in peers:
         if set(peer["addresses"]) == set(router.addresses):

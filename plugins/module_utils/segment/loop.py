@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import heapq
 import select
-from typing import Callable, Dict, List, Tuple
+from typing import Callable
 
 from . import socket_io
 
@@ -26,8 +26,8 @@ class Loop:
 
     def __init__(self, lateness: Callable[[float], None]) -> None:
         self._poll = select.epoll()
-        self._ready: Dict[int, Callable[[int], None]] = {}
-        self._due: List[Tuple[float, int, Callable[[float], None]]] = []
+        self._ready: dict[int, Callable[[int], None]] = {}
+        self._due: list[tuple[float, int, Callable[[float], None]]] = []
         self._count = 0
         self._lateness = lateness
         self.stopped = ""

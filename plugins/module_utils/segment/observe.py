@@ -11,13 +11,14 @@ from __future__ import annotations
 
 import ipaddress
 import json
-from typing import Any, Callable, Dict, List, Sequence, Tuple
+from collections.abc import Sequence
+from typing import Any, Callable
 
 from . import socket_io
 from .listener import SegmentListener
 from .loop import READ, Loop
 
-Runner = Callable[[List[str]], Tuple[int, str, str]]
+Runner = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 SYSCTLS = ("arp_ignore", "arp_announce", "rp_filter")
 PROTOCOL = 76
@@ -30,7 +31,7 @@ class ObserveError(Exception):
 
 def observe(
     run: Runner, interface: str, addresses: Sequence[str], seconds: float, ask: float, route_to: str = ""
-) -> Dict[str, Any]:
+) -> dict[str, Any]:
     """Listen on `interface` for `seconds`, and ask for each address every `ask` seconds (0: never). Raises
     ObserveError.
 
@@ -40,8 +41,8 @@ def observe(
     that passed this host's firewall. `sysctl`: values by name. `route`: the route to `route_to`, or None if that is
     empty. `routed` and `announced`: see `announcements`.
     """
-    sightings: Dict[Tuple[str, str, str], List[float]] = {}  # when
-    adverts: Dict[Tuple[int, int, str, bool], Dict[str, Any]] = {}
+    sightings: dict[tuple[str, str, str], list[float]] = {}  # when
+    adverts: dict[tuple[int, int, str, bool], dict[str, Any]] = {}
 
     def log(kind: str, t: float, **seen: Any) -> None:
         if kind == "arp":
@@ -82,9 +83,9 @@ def observe(
     }
 
 
-def _listen(loop: Loop, stack: socket_io.Stack) -> Dict[Tuple[int, str], int]:
+def _listen(loop: Loop, stack: socket_io.Stack) -> dict[tuple[int, str], int]:
     """Count the received adverts by VRID and source."""
-    heard: Dict[Tuple[int, str], int] = {}
+    heard: dict[tuple[int, str], int] = {}
 
     def ready(sock: Any) -> None:
         for _turn in range(64):
@@ -101,7 +102,7 @@ def _listen(loop: Loop, stack: socket_io.Stack) -> Dict[Tuple[int, str], int]:
     return heard
 
 
-def _advert(row: Dict[str, Any]) -> Dict[str, Any]:
+def _advert(row: dict[str, Any]) -> dict[str, Any]:
     return {
         "vrid": row["vrid"],
         "version": row["v"],
@@ -115,13 +116,13 @@ def _advert(row: Dict[str, Any]) -> Dict[str, Any]:
     }
 
 
-def own_addresses(run: Runner) -> List[List[str]]:
+def own_addresses(run: Runner) -> list[list[str]]:
     """All addresses of this host as [address, interface]."""
     rows = _ip(run, "address", "show")
     return [[entry["local"], row["ifname"]] for row in rows for entry in row.get("addr_info", ()) if "local" in entry]
 
 
-def announcements(run: Runner) -> Dict[str, List[str]]:
+def announcements(run: Runner) -> dict[str, list[str]]:
     """`routed`: the addresses that a director behind routers accepts, by a local route and on no interface.
     `announced`: those that it offers to the routers now."""
     rows = _ip(run, "route", "show", "table", "all", "protocol", str(PROTOCOL))
@@ -131,7 +132,7 @@ def announcements(run: Runner) -> Dict[str, List[str]]:
     }
 
 
-def sysctls(interface: str) -> Dict[str, int]:
+def sysctls(interface: str) -> dict[str, int]:
     """The effective values for the interface. The kernel uses the larger value of `all` and of the interface."""
     values = {}
     for name in SYSCTLS:
@@ -147,7 +148,7 @@ def sysctls(interface: str) -> Dict[str, int]:
     return values
 
 
-def route(run: Runner, address: str) -> Dict[str, str]:
+def route(run: Runner, address: str) -> dict[str, str]:
     """The route to `address`: {"via": gateway or "", "dev": interface}. Empty if there is none."""
     rows = _ip(run, "route", "get", address)
     return {"via": rows[0].get("gateway", ""), "dev": rows[0].get("dev", "")} if rows else {}
@@ -175,7 +176,7 @@ def interface_to(run: Runner, near: Sequence[str]) -> str:
     raise ObserveError(f"this host is on no segment with {', '.join(near)}: name the interface")
 
 
-def _ip(run: Runner, *words: str) -> List[Dict[str, Any]]:
+def _ip(run: Runner, *words: str) -> list[dict[str, Any]]:
     status, output, _error = run(["ip", "-json", *words])
     try:
         rows = json.loads(output or "[]") if status == 0 else []

@@ -17,7 +17,8 @@ import os
 import socket
 import struct
 import time
-from typing import Any, List, Optional, Sequence, Tuple
+from collections.abc import Sequence
+from typing import Any
 
 from . import frames
 
@@ -63,7 +64,7 @@ def wall() -> float:
     return time.time()
 
 
-def clocks() -> Tuple[float, float]:
+def clocks() -> tuple[float, float]:
     """Both clocks at the same moment: (now, wall).
 
     This is the fastest of five readings. If the process was interrupted between reading the two clocks, their
@@ -79,7 +80,7 @@ def clocks() -> Tuple[float, float]:
     return moment, seconds
 
 
-def receive(sock: socket.socket, size: int) -> Tuple[bytes, float, Any]:
+def receive(sock: socket.socket, size: int) -> tuple[bytes, float, Any]:
     """Data from a socket, the time when the kernel received it (on CLOCK_MONOTONIC), and its origin. Raises OSError.
 
     Because the kernel measures the time, a high load on the probe's host does not change the results.
@@ -108,7 +109,7 @@ def plain(address: str) -> str:
     return str(mapped or found)
 
 
-def connecting(address: str, port: int, source: str) -> Tuple[socket.socket, int]:
+def connecting(address: str, port: int, source: str) -> tuple[socket.socket, int]:
     """A TCP socket that is connecting from a new source port. Raises OSError if it cannot start.
 
     Also returns the source port.
@@ -169,7 +170,7 @@ class Segment:
     def __init__(self, interface: str) -> None:
         self.interface = interface
         self.socket = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
-        self._members: List[socket.socket] = []
+        self._members: list[socket.socket] = []
         try:
             self._open()
         except OSError:
@@ -195,7 +196,7 @@ class Segment:
             self.socket.setsockopt(SOL_PACKET, PACKET_ADD_MEMBERSHIP, request)
         self._members = [member for member in (_join4(index), _join6(index)) if member]
 
-    def receive(self) -> Optional[Tuple[bytes, float, bool]]:
+    def receive(self) -> tuple[bytes, float, bool] | None:
         """The next frame, its time, and whether this host sent it. None if there is none now, or if the link is
         down."""
         try:
@@ -241,7 +242,7 @@ class Stack:
             self.sockets.append(sock)
         self._members = [member for member in (_join4(index), _join6(index)) if member]
 
-    def receive(self, sock: socket.socket) -> Optional[frames.Advert]:
+    def receive(self, sock: socket.socket) -> frames.Advert | None:
         """The next advert from one of `sockets`. None for other packets. Raises BlockingIOError if there is no
         packet."""
         data, origin = sock.recvfrom(2048)
@@ -258,7 +259,7 @@ class Stack:
             sock.close()
 
 
-def attach(sock: socket.socket, steps: Sequence[Tuple[int, int, int, int]]) -> None:
+def attach(sock: socket.socket, steps: Sequence[tuple[int, int, int, int]]) -> None:
     """Let the kernel select the socket's frames by these steps of classic BPF."""
     program = b"".join(struct.pack("=HBBI", *step) for step in steps)
     memory = ctypes.create_string_buffer(program)
@@ -266,7 +267,7 @@ def attach(sock: socket.socket, steps: Sequence[Tuple[int, int, int, int]]) -> N
     sock.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", len(steps), ctypes.addressof(memory)))
 
 
-def _join4(index: int) -> Optional[socket.socket]:
+def _join4(index: int) -> socket.socket | None:
     sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     request = socket.inet_aton("224.0.0.18") + struct.pack("=4si", bytes(4), index)
     try:
@@ -277,7 +278,7 @@ def _join4(index: int) -> Optional[socket.socket]:
     return sock
 
 
-def _join6(index: int) -> Optional[socket.socket]:
+def _join6(index: int) -> socket.socket | None:
     try:
         sock = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
     except OSError:

@@ -15,8 +15,9 @@ from __future__ import annotations
 import hashlib
 import io
 import pathlib
-import typing as t
 import zipfile
+from collections.abc import Mapping
+from typing import NamedTuple
 
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
@@ -59,7 +60,7 @@ class ArchiveError(Exception):
     """The archive cannot be built on this controller. The message says what is missing and how to fix it."""
 
 
-class Archive(t.NamedTuple):
+class Archive(NamedTuple):
     """The archive's bytes, and the digest (16 hexadecimal digits of their SHA-256) that names the version."""
 
     data: bytes
@@ -112,7 +113,7 @@ def _parents(name: str) -> list[str]:
     return ["/".join(parts[:length]) for length in range(1, len(parts))]
 
 
-def _zip(files: t.Mapping[str, bytes]) -> bytes:
+def _zip(files: Mapping[str, bytes]) -> bytes:
     # Directories need entries of their own: without them Python cannot import a namespace package from the archive.
     folders = {f"{folder}/" for name in files for folder in _parents(name)}
     out = io.BytesIO()

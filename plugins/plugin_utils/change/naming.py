@@ -7,16 +7,17 @@ from __future__ import annotations
 
 import hashlib
 import json
-import typing as t
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
-SETTINGS: t.Mapping[str, object] = {
+SETTINGS: Mapping[str, object] = {
     "director_engine": "agent",
     "director_scripts": [],
     "director_sysctls": {},
@@ -26,7 +27,7 @@ SETTINGS: t.Mapping[str, object] = {
 """The variables that decide what a director does besides its file, with their defaults."""
 
 
-def name_revision(action: ActionBase, task_vars: t.Mapping[str, t.Any], digests: t.Mapping[str, str]) -> str:
+def name_revision(action: ActionBase, task_vars: Mapping[str, Any], digests: Mapping[str, str]) -> str:
     """The id. digests: those of the files of the cluster's directors. Raises AnsibleError and OSError for a script.
 
     A variable that the inventory does not have for the task's host is one of the play, and counts for all directors.

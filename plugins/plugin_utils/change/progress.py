@@ -10,14 +10,15 @@ The playbooks `site` and `rollback` hold no decisions. They register their resul
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import transaction
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, Turn
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Entry, Hold, Router, Standing
 
 HOLD_PER_TURN = 150.0
@@ -68,7 +69,7 @@ class Step:
 class Progress:
     """The directors of all clusters, in the order of the inventory."""
 
-    directors: t.Mapping[str, Director] = field(default_factory=dict)
+    directors: Mapping[str, Director] = field(default_factory=dict)
     is_rollback: bool = False
     force: bool = False
 
@@ -94,7 +95,7 @@ class Progress:
         plans = [self._plan_rollback(one) if self.is_rollback else self._plan(one) for one in self.clusters().values()]
         return _join(plans)
 
-    def _plan(self, directors: t.Mapping[str, Director]) -> dict[str, Step]:
+    def _plan(self, directors: Mapping[str, Director]) -> dict[str, Step]:
         _check_new_behind_routers(directors)
         staying = {host: one for host, one in directors.items() if not one.leaves}
         targets = {host: one.target for host, one in staying.items() if one.looked and one.needs_change}
@@ -109,7 +110,7 @@ class Progress:
         last = [Turn(host) for holds, host in leaving if holds and not is_joint]
         return {turn.host: Step(turn.hold) for turn in (*first, *turns, *last)}
 
-    def _plan_rollback(self, directors: t.Mapping[str, Director]) -> dict[str, Step]:
+    def _plan_rollback(self, directors: Mapping[str, Director]) -> dict[str, Step]:
         standings = {host: one.looked for host, one in directors.items()}
         if not any(standings.values()):
             return {}
@@ -164,12 +165,12 @@ class Progress:
             for host, one in self.directors.items()
         )
 
-    def find_real_servers(self, *, final: bool) -> dict[str, list[t.Any]] | None:
+    def find_real_servers(self, *, final: bool) -> dict[str, list[Any]] | None:
         """The settings of the real servers that the directors have stored. None if they are not known for all clusters.
 
         final: those of the revisions that the directors run now. Otherwise those that a rollback goes to.
         """
-        settings: dict[str, list[t.Any]] = {}
+        settings: dict[str, list[Any]] = {}
         for directors in self.clusters().values():
             standings = {host: one.latest if final else one.looked for host, one in directors.items()}
             reached = [one for one in standings.values() if one]
@@ -203,14 +204,14 @@ class Progress:
 
 
 def _restore(
-    standings: transaction.Standings, entries: t.Mapping[str, Entry], *, force: bool, discard: bool
+    standings: transaction.Standings, entries: Mapping[str, Entry], *, force: bool, discard: bool
 ) -> dict[str, Step]:
     targets = {host: entry.routers for host, entry in entries.items()}
     turns = transaction.plan_turns(standings, targets, (), force=force)
     return {turn.host: Step(turn.hold, entries[turn.host], discard) for turn in turns}
 
 
-def _join(plans: t.Sequence[t.Mapping[str, Step]]) -> dict[str, Step]:
+def _join(plans: Sequence[Mapping[str, Step]]) -> dict[str, Step]:
     """The steps of all clusters. Joint changes come last, as their holds end only after the last turn."""
     ordered = sorted(plans, key=lambda plan: any(step.hold for step in plan.values()))
     steps = [(host, step) for plan in ordered for host, step in plan.items()]
@@ -220,7 +221,7 @@ def _join(plans: t.Sequence[t.Mapping[str, Step]]) -> dict[str, Step]:
     }
 
 
-def _check_new_behind_routers(directors: t.Mapping[str, Director]) -> None:
+def _check_new_behind_routers(directors: Mapping[str, Director]) -> None:
     """Behind routers, a new director takes over connections that it has not seen. It finds their real servers by the
     list of all real servers, so that list must not change at the same time."""
     reached = {host: (one, one.looked.engine) for host, one in directors.items() if one.looked and not one.leaves}

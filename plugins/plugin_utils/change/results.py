@@ -5,17 +5,18 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Director, Progress, Step
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
-Variables = t.Mapping[str, t.Any]
+Variables = Mapping[str, Any]
 NOBODY = ["ungrouped", "!ungrouped"]
 """A pattern without hosts. Ansible refuses an empty list."""
 
@@ -73,7 +74,7 @@ class Plan:
         """Whether the pending change of this director is finished rather than reverted."""
         return self._progress.may_release(host)
 
-    def summary(self) -> dict[str, t.Any]:
+    def summary(self) -> dict[str, Any]:
         """`refused`, and as `text` the reason or the order of the directors."""
         try:
             steps = self._progress.plan_turns()
@@ -89,7 +90,7 @@ class Plan:
         """The hosts of the play that changes directors."""
         return list(self._progress.plan_turns()) or NOBODY
 
-    def turn(self, host: str) -> dict[str, t.Any]:
+    def turn(self, host: str) -> dict[str, Any]:
         """The option `change` of director_commit for this director's turn."""
         step, variables = self._progress.plan_turns()[host], self._known.variables(host)
         if step.restore:
@@ -108,11 +109,11 @@ class Plan:
         """The hosts of the play that returns directors to their previous revision."""
         return list(self._progress.plan_reverts()) or NOBODY
 
-    def revert(self, host: str) -> dict[str, t.Any]:
+    def revert(self, host: str) -> dict[str, Any]:
         """The option `change` of director_commit for this director's revert."""
         return self._format_step(host, self._progress.plan_reverts()[host])
 
-    def _format_step(self, host: str, step: Step) -> dict[str, t.Any]:
+    def _format_step(self, host: str, step: Step) -> dict[str, Any]:
         return {
             "token": self._known.variables(host)["director_looked"]["token"],
             "hold": step.hold.dump() if step.hold else None,
@@ -153,7 +154,7 @@ class Plan:
             and (is_complete or self._is_absent(host))
         ] or NOBODY
 
-    def settings(self, host: str, phase: str) -> list[t.Any]:
+    def settings(self, host: str, phase: str) -> list[Any]:
         """The variable real_server_clusters of a real server, in the phase `add` or `remove`."""
         if self._progress.is_rollback or self._progress.list_rejections():
             return (self._progress.find_real_servers(final=phase == "remove") or {}).get(host, [])

@@ -6,15 +6,16 @@
 from __future__ import annotations
 
 import pathlib
-import typing as t
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
 
-def with_content(action: ActionBase, scripts: t.Any, variables: t.Mapping[str, t.Any]) -> list[t.Any]:
+def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any]) -> list[Any]:
     """The scripts with the content of their `src`, and with their `dest`. Raises AnsibleError and OSError."""
     found = []
     for said in scripts or ():

@@ -13,8 +13,9 @@ gets it, and then the others are released. If the play ends in between, whoever 
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from typing import Optional
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
     Entry,
@@ -25,7 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
     digest_routers,
 )
 
-Standings = t.Mapping[str, t.Optional[Standing]]
+Standings = Mapping[str, Optional[Standing]]
 """The directors of a cluster in the order of the inventory. None: it cannot be reached, or the play leaves it out."""
 FORCE = "director_force"
 
@@ -43,7 +44,7 @@ class Turn:
 
 
 def plan_turns(
-    standings: Standings, targets: t.Mapping[str, t.Sequence[Router]], masters: t.Collection[str], *, force: bool
+    standings: Standings, targets: Mapping[str, Sequence[Router]], masters: Collection[str], *, force: bool
 ) -> tuple[Turn, ...]:
     """The turns of the directors that need a change. Raises RefusalError.
 
@@ -75,10 +76,10 @@ def plan_turns(
 
 def _check_joint(
     standings: Standings,
-    targets: t.Mapping[str, t.Sequence[Router]],
+    targets: Mapping[str, Sequence[Router]],
     holder: str,
-    held: t.Mapping[str, t.Sequence[str]],
-    words: t.Sequence[str],
+    held: Mapping[str, Sequence[str]],
+    words: Sequence[str],
 ) -> None:
     missing = [host for host, standing in standings.items() if standing is None]
     if missing:
@@ -108,7 +109,7 @@ def may_release(hold: Hold | None, standings: Standings) -> bool:
     return bool(hold and holder and not holder.pending and digest_routers(holder.routers) == hold.expects)
 
 
-def find_reverts(before: Standings, now: Standings, changed: t.Collection[str], rejecter: str) -> dict[str, Entry]:
+def find_reverts(before: Standings, now: Standings, changed: Collection[str], rejecter: str) -> dict[str, Entry]:
     """The directors that must return to an earlier revision after a rejection, each with that revision.
 
     before: at the start of the play. changed: those that have confirmed a change in it. A director that got the

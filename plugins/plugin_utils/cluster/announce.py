@@ -15,7 +15,7 @@ hold_time, bfd and password can stand beside `as`, and then apply to every route
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from typing import Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, mapping
 
@@ -33,7 +33,7 @@ _HELP = {
 }
 
 
-class Router(t.NamedTuple):
+class Router(NamedTuple):
     """A BGP session with a router. hold_time: seconds without a message after which a director counts as dead."""
 
     address: str
@@ -43,14 +43,14 @@ class Router(t.NamedTuple):
     password: str | None = None
 
 
-class Announce(t.NamedTuple):
+class Announce(NamedTuple):
     """The AS number of the directors, and the routers."""
 
     as_number: int
     routers: tuple[Router, ...]
 
 
-def read(said: t.Any, path: str) -> tuple[Announce | None, list[mapping.PathFinding]]:
+def read(said: Any, path: str) -> tuple[Announce | None, list[mapping.PathFinding]]:
     """The settings, or None if there are errors; and the errors, each with its place in the description."""
     reader = _Reader()
     found = reader.whole(said, path)
@@ -61,7 +61,7 @@ class _Reader:
     def __init__(self) -> None:
         self.findings: list[mapping.PathFinding] = []
 
-    def whole(self, said: t.Any, path: str) -> Announce | None:
+    def whole(self, said: Any, path: str) -> Announce | None:
         if not isinstance(said, dict):
             self._wrong("announce is a mapping", "announce: {as: 65010, routers: [...]}", path)
             return None
@@ -84,7 +84,7 @@ class _Reader:
                 )
         return Announce(number, tuple(found))
 
-    def _router(self, said: t.Any, common: dict[str, t.Any], path: str) -> Router | None:
+    def _router(self, said: Any, common: dict[str, Any], path: str) -> Router | None:
         if not isinstance(said, dict):
             self._wrong("a router is a mapping", "{address: 192.0.2.1, as: 65000}", path)
             return None
@@ -94,12 +94,12 @@ class _Reader:
         own = {word: self._value(said, word, path) if word in said else words[word] for word in COMMON if word in words}
         return Router(address, number, **own)
 
-    def _known(self, said: dict[str, t.Any], words: tuple[str, ...], path: str) -> None:
+    def _known(self, said: dict[str, Any], words: tuple[str, ...], path: str) -> None:
         for word in said:
             if word not in words:
                 self._wrong(f"{word!r} is not known here", f"there are {', '.join(words)}", f"{path}.{word}")
 
-    def _value(self, said: dict[str, t.Any], word: str, path: str) -> t.Any:
+    def _value(self, said: dict[str, Any], word: str, path: str) -> Any:
         """A value in its own type. A mistake is reported, and gives None."""
         if word not in said:
             self._wrong(f"{word} is missing", _HELP[word], path)
@@ -115,26 +115,26 @@ class _Reader:
         self.findings.append(mapping.PathFinding(ERROR, "bad-value", message, help_text, path))
 
 
-def _whole_number(said: t.Any, least: int, most: int) -> int | None:
+def _whole_number(said: Any, least: int, most: int) -> int | None:
     if isinstance(said, bool) or not str(said).isascii() or not str(said).isdigit():
         return None
     return int(said) if least <= int(said) <= most else None
 
 
-def _address(said: t.Any) -> str | None:
+def _address(said: Any) -> str | None:
     try:
         return str(ipaddress.ip_address(str(said))) if "%" not in str(said) else None
     except ValueError:
         return None
 
 
-def _password(said: t.Any) -> str | None:
+def _password(said: Any) -> str | None:
     text = str(said)
     fits = 0 < len(text) <= 80 and text.isascii() and text.isprintable() and '"' not in text
     return text if fits and isinstance(said, (str, int)) and not isinstance(said, bool) else None
 
 
-_READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
+_READERS: dict[str, Callable[[Any], Any]] = {
     "as": lambda said: _whole_number(said, 1, LARGEST_AS),
     "address": _address,
     "hold_time": lambda said: _whole_number(said, 3, 65535),

@@ -11,13 +11,14 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
-import typing as t
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.bird_io import MARK
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce as settings
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.announce import Announce, Router
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -31,7 +32,7 @@ def of_host(document: model.Document, host: str, known: Inventory) -> str | None
     return of_description(known.description(host), document, known.addresses(host))
 
 
-def of_description(said: t.Any, document: model.Document, addresses: t.Sequence[str]) -> str | None:
+def of_description(said: Any, document: model.Document, addresses: Sequence[str]) -> str | None:
     """The file for a valid description and the configuration that follows from it. None without `announce`."""
     table = effective.global_defs(document).announce_table
     if not isinstance(said, dict) or "announce" not in said or table is None:
@@ -40,7 +41,7 @@ def of_description(said: t.Any, document: model.Document, addresses: t.Sequence[
     return None if found is None else render(found, table, addresses)
 
 
-def render(announce: Announce, table: int, addresses: t.Sequence[str]) -> str:
+def render(announce: Announce, table: int, addresses: Sequence[str]) -> str:
     """The whole file. addresses: those of the director, from which its router ID follows."""
     families = sorted({ipaddress.ip_address(one.address).version for one in announce.routers})
     parts = [
@@ -55,7 +56,7 @@ def render(announce: Announce, table: int, addresses: t.Sequence[str]) -> str:
     return "\n".join(parts)
 
 
-def router_id(addresses: t.Sequence[str]) -> str:
+def router_id(addresses: Sequence[str]) -> str:
     """The director's first IPv4 address; without one, a number from its IPv6 address."""
     known = [ipaddress.ip_address(one) for one in addresses]
     four = next((str(one) for one in known if one.version == 4), None)

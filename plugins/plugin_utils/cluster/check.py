@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import functools
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
@@ -17,14 +18,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     render,
 )
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-Membership = t.Dict[str, t.Any]
+Membership = dict[str, Any]
 
 
-class Outcome(t.NamedTuple):
+class Outcome(NamedTuple):
     """The result of a check, with all findings as text.
 
     errors and odd: errors and warnings that concern the whole cluster. warnings: the warnings about each director's
@@ -38,7 +39,7 @@ class Outcome(t.NamedTuple):
     texts: dict[str, str]
 
 
-def check(made: t.Mapping[str, render.Described], engines: t.Mapping[str, str]) -> Outcome:
+def check(made: Mapping[str, render.Described], engines: Mapping[str, str]) -> Outcome:
     """Check the files of the directors of one cluster, and compare them with each other."""
     out = Outcome([], [], {}, {}, {})
     common = _common(list(made.values()))
@@ -70,7 +71,7 @@ def check(made: t.Mapping[str, render.Described], engines: t.Mapping[str, str]) 
     return out
 
 
-def _common(made: t.Sequence[render.Described]) -> list[str]:
+def _common(made: Sequence[render.Described]) -> list[str]:
     """The errors that all directors have. They come from the shared description and are reported only once."""
     first, *others = made or [render.Described(None, [], [])]
     return [error for error in first.errors if all(error in other.errors for other in others)]
@@ -127,7 +128,7 @@ def memberships(host: str, inventory: Inventory) -> list[Membership]:
 
 
 def all_memberships(
-    documents: t.Mapping[str, model.Document], inventory: Inventory
+    documents: Mapping[str, model.Document], inventory: Inventory
 ) -> tuple[dict[str, list[Membership]], list[str]]:
     """The real server settings of all real servers and directors, and errors about missing information.
 
@@ -153,7 +154,7 @@ def all_memberships(
 
 
 def _memberships(
-    host: str, clusters: t.Iterable[tuple[str, list[str], model.Document]], inventory: Inventory
+    host: str, clusters: Iterable[tuple[str, list[str], model.Document]], inventory: Inventory
 ) -> list[Membership]:
     addresses = inventory.addresses(host)
     if not addresses:
@@ -174,7 +175,7 @@ def _memberships(
     return found
 
 
-def document(directors: t.Sequence[str], inventory: Inventory) -> model.Document:
+def document(directors: Sequence[str], inventory: Inventory) -> model.Document:
     """The document of the first director that has a description. The check makes sure that the others serve the same.
 
     Raises ValueError if the description has errors, or if no director has one.
@@ -199,7 +200,7 @@ def document(directors: t.Sequence[str], inventory: Inventory) -> model.Document
     )
 
 
-def local_nodes(documents: t.Mapping[str, model.Document], inventory: Inventory) -> list[str]:
+def local_nodes(documents: Mapping[str, model.Document], inventory: Inventory) -> list[str]:
     """The directors that are real servers of their own cluster."""
     return [
         host
@@ -209,8 +210,8 @@ def local_nodes(documents: t.Mapping[str, model.Document], inventory: Inventory)
 
 
 def _local_nodes(
-    directors: t.Sequence[str], documents: t.Mapping[str, model.Document], inventory: Inventory
-) -> t.Iterator[str]:
+    directors: Sequence[str], documents: Mapping[str, model.Document], inventory: Inventory
+) -> Iterator[str]:
     """Errors about directors that are also real servers. As a backup, such a director must not forward again what the
     master has sent to it."""
     for host in local_nodes(documents, inventory) if len(directors) > 1 else ():
@@ -235,7 +236,7 @@ def _local_nodes(
             )
 
 
-def _unused(documents: t.Mapping[str, model.Document], inventory: Inventory) -> t.Iterator[str]:
+def _unused(documents: Mapping[str, model.Document], inventory: Inventory) -> Iterator[str]:
     """Warnings about hosts in the real servers' group that no service uses."""
     used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
     for host in inventory.groups.get(inventory.real_servers_group, ()):

@@ -29,7 +29,8 @@ The description can also have these entries, for which keepalived has no keyword
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, mapping, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
@@ -37,28 +38,28 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values im
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 OWN = "lvs_real_server"
 CHECKS = ("checks", *(check.keyword for check in model.CHECKS))
-Block = t.Dict[str, t.Any]
+Block = dict[str, Any]
 ALIKE: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True, "inhibit_on_failure": True}
 """With these, every director chooses the same real server for a connection, whatever failed before: a server that is
 down keeps its place in the list of mh, and only its own clients go elsewhere."""
 
 
-class Derived(t.NamedTuple):
+class Derived(NamedTuple):
     """config: a mapping with keywords of keepalived only. findings: errors in the description.
     places: for values that moved, their path in config and their path in the description.
     """
 
-    config: t.Any
+    config: Any
     findings: list[mapping.PathFinding]
     places: dict[str, str]
 
 
-def derive(description: t.Any, host: str, inventory: Inventory, path: str) -> Derived:
+def derive(description: Any, host: str, inventory: Inventory, path: str) -> Derived:
     """The configuration of the director `host`. path: the name of the description in findings."""
     if not isinstance(description, dict):
         return Derived(description, [], {})
@@ -69,13 +70,13 @@ def derive(description: t.Any, host: str, inventory: Inventory, path: str) -> De
     return Derived(config, [*findings, *(placed(finding, moved) for finding in deriving.findings)], places)
 
 
-def placed(finding: mapping.PathFinding, places: t.Mapping[str, str]) -> mapping.PathFinding:
+def placed(finding: mapping.PathFinding, places: Mapping[str, str]) -> mapping.PathFinding:
     """A finding about the derived mapping, moved to the place in the description where the value comes from."""
     where = place(finding.path, places)
     return mapping.PathFinding(finding.level, finding.code, finding.message, finding.help, where)
 
 
-def place(path: str, places: t.Mapping[str, str]) -> str:
+def place(path: str, places: Mapping[str, str]) -> str:
     """The path in the description for a path in the derived mapping."""
     for length in range(len(path), 0, -1):
         if path[length : length + 1] in ("", ".", "[") and path[:length] in places:
@@ -120,7 +121,7 @@ class _Deriving:
                 config[word] = [self._hashed(one) for one in config[word]]
 
     @staticmethod
-    def _hashed(service: t.Any) -> t.Any:
+    def _hashed(service: Any) -> Any:
         if not isinstance(service, dict) or {"lvs_sched", "lb_algo"} & set(service):
             return service
         return {**ALIKE, **service}
@@ -133,11 +134,9 @@ class _Deriving:
         found = [self.inventory.address(one, 4) or self._address(one, 6, f"{path}.global_defs") for one in others]
         return {**said, "peer": [one for one in found if one]} if any(found) else said
 
-    def _each(
-        self, blocks: t.Iterable[t.Any], path: str, change: t.Callable[[Block, str], Block | None]
-    ) -> list[t.Any]:
+    def _each(self, blocks: Iterable[Any], path: str, change: Callable[[Block, str], Block | None]) -> list[Any]:
         """The blocks of a list, each passed through `change`, without those that are not for this director."""
-        made: list[t.Any] = []
+        made: list[Any] = []
         for number, block in enumerate(blocks):
             where = f"{path}[{number}]"
             changed = change(dict(block), where) if isinstance(block, dict) else block
@@ -171,7 +170,7 @@ class _Deriving:
                 router.setdefault("unicast_src_ip", mine)
         return router
 
-    def _order(self, said: t.Any, path: str) -> list[str]:
+    def _order(self, said: Any, path: str) -> list[str]:
         if said is None:
             return self.order
         names = [str(one) for one in habits.as_list(said)]
@@ -189,11 +188,11 @@ class _Deriving:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
         return service
 
-    def _real_servers(self, service: Block, said: t.Any, path: str, checks: Block) -> t.Any:
+    def _real_servers(self, service: Block, said: Any, path: str, checks: Block) -> Any:
         alone = isinstance(said, (str, dict)) and habits.truth(said) is not False
         if not alone and not isinstance(said, (list, tuple)):
             return said
-        found: list[t.Any] = []
+        found: list[Any] = []
         for number, item in enumerate([said] if alone else said):
             where = path if alone else f"{path}[{number}]"
             for server, places in self._servers_of_item(service, item, where):
@@ -203,7 +202,7 @@ class _Deriving:
                 found.append(_with_checks(server, checks) if isinstance(server, dict) else server)
         return found
 
-    def _servers_of_item(self, service: Block, item: t.Any, path: str) -> list[tuple[t.Any, dict[str, str]]]:
+    def _servers_of_item(self, service: Block, item: Any, path: str) -> list[tuple[Any, dict[str, str]]]:
         """The real servers of one list item: the item itself, or one real server for each host that it names.
 
         Each comes with the places of the values that are set in the host's own variables.

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -20,7 +21,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     track_scripts,
 )
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
@@ -40,7 +41,7 @@ ANNOUNCED = {
 }
 
 
-class Checked(t.NamedTuple):
+class Checked(NamedTuple):
     """The findings about a text, with secrets masked, and its document, which is None if there are errors."""
 
     errors: list[str]
@@ -48,14 +49,14 @@ class Checked(t.NamedTuple):
     document: model.Document | None
 
 
-class Needs(t.NamedTuple):
+class Needs(NamedTuple):
     """The kernel modules and sysctls that a director needs."""
 
     modules: list[str]
     sysctls: dict[str, str]
 
 
-def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[Finding], str] | None = None) -> Checked:
+def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Finding], str] | None = None) -> Checked:
     """Check `text` as the file `file` of the host whose short name is `config_id`, for use with `engine`.
 
     engine: `any` checks only the language. show: renders a finding, by default with its line in the text.
@@ -74,7 +75,7 @@ def check(text: str, file: str, config_id: str, engine: str, show: t.Callable[[F
     return Checked(shown["error"], shown["warning"], None if shown["error"] else reading.document)
 
 
-def wanted(document: model.Document, host: str, known: Inventory) -> dict[str, t.Any]:
+def wanted(document: model.Document, host: str, known: Inventory) -> dict[str, Any]:
     """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
     kernel = needs(document)
     bird = bird_config.of_host(document, host, known)
@@ -124,7 +125,7 @@ def virtual_addresses(document: model.Document) -> list[str]:
     return list(dict.fromkeys(item.address for items in each for item in items))
 
 
-def masters(documents: t.Mapping[str, model.Document]) -> list[str]:
+def masters(documents: Mapping[str, model.Document]) -> list[str]:
     """The directors that are master of at least one virtual router when all of them run, sorted.
 
     A virtual router is identified by its interface and ID. The highest priority wins (keepalived's default is 100);

@@ -6,18 +6,19 @@
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, own_check
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
 
 MAX_ADDRESSES = 4096  # from one range or network of a virtual_server_group
 
 
-class Endpoint(t.NamedTuple):
+class Endpoint(NamedTuple):
     """protocol: tcp, udp or sctp; empty for all. port: `80` or `10000-20000`; empty for all."""
 
     address: str
@@ -25,7 +26,7 @@ class Endpoint(t.NamedTuple):
     port: str = ""
 
 
-class Destination(t.NamedTuple):
+class Destination(NamedTuple):
     """A real server or a sorry server. port: 0 for the port that the client has used."""
 
     address: str
@@ -33,7 +34,7 @@ class Destination(t.NamedTuple):
     forwarding: model.Forwarding
 
 
-def destinations(server: model.VirtualServer) -> t.Iterator[Destination]:
+def destinations(server: model.VirtualServer) -> Iterator[Destination]:
     """The real servers and the sorry server."""
     for real in server.real_servers:
         yield Destination(real.address, effective.real_server_port(server, real), effective.forwarding(server, real))
@@ -42,7 +43,7 @@ def destinations(server: model.VirtualServer) -> t.Iterator[Destination]:
         yield Destination(server.sorry_server.address, port, effective.sorry_forwarding(server))
 
 
-def stated(document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark]) -> list[Endpoint]:
+def stated(document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]) -> list[Endpoint]:
     """The endpoints that the file or lvs_fwmarks names."""
     protocol = (effective.protocol(server) or "").lower()
     found = [] if server.address is None else [Endpoint(server.address, protocol, str(server.port or ""))]
@@ -57,7 +58,7 @@ def stated(document: model.Document, server: model.VirtualServer, marks: t.Seque
     return found
 
 
-def of_service(document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark]) -> list[Endpoint]:
+def of_service(document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]) -> list[Endpoint]:
     """All endpoints. A mark that lvs_fwmarks does not state has all addresses of the virtual routers, except those that
     can only be gateways."""
     families = {family for _number, family in unstated_marks(document, server, marks)}
@@ -76,7 +77,7 @@ def marks_of(document: model.Document, server: model.VirtualServer) -> list[tupl
 
 
 def unstated_marks(
-    document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark]
+    document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]
 ) -> list[tuple[int, int]]:
     """The marks of a service for which lvs_fwmarks has no entry of their IP version."""
     return [
@@ -88,7 +89,7 @@ def unstated_marks(
     ]
 
 
-def gateways(document: model.Document, server: model.VirtualServer, real: str, marks: t.Sequence[Mark]) -> list[str]:
+def gateways(document: model.Document, server: model.VirtualServer, real: str, marks: Sequence[Mark]) -> list[str]:
     """The addresses that can be the gateway of a NAT real server.
 
     They move together with the service's address. They are not the address of a virtual_server, and no real server has
@@ -97,7 +98,7 @@ def gateways(document: model.Document, server: model.VirtualServer, real: str, m
     return _reachable(_gateway_candidates(document, server, _served(document, marks)), real)
 
 
-def all_gateways(document: model.Document, marks: t.Sequence[Mark]) -> dict[tuple[int, str], list[str]]:
+def all_gateways(document: model.Document, marks: Sequence[Mark]) -> dict[tuple[int, str], list[str]]:
     """The result of `gateways` by the index of each virtual server and the address of each of its NAT servers."""
     found: dict[tuple[int, str], list[str]] = {}
     served = _served(document, marks)
@@ -115,7 +116,7 @@ def check_protocol(server: model.VirtualServer, check: model.ConnectOptions) -> 
     return "udp" if isinstance(check, (model.UdpCheck, model.DnsCheck, own_check.RadiusCheck)) else "tcp"
 
 
-def router_addresses(instances: t.Iterable[model.VrrpInstance]) -> list[model.VirtualAddress]:
+def router_addresses(instances: Iterable[model.VrrpInstance]) -> list[model.VirtualAddress]:
     """The addresses of these virtual routers."""
     return [item for one in instances for item in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
 
@@ -125,7 +126,7 @@ def family_of(address: str) -> int:
     return 6 if ":" in address else 4
 
 
-def _served(document: model.Document, marks: t.Sequence[Mark]) -> set[str]:
+def _served(document: model.Document, marks: Sequence[Mark]) -> set[str]:
     found = {one.address for one in document.virtual_servers if one.address}
     for server in document.virtual_servers:
         if server.address is None and any(one.forwarding.method != "NAT" for one in destinations(server)):
@@ -148,7 +149,7 @@ def _gateway_candidates(
     return [item for item in moving if item.address not in served]
 
 
-def _reachable(candidates: t.Sequence[model.VirtualAddress], real: str) -> list[str]:
+def _reachable(candidates: Sequence[model.VirtualAddress], real: str) -> list[str]:
     """The candidates in whose network the real server is, or else those without a prefix length."""
     near = [item for item in candidates if family_of(item.address) == family_of(real)]
     within = [

@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -15,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, endpoints
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.endpoints import Endpoint
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
@@ -101,7 +102,7 @@ def _neighbors(document: model.Document, description: object) -> list[Endpoint]:
     return found
 
 
-def _services(document: model.Document, marks: t.Sequence[Mark]) -> dict[str, list[Endpoint]]:
+def _services(document: model.Document, marks: Sequence[Mark]) -> dict[str, list[Endpoint]]:
     found: dict[str, list[Endpoint]] = {"direct": [], "nat": [], "nat_servers": [], "data_path": []}
     for server in document.virtual_servers:
         service, servers = endpoints.of_service(document, server, marks), list(endpoints.destinations(server))

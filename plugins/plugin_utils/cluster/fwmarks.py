@@ -10,14 +10,15 @@ from __future__ import annotations
 
 import ipaddress
 import re
-import typing as t
+from collections.abc import Sequence
+from typing import NamedTuple
 
 VARIABLE = "lvs_fwmarks"
 PROTOCOLS = ("tcp", "udp", "sctp")
 _KEYS = ("fwmark", "addresses", "protocol", "ports")
 
 
-class Mark(t.NamedTuple):
+class Mark(NamedTuple):
     """The packets that have a firewall mark. ports: `80` or `10000-20000`; empty if they are not stated."""
 
     fwmark: int
@@ -35,7 +36,7 @@ def read(value: object) -> tuple[Mark, ...]:
     return tuple(_read_mark(entry, f"[{index}]") for index, entry in enumerate(value))
 
 
-def example(fwmark: int, addresses: t.Sequence[str]) -> str:
+def example(fwmark: int, addresses: Sequence[str]) -> str:
     """The variable in YAML, for the help of a finding."""
     quoted = ", ".join(f'"{one}"' if ":" in one else one for one in addresses or ("ADDRESS",))
     return f"{VARIABLE}: [{{fwmark: {fwmark}, addresses: [{quoted}]}}]"

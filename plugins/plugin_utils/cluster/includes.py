@@ -12,7 +12,8 @@ import fnmatch
 import glob
 import posixpath
 import re
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping
+from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import expand_braces
@@ -24,7 +25,7 @@ _INCLUDE = re.compile(r"\s*((?:@\S+\s+)*)include[rmwba]?[ \t]+(.*?)\s*\Z")
 _FOLDER_VARIABLE = re.compile(r"\$\{_PWD\}|\$_PWD\b")
 
 
-class Line(t.NamedTuple):
+class Line(NamedTuple):
     """A line of the joined text, with the file and line number where it was written."""
 
     text: str
@@ -35,7 +36,7 @@ class Line(t.NamedTuple):
 class Files:
     """Texts by their path on the director; a relative path starts at the folder of keepalived.conf."""
 
-    def __init__(self, texts: t.Mapping[str, str]) -> None:
+    def __init__(self, texts: Mapping[str, str]) -> None:
         self._texts = {_absolute(path, MAIN): text for path, text in texts.items()}
 
     def __call__(self, pattern: str, including: str, _variant: str = "") -> list[tuple[str, str | None]]:
@@ -53,7 +54,7 @@ def has_includes(description: object) -> bool:
     return isinstance(description, dict) and bool(KEYS & set(description))
 
 
-def join(description: t.Mapping[str, object], config_id: str | None) -> list[Line]:
+def join(description: Mapping[str, object], config_id: str | None) -> list[Line]:
     """The lines of the one file. Raises ValueError with the place, the reason and the remedy."""
     content, texts = description.get("content"), description.get("includes") or {}
     if set(description) - KEYS or not isinstance(content, str) or not isinstance(texts, dict):
@@ -75,12 +76,12 @@ def join(description: t.Mapping[str, object], config_id: str | None) -> list[Lin
     return lines
 
 
-def text_of(lines: t.Iterable[Line]) -> str:
+def text_of(lines: Iterable[Line]) -> str:
     """The file with these lines."""
     return "".join(f"{line.text}\n" for line in lines)
 
 
-def _expand(text: str, stack: tuple[str, ...], conditions: str, files: Files) -> t.Iterator[Line]:
+def _expand(text: str, stack: tuple[str, ...], conditions: str, files: Files) -> Iterator[Line]:
     """stack: the including files, and this one last. conditions: the @ words before their include lines."""
     file = stack[-1]
     for number, written in enumerate(text.removesuffix("\n").split("\n"), 1):

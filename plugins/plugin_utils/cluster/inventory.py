@@ -13,7 +13,8 @@ from __future__ import annotations
 
 import functools
 import ipaddress
-import typing as t
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
 
@@ -23,12 +24,12 @@ DIRECTORS_GROUP, REAL_SERVERS_GROUP = "lvs_directors_group", "lvs_real_servers_g
 DEFAULT_NAME = "default"
 
 
-class Inventory(t.NamedTuple):
+class Inventory(NamedTuple):
     """groups: the hosts of each group, in order. variables: returns the templated variables of a host.
     directors_group and real_servers_group: the names of these two groups."""
 
-    groups: t.Mapping[str, t.Sequence[str]]
-    variables: t.Callable[[str], t.Mapping[str, t.Any]]
+    groups: Mapping[str, Sequence[str]]
+    variables: Callable[[str], Mapping[str, Any]]
     directors_group: str = DIRECTORS
     real_servers_group: str = REAL_SERVERS
 
@@ -80,7 +81,7 @@ class Inventory(t.NamedTuple):
         mine = self.cluster_name(host)
         return [one for one in self.groups.get(self.directors_group, ()) if self.cluster_name(one) == mine] or [host]
 
-    def addresses_of_directors(self, clusters: t.Collection[str]) -> list[str]:
+    def addresses_of_directors(self, clusters: Collection[str]) -> list[str]:
         """The addresses of the directors of these clusters, or of all directors if no cluster is named."""
         hosts = [one for one in self.every_director() if not clusters or self.cluster_name(one) in clusters]
         return [address for host in hosts for address in self.addresses(host) if _is_address(address)]
@@ -104,14 +105,14 @@ class Inventory(t.NamedTuple):
             raise ValueError(f"lvs_open_ports: {value!r} is neither true nor false")
         return value in ("true", "yes", "on", "1")
 
-    def description(self, host: str) -> t.Any:
+    def description(self, host: str) -> Any:
         """The configuration of a director: its director_config, or else the lvs_cluster of its cluster. None without
         both."""
         variables = self.variables(host)
         return plain(variables["director_config"] if "director_config" in variables else variables.get("lvs_cluster"))
 
 
-def plain(item: t.Any) -> t.Any:
+def plain(item: Any) -> Any:
     """A value of an Ansible variable as plain Python types. A value from a vault becomes its decrypted text."""
     if isinstance(item, dict):
         return {str(key): plain(value) for key, value in item.items()}
@@ -122,7 +123,7 @@ def plain(item: t.Any) -> t.Any:
     return str(item)
 
 
-def of_task(task_vars: t.Mapping[str, t.Any]) -> Inventory:
+def of_task(task_vars: Mapping[str, Any]) -> Inventory:
     """The inventory, from the variables of a task."""
     hostvars = task_vars["hostvars"]
     return Inventory(
@@ -133,7 +134,7 @@ def of_task(task_vars: t.Mapping[str, t.Any]) -> Inventory:
     )
 
 
-def _is_address(text: t.Any) -> bool:
+def _is_address(text: Any) -> bool:
     try:
         ipaddress.ip_address(str(text))
     except ValueError:

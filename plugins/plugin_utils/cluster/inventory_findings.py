@@ -10,16 +10,17 @@ has.
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import real_server_plan
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-def errors(directors: t.Sequence[str], document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+def errors(directors: Sequence[str], document: model.Document, inventory: Inventory) -> Iterator[str]:
     """Mistakes that make a service fail although every task succeeds."""
     yield from _loopback(directors, document, inventory)
     left_out = [host for host in _servers(document, inventory) if _needs(host, document, inventory)]
@@ -34,7 +35,7 @@ def errors(directors: t.Sequence[str], document: model.Document, inventory: Inve
         )
 
 
-def warnings(document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+def warnings(document: model.Document, inventory: Inventory) -> Iterator[str]:
     """Settings that are valid but rarely intended."""
     held = {
         item.address
@@ -63,7 +64,7 @@ def _needs(host: str, document: model.Document, inventory: Inventory) -> bool:
     return any(one["lvs_method"] != "NAT" for one in services)
 
 
-def _loopback(directors: t.Sequence[str], document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+def _loopback(directors: Sequence[str], document: model.Document, inventory: Inventory) -> Iterator[str]:
     """Errors about hosts whose address is a loopback address.
 
     With Vagrant, ansible_host is 127.0.0.1 with a forwarded port. That is not the host's address in the cluster.
@@ -80,7 +81,7 @@ def _loopback(directors: t.Sequence[str], document: model.Document, inventory: I
                 )
 
 
-def _outside(document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+def _outside(document: model.Document, inventory: Inventory) -> Iterator[str]:
     """Warnings about real servers for DR that are outside the networks of the virtual addresses.
 
     DR needs real servers on the segment of the virtual address, but ansible_host is often a management address.

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
@@ -16,12 +17,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     real_server_plan,
 )
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-def errors(document: model.Document, addresses: t.Sequence[str], marks: t.Sequence[fwmarks.Mark]) -> t.Iterator[str]:
+def errors(document: model.Document, addresses: Sequence[str], marks: Sequence[fwmarks.Mark]) -> Iterator[str]:
     """The marks of a real server whose addresses cannot be told from its gateway. addresses: the server's own."""
     uses = real_server_plan.uses_of(document, addresses)
     for server, destination in uses:
@@ -37,7 +38,7 @@ def errors(document: model.Document, addresses: t.Sequence[str], marks: t.Sequen
                 )
 
 
-def warnings(document: model.Document, inventory: Inventory, director: str) -> t.Iterator[str]:
+def warnings(document: model.Document, inventory: Inventory, director: str) -> Iterator[str]:
     """Assumptions about marks, real servers that no play prepares, and services that some clients cannot use."""
     marks = inventory.marks(director)
     yield from _sticky_udp(document, inventory.variables(director).get("director_sysctls") or {})
@@ -46,7 +47,7 @@ def warnings(document: model.Document, inventory: Inventory, director: str) -> t
     yield from _unknown_servers(document, inventory)
 
 
-def _sticky_udp(document: model.Document, sysctls: t.Mapping[str, object]) -> t.Iterator[str]:
+def _sticky_udp(document: model.Document, sysctls: Mapping[str, object]) -> Iterator[str]:
     name = director_needs.EXPIRE_SYSCTL
     expires = str({**director_needs.needs(document).sysctls, **sysctls}.get(name)) == "1"
     for server in filter(director_needs.keeps_udp_clients, document.virtual_servers):
@@ -58,7 +59,7 @@ def _sticky_udp(document: model.Document, sysctls: t.Mapping[str, object]) -> t.
             )
 
 
-def _unknown_ports(document: model.Document, marks: t.Sequence[fwmarks.Mark]) -> t.Iterator[str]:
+def _unknown_ports(document: model.Document, marks: Sequence[fwmarks.Mark]) -> Iterator[str]:
     for server in document.virtual_servers:
         unstated = endpoints.unstated_marks(document, server, marks)
         if unstated or not all(one.port for one in endpoints.stated(document, server, marks)):
@@ -75,9 +76,7 @@ def _prepared_hosts(inventory: Inventory) -> list[str]:
     return [host for host in hosts if not inventory.variables(host).get("real_server_virtual_ipaddress")]
 
 
-def _assumed_addresses(
-    document: model.Document, inventory: Inventory, marks: t.Sequence[fwmarks.Mark]
-) -> t.Iterator[str]:
+def _assumed_addresses(document: model.Document, inventory: Inventory, marks: Sequence[fwmarks.Mark]) -> Iterator[str]:
     if not any(endpoints.unstated_marks(document, server, marks) for server in document.virtual_servers):
         return
     held = [one.address for one in endpoints.router_addresses(document.vrrp_instances)]
@@ -94,7 +93,7 @@ def _assumed_addresses(
                     )
 
 
-def _unknown_servers(document: model.Document, inventory: Inventory) -> t.Iterator[str]:
+def _unknown_servers(document: model.Document, inventory: Inventory) -> Iterator[str]:
     """An inventory without real servers leaves them to others on purpose, and gets no warning."""
     if not _prepared_hosts(inventory):
         return

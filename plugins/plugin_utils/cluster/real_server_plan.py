@@ -11,20 +11,21 @@ from __future__ import annotations
 
 import functools
 import ipaddress
-import typing as t
+from collections.abc import Collection, Sequence
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import endpoints
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
 
-Service = t.Dict[str, t.Any]
-Use = t.Tuple[model.VirtualServer, endpoints.Destination]
+Service = dict[str, Any]
+Use = tuple[model.VirtualServer, endpoints.Destination]
 
 
-def services(document: model.Document, addresses: t.Collection[str], marks: t.Sequence[Mark] = ()) -> list[Service]:
+def services(document: model.Document, addresses: Collection[str], marks: Sequence[Mark] = ()) -> list[Service]:
     """The services of a host with these addresses, in the format of the module real_server.
 
     There is one service for DR, one for TUN for each address of the host and each encapsulation, and one for NAT for
@@ -44,7 +45,7 @@ def services(document: model.Document, addresses: t.Collection[str], marks: t.Se
     return made + list(back.values())
 
 
-def uses_of(document: model.Document, addresses: t.Collection[str]) -> list[Use]:
+def uses_of(document: model.Document, addresses: Collection[str]) -> list[Use]:
     """Each place where a virtual server sends to one of these addresses."""
     mine = {normalise(address) for address in addresses}
     return [
@@ -61,7 +62,7 @@ def addresses_of(document: model.Document) -> set[str]:
 
 
 def virtual_addresses(
-    document: model.Document, server: model.VirtualServer, marks: t.Sequence[Mark] = (), uses: t.Sequence[Use] = ()
+    document: model.Document, server: model.VirtualServer, marks: Sequence[Mark] = (), uses: Sequence[Use] = ()
 ) -> list[str]:
     """The addresses that a real server needs for a DR or TUN service. uses: all services of that real server.
 
@@ -78,14 +79,12 @@ def virtual_addresses(
     return list(dict.fromkeys([*certain, *([one for one in possible if one not in translated] or possible)]))
 
 
-def gateway(
-    document: model.Document, server: model.VirtualServer, real: str, marks: t.Sequence[Mark] = ()
-) -> str | None:
+def gateway(document: model.Document, server: model.VirtualServer, real: str, marks: Sequence[Mark] = ()) -> str | None:
     """The gateway for the answers of a NAT real server. None if there is no suitable address."""
     return next(iter(endpoints.gateways(document, server, real, marks)), None)
 
 
-def ports(document: model.Document, addresses: t.Collection[str], marks: t.Sequence[Mark]) -> list[dict[str, object]]:
+def ports(document: model.Document, addresses: Collection[str], marks: Sequence[Mark]) -> list[dict[str, object]]:
     """The ports of a real server that clients and health checks connect to, in the format of the module real_server."""
     uses = uses_of(document, addresses)
     found: dict[tuple[endpoints.Endpoint, str, bool], None] = {}
@@ -137,7 +136,7 @@ def _method(destination: endpoints.Destination) -> dict[str, object]:
 
 
 def _nat_service(
-    document: model.Document, server: model.VirtualServer, destination: endpoints.Destination, marks: t.Sequence[Mark]
+    document: model.Document, server: model.VirtualServer, destination: endpoints.Destination, marks: Sequence[Mark]
 ) -> Service:
     found: Service = {"lvs_method": "NAT", "address": destination.address}
     protocol = effective.protocol(server)

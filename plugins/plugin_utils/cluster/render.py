@@ -5,20 +5,21 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, includes
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-class Described(t.NamedTuple):
+class Described(NamedTuple):
     """text: the file, or None if there are errors. errors and notes: findings as text, each with its path in the YAML.
     origins: the place in the YAML that each line comes from. None if the description was already a text.
     lines: for a text with includes, the file that each line comes from.
@@ -28,7 +29,7 @@ class Described(t.NamedTuple):
     errors: list[str]
     notes: list[str]
     origins: mapping.Origins | None = None
-    lines: t.Sequence[includes.Line] = ()
+    lines: Sequence[includes.Line] = ()
 
     def shown(self, finding: Finding, host: str = "") -> str:
         """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
@@ -41,21 +42,21 @@ class Described(t.NamedTuple):
         return f"{host}: {self.origins.moved(finding).render()}" if host else self.origins.moved(finding).render()
 
 
-def described(config: t.Any, path: str) -> Described:
+def described(config: Any, path: str) -> Described:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
     if includes.has_includes(config):
         return _joined(config, None, path)
     return _written(derive.Derived(config, [], {}), path)
 
 
-def of_host(said: t.Any, host: str, inventory: Inventory, path: str) -> Described:
+def of_host(said: Any, host: str, inventory: Inventory, path: str) -> Described:
     """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
     if includes.has_includes(said):
         return _joined(said, host.split(".", 1)[0], path)
     return _written(derive.derive(said, host, inventory, path), path)
 
 
-def _joined(description: t.Mapping[str, object], config_id: str | None, path: str) -> Described:
+def _joined(description: Mapping[str, object], config_id: str | None, path: str) -> Described:
     try:
         lines = includes.join(description, config_id)
     except ValueError as error:
@@ -75,7 +76,7 @@ def _written(derived: derive.Derived, path: str) -> Described:
     return Described(None if errors else made.text, errors, notes, origins)
 
 
-def between(made: t.Mapping[str, Described], documents: t.Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
+def between(made: Mapping[str, Described], documents: Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
     """(errors, warnings) from comparing the files of the directors of one cluster. Secrets are masked."""
     files = {f"{host}:keepalived.conf": host for host in documents}
     directors = [

@@ -5,15 +5,16 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, check
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-def routers(directors: t.Iterable[str], inventory: Inventory) -> list[announce.Router]:
+def routers(directors: Iterable[str], inventory: Inventory) -> list[announce.Router]:
     """The routers to which these directors announce their addresses."""
     found: list[announce.Router] = []
     for said in map(inventory.description, directors):
@@ -22,7 +23,7 @@ def routers(directors: t.Iterable[str], inventory: Inventory) -> list[announce.R
     return found
 
 
-def near(host: str, addresses: t.Collection[str], inventory: Inventory) -> list[str]:
+def near(host: str, addresses: Collection[str], inventory: Inventory) -> list[str]:
     """Addresses on the segment that `host` has to observe: the routers of a director, the directors of another host.
 
     Empty if no cluster announces all of `addresses`. Raises ValueError if a description has errors.

@@ -5,16 +5,17 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, routers
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-class Place(t.NamedTuple):
+class Place(NamedTuple):
     """interface: for a director, the interface in its file; otherwise ''.
 
     near: for other hosts, the known addresses of the directors and the virtual addresses. The host's interface in the
@@ -25,7 +26,7 @@ class Place(t.NamedTuple):
     near: list[str]
 
 
-def place(host: str, addresses: t.Collection[str], inventory: Inventory) -> Place:
+def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     """Where `host` finds these addresses. Raises ValueError if no description has them on one interface, or has
     errors."""
     for directors in inventory.clusters().values():
@@ -44,14 +45,14 @@ def place(host: str, addresses: t.Collection[str], inventory: Inventory) -> Plac
     )
 
 
-def completed(args: t.Mapping[str, t.Any], host: str, inventory: Inventory) -> dict[str, t.Any]:
+def completed(args: Mapping[str, Any], host: str, inventory: Inventory) -> dict[str, Any]:
     """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
     said = args.get("address") or []
     found = place(host, [str(one) for one in (said if isinstance(said, (list, tuple)) else [said])], inventory)
     return {**args, "interface": found.interface, "near": found.near}
 
 
-def _interfaces(document: model.Document, addresses: t.Collection[str]) -> set[str]:
+def _interfaces(document: model.Document, addresses: Collection[str]) -> set[str]:
     """The interfaces of the virtual routers that have these addresses. Empty if no router has one of the addresses."""
     found: dict[str, str] = {}
     for instance in document.vrrp_instances:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Optional
 
 SILENCE, AGREEMENT = 3.0, 1.0
 """With active_active: the seconds after which a silent director is gone, and those allowed for dividing its clients."""
@@ -16,7 +15,7 @@ SILENCE, AGREEMENT = 3.0, 1.0
 class Bound:
     """`seconds`: the longest time without an answer, or None if there is no limit. `formula`: how it is computed."""
 
-    seconds: Optional[float]
+    seconds: float | None
     formula: str
 
 
@@ -47,7 +46,7 @@ has the address before the old one removes it; a real server fails; the service 
 or nothing should change."""
 
 
-def bound(kind: str, vrrp: Optional[Vrrp], check: Optional[float] = None) -> Bound:
+def bound(kind: str, vrrp: Vrrp | None, check: float | None = None) -> Bound:
     """The longest interruption for a fault of one of KINDS.
 
     `check` is the longest time in seconds until a health check removes a failed real server.
@@ -82,7 +81,7 @@ def tracked_bound(vrrp: Vrrp | None, detection: float | None, *, weighted: bool)
     return Bound(detection + takeover.seconds, f"fall x interval + {takeover.formula}")
 
 
-def announced_bound(kind: str, hold_time: Optional[float], check: Optional[float] = None) -> Bound:
+def announced_bound(kind: str, hold_time: float | None, check: float | None = None) -> Bound:
     """The same for the connections of one director behind routers. `hold_time`: of BGP (RFC 4271, 4.2), in seconds."""
     if kind in ("planned", "graceful"):
         return Bound(0.0, "0: the director serves on until the routers use the others")
@@ -93,7 +92,7 @@ def announced_bound(kind: str, hold_time: Optional[float], check: Optional[float
     return Bound(hold_time, f"hold_time = {hold_time:g} s, less with BFD; only for the connections of that director")
 
 
-def shared_bound(kind: str, check: Optional[float] = None) -> Bound:
+def shared_bound(kind: str, check: float | None = None) -> Bound:
     """The same for the clients of one director with active_active. The link between the directors moves them."""
     if kind == "silent":
         return Bound(SILENCE + AGREEMENT, f"{SILENCE:g} s of silence + {AGREEMENT:g} s for the directors to agree")

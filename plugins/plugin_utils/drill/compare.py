@@ -5,14 +5,15 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Mapping, Tuple
+from collections.abc import Mapping
+from typing import Any
 
 SECONDS = ("blackout", "return_blackout", "detection", "vip_move", "first_answer", "held_pause")
 COUNTS = ("requests", "lost", "held", "kept", "broken", "silent", "datagrams", "datagrams_lost")
 GOOD_WHEN_MORE = ("requests", "held", "kept", "datagrams")
 
 
-def compare(old: Mapping[str, Any], new: Mapping[str, Any]) -> Dict[str, Any]:
+def compare(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
     """The comparison as a document for JSON.
 
     Times that differ by no more than the coarser resolution of the two probes count as "same".
@@ -21,7 +22,7 @@ def compare(old: Mapping[str, Any], new: Mapping[str, Any]) -> Dict[str, Any]:
     rows = []
     for name in (*SECONDS, *COUNTS):
         was, now = old["measured"][name], new["measured"][name]
-        row: Dict[str, Any] = {"name": name, "old": was, "new": now, "difference": None, "judgement": "unknown"}
+        row: dict[str, Any] = {"name": name, "old": was, "new": now, "difference": None, "judgement": "unknown"}
         if was is not None and now is not None:
             difference = now - was
             row["difference"] = round(difference, 6)
@@ -50,7 +51,7 @@ def _judge(name: str, difference: float, resolution: float) -> str:
     return "better" if better else "worse"
 
 
-def _differences(old: Mapping[str, Any], new: Mapping[str, Any]) -> List[str]:
+def _differences(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
     """The reasons why the two reports cannot be compared, for example different scenarios."""
     found = []
     for part, key in (
@@ -67,7 +68,7 @@ def _differences(old: Mapping[str, Any], new: Mapping[str, Any]) -> List[str]:
 
 def text(comparison: Mapping[str, Any]) -> str:
     """The comparison as a table for a terminal."""
-    rows: List[Tuple[str, ...]] = [("", comparison["started"][0], comparison["started"][1], "difference", "")]
+    rows: list[tuple[str, ...]] = [("", comparison["started"][0], comparison["started"][1], "difference", "")]
     rows.append(("verdict", *comparison["verdicts"], "", ""))
     for row in comparison["rows"]:
         unit = " s" if row["name"] in SECONDS else ""

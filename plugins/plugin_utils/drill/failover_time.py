@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import ipaddress
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -14,11 +15,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.render import of_host
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import bounds
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-class Theory(t.NamedTuple):
+class Theory(NamedTuple):
     """vrrp: the VRRP settings of the director that takes over. check: the time in seconds until a failed real server is
     removed. None if unknown."""
 
@@ -26,14 +27,14 @@ class Theory(t.NamedTuple):
     check: float | None
 
 
-def texts(hosts: t.Iterable[str], inventory: Inventory) -> dict[str, str]:
+def texts(hosts: Iterable[str], inventory: Inventory) -> dict[str, str]:
     """The files of the directors whose descriptions have no errors, by host."""
     made = ((host, inventory.description(host)) for host in hosts)
     found = {host: of_host(said, host, inventory, "lvs_cluster").text for host, said in made if said is not None}
     return {host: text for host, text in found.items() if text is not None}
 
 
-def theory(directors: t.Mapping[str, t.Any], target: str, address: str) -> Theory:
+def theory(directors: Mapping[str, Any], target: str, address: str) -> Theory:
     """directors: the text of each director's file. target: the hosts with the fault. address: the virtual address."""
     hurt = target.replace(",", " ").split()
     routers: list[bounds.Vrrp] = []
@@ -49,9 +50,7 @@ def theory(directors: t.Mapping[str, t.Any], target: str, address: str) -> Theor
     return Theory(max(routers, key=lambda vrrp: vrrp.priority, default=None), max(checks, default=None))
 
 
-def bound(
-    kind: str, directors: t.Mapping[str, t.Any], target: str, address: str, hold_time: float | None
-) -> bounds.Bound:
+def bound(kind: str, directors: Mapping[str, Any], target: str, address: str, hold_time: float | None) -> bounds.Bound:
     """The longest interruption, by the way in which the files serve the address. hold_time: that of the routers."""
     found = theory(directors, target, address)
     documents = [conf.read(str(text), f"{host}:keepalived.conf").document for host, text in directors.items()]
@@ -90,7 +89,7 @@ def _vrrp_settings(document: model.Document, instance: model.VrrpInstance) -> bo
     )
 
 
-def _check_times(document: model.Document, address: str) -> t.Iterator[float]:
+def _check_times(document: model.Document, address: str) -> Iterator[float]:
     for service in document.virtual_servers:
         if not service.address or not _same_address(service.address, address):
             continue
@@ -109,7 +108,7 @@ def _longest_time(timing: effective.Timing) -> float:
     return bounds.check_time(timing.delay_loop, timing.connect_timeout, timing.retry, timing.delay_before_retry)
 
 
-def _same_address(text: t.Any, address: str) -> bool:
+def _same_address(text: Any, address: str) -> bool:
     try:
         return ipaddress.ip_interface(str(text)).ip == ipaddress.ip_address(address)
     except ValueError:

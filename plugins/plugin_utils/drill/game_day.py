@@ -9,7 +9,8 @@ so a controller that fails leaves the rows of all drills until then.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import page as drill_page
@@ -18,10 +19,10 @@ FORMAT = "lvs.cluster game day report"
 VERSION = 1
 NOT_PLAYED, UNFINISHED = "not played", "unfinished"
 """The verdicts of drills without a report: those that have not begun, and one that has not ended."""
-Document = t.Dict[str, t.Any]
+Document = dict[str, Any]
 
 
-def begin(name: str, started: str, scenarios: t.Iterable[t.Mapping[str, str]]) -> Document:
+def begin(name: str, started: str, scenarios: Iterable[Mapping[str, str]]) -> Document:
     """The report before the first drill. scenarios: `scenario` and `title` of each drill."""
     empty: Document = {"verdict": NOT_PLAYED, "reasons": [], "page": "", "report": None, "comparison": None}
     drills = [{**empty, "scenario": one["scenario"], "title": one["title"]} for one in scenarios]
@@ -29,9 +30,7 @@ def begin(name: str, started: str, scenarios: t.Iterable[t.Mapping[str, str]]) -
             "previous": None, "drills": drills}  # fmt: skip
 
 
-def enter(
-    document: Document, number: int, report: t.Mapping[str, t.Any] | None, page: str = "", failure: str = ""
-) -> None:
+def enter(document: Document, number: int, report: Mapping[str, Any] | None, page: str = "", failure: str = "") -> None:
     """Enter what is known of drill `number`, counted from 0.
 
     report: the drill's own report. page: the path of its HTML page. failure: why the drill did not end as it should.
@@ -49,7 +48,7 @@ def enter(
     document["verdict"] = UNFINISHED if worst == NOT_PLAYED else worst
 
 
-def is_previous(document: Document, other: t.Any) -> bool:
+def is_previous(document: Document, other: Any) -> bool:
     """Whether `other` is the report of an earlier game day with the same plan."""
     return (
         isinstance(other, dict)
@@ -74,7 +73,7 @@ def compare_with(document: Document, previous: Document, page: str) -> None:
                 row["comparison"] = compare.compare(same, row["report"])
 
 
-def _subject(report: t.Mapping[str, t.Any]) -> tuple[t.Any, ...]:
+def _subject(report: Mapping[str, Any]) -> tuple[Any, ...]:
     return report["scenario"]["name"], report["probe"]["address"], report["probe"]["port"]
 
 

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from typing import Any, List, Mapping, Tuple
+from collections.abc import Mapping
+from typing import Any
 from xml.sax.saxutils import escape, quoteattr
 
 
@@ -37,9 +38,9 @@ def junit(report: Mapping[str, Any]) -> str:
     return "\n".join([*rows, "</testsuite>", ""])
 
 
-def _cases(report: Mapping[str, Any]) -> List[Tuple[str, str, str]]:
+def _cases(report: Mapping[str, Any]) -> list[tuple[str, str, str]]:
     """(name, seconds, reason of the failure or "") for each limit that is set, and for the drill itself."""
-    reasons: List[str] = list(report["reasons"])
+    reasons: list[str] = list(report["reasons"])
     measured = report["measured"]
     rows = []
     for name, time in (("max_blackout", measured["blackout"]), ("max_lost", report["duration"])):

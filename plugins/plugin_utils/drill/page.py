@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import pathlib
-from typing import TYPE_CHECKING, Any, Mapping, Optional
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 import jinja2
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import picture
@@ -29,7 +30,7 @@ def page(
     seen: Timeline,
     report: Mapping[str, Any],
     names: Mapping[str, str],
-    comparison: Optional[Mapping[str, Any]] = None,
+    comparison: Mapping[str, Any] | None = None,
 ) -> str:
     """The HTML page, with a comparison if an earlier report is given. The page needs no other files."""
     return template("report.html.j2").render(

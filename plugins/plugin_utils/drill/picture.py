@@ -10,8 +10,9 @@ The template of the page writes them as SVG. Coordinates are in SVG units. Colou
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any
 
 from .report import Names, moments
 
@@ -51,7 +52,7 @@ class Scale:
         return end - self.zero >= self.begin and begin - self.zero <= self.end
 
 
-def pictures(seen: Timeline, report: Mapping[str, Any], names: Mapping[str, str]) -> List[Dict[str, Any]]:
+def pictures(seen: Timeline, report: Mapping[str, Any], names: Mapping[str, str]) -> list[dict[str, Any]]:
     """A diagram of the whole time. If the interruption is only a small part of it, a diagram of that part comes
     first."""
     fault, _undo = moments(seen)
@@ -68,7 +69,7 @@ def pictures(seen: Timeline, report: Mapping[str, Any], names: Mapping[str, str]
     return drawn
 
 
-def _picture(title: str, seen: Timeline, report: Mapping[str, Any], name: Names, scale: Scale) -> Dict[str, Any]:
+def _picture(title: str, seen: Timeline, report: Mapping[str, Any], name: Names, scale: Scale) -> dict[str, Any]:
     hosts = sorted({row["host"] for row in [*report["holders"], *report["speakers"]]})
     colours = {host: f"n{index % 6}" for index, host in enumerate(hosts)}
     column = scale.column(float(seen.settings.get("interval") or 0.01))
@@ -102,10 +103,10 @@ def _picture(title: str, seen: Timeline, report: Mapping[str, Any], name: Names,
     }
 
 
-def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: float, width: float) -> Dict[str, Any]:
+def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: float, width: float) -> dict[str, Any]:
     """Columns by the time of the request, with the answered share at the bottom and the lost share above it."""
-    good: Dict[int, int] = {}
-    bad: Dict[int, int] = {}
+    good: dict[int, int] = {}
+    bad: dict[int, int] = {}
     for attempt in attempts:
         if attempt.open or not scale.shows(attempt.began, attempt.began):
             continue
@@ -125,17 +126,17 @@ def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: fl
     return {"label": label, "note": note, "height": height, "shapes": _merged(shapes)}
 
 
-def _rectangle(x: float, y: float, width: float, height: float, colour: str, words: str = "") -> Dict[str, Any]:
+def _rectangle(x: float, y: float, width: float, height: float, colour: str, words: str = "") -> dict[str, Any]:
     shape = {"kind": "rect", "x": x, "y": round(y, 2), "w": round(width, 2), "h": round(height, 2), "class": colour}
     if words:
         shape["title"] = words
     return shape
 
 
-def _merged(shapes: Sequence[Dict[str, Any]]) -> List[Dict[str, Any]]:
+def _merged(shapes: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
     """Join neighbouring columns of the same height and colour to one rectangle, to keep the page small."""
-    done: List[Dict[str, Any]] = []
-    last: Dict[str, Dict[str, Any]] = {}
+    done: list[dict[str, Any]] = []
+    last: dict[str, dict[str, Any]] = {}
     for shape in shapes:
         before = last.get(shape["class"])
         same = before and all(before[key] == shape[key] for key in ("y", "h"))
@@ -147,8 +148,8 @@ def _merged(shapes: Sequence[Dict[str, Any]]) -> List[Dict[str, Any]]:
     return done
 
 
-def _server_lanes(attempts: Sequence[Attempt], scale: Scale, width: float) -> List[Dict[str, Any]]:
-    columns: Dict[str, Dict[int, int]] = {}
+def _server_lanes(attempts: Sequence[Attempt], scale: Scale, width: float) -> list[dict[str, Any]]:
+    columns: dict[str, dict[int, int]] = {}
     for attempt in attempts:
         if attempt.answered is not None and attempt.server and scale.shows(attempt.answered, attempt.answered):
             column = int((scale(attempt.answered) - LEFT) / width)
@@ -170,7 +171,7 @@ def _label(what: str, name: str) -> str:
     return f"…{name[1 - ROOM :]}"
 
 
-def _grouped(lanes: List[Dict[str, Any]]) -> List[Dict[str, Any]]:
+def _grouped(lanes: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """Mark rows of one kind, so that they are drawn close together."""
     for lane in lanes[:-1]:
         lane["last"] = False
@@ -179,7 +180,7 @@ def _grouped(lanes: List[Dict[str, Any]]) -> List[Dict[str, Any]]:
 
 def _holder_lanes(
     seen: Timeline, report: Mapping[str, Any], name: Names, colours: Mapping[str, str], scale: Scale
-) -> List[Dict[str, Any]]:
+) -> list[dict[str, Any]]:
     lanes = []
     for host in sorted({row["host"] for row in report["holders"] if row["address"] == report["probe"]["address"]}):
         shapes = []
@@ -197,11 +198,11 @@ def _holder_lanes(
     return _grouped(lanes)
 
 
-def _speaker_lanes(seen: Timeline, name: Names, colours: Mapping[str, str], scale: Scale) -> List[Dict[str, Any]]:
+def _speaker_lanes(seen: Timeline, name: Names, colours: Mapping[str, str], scale: Scale) -> list[dict[str, Any]]:
     lanes = []
     for speaker in seen.speakers[:MOST]:
         host = name(speaker.source, speaker.mac)
-        places: Dict[float, str] = {}
+        places: dict[float, str] = {}
         for t, priority in speaker.adverts:
             if scale.shows(t, t):
                 places[round(scale(t) * 2) / 2] = colours[host] if priority else "bad"
@@ -211,10 +212,10 @@ def _speaker_lanes(seen: Timeline, name: Names, colours: Mapping[str, str], scal
     return _grouped(lanes)
 
 
-def _held_lanes(held: Sequence[Connection], seen: Timeline, scale: Scale) -> List[Dict[str, Any]]:
+def _held_lanes(held: Sequence[Connection], seen: Timeline, scale: Scale) -> list[dict[str, Any]]:
     """One thin row for each slot with its connections in order: a line while answers arrive, and a cross at a loss."""
     allowed = 3.5 * float(seen.settings.get("held_interval") or 0.05)
-    rows: List[List[Connection]] = []
+    rows: list[list[Connection]] = []
     for connection in held:
         free = next((row for row in rows if (row[-1].ended or math.inf) <= connection.opened), None)
         if free is None:
@@ -230,7 +231,7 @@ def _held_lanes(held: Sequence[Connection], seen: Timeline, scale: Scale) -> Lis
     return _grouped(lanes)
 
 
-def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> List[Dict[str, Any]]:
+def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> list[dict[str, Any]]:
     shapes = []
     begin = last = connection.opened
     times = [r.answered for r in connection.requests if r.answered is not None]
@@ -245,7 +246,7 @@ def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> 
     return shapes
 
 
-def _ticks(scale: Scale) -> List[Dict[str, Any]]:
+def _ticks(scale: Scale) -> list[dict[str, Any]]:
     """About ten ticks at round numbers of seconds."""
     step = nice((scale.end - scale.begin) / 10)
     first = math.ceil(scale.begin / step)
@@ -264,7 +265,7 @@ def nice(step: float) -> float:
     return next(factor * power for factor in (1, 2, 5, 10) if factor * power >= step * 0.999)
 
 
-def _bands(report: Mapping[str, Any], scale: Scale) -> List[Dict[str, Any]]:
+def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     """The shaded area of the interruption across all rows, if there was one."""
     measured = report["measured"]
     if measured["blackout"] <= 5 * report["probe"]["resolution"]:
@@ -281,18 +282,18 @@ def _bands(report: Mapping[str, Any], scale: Scale) -> List[Dict[str, Any]]:
 WORDS: Mapping[str, str] = {"fault": "fault", "done": "", "undo": "put back", "undone": ""}
 
 
-def _flags(seen: Timeline, report: Mapping[str, Any], scale: Scale) -> List[Dict[str, Any]]:
+def _flags(seen: Timeline, report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     """Vertical lines for the marks, and for the longest interruption that the protocol allows."""
-    rows: List[Tuple[float, str, str]] = []
+    rows: list[tuple[float, str, str]] = []
     for mark in seen.marks:
         words = WORDS.get(mark.label, mark.label)
         if words:
             rows.append((mark.at, words, "moment"))
-    bound: Optional[float] = report["theory"]["seconds"]
+    bound: float | None = report["theory"]["seconds"]
     if bound:
         rows.append((scale.zero + bound, f"allowed {bound:.2f} s", "bound"))
     rows = [row for row in sorted(rows) if scale.shows(row[0], row[0])]
-    placed: List[Dict[str, Any]] = []
+    placed: list[dict[str, Any]] = []
     for t, words, colour in rows:
         x = scale(t)
         # If two lines are close together, the text of the later one is placed higher.

@@ -12,7 +12,8 @@ from __future__ import annotations
 
 import math
 import re
-import typing as t
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks import PathFinding, join
@@ -23,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drill import settings
 PREFIX = "drill_"
 PAUSE = 30.0
 """The seconds before a drill that sets no `pause`. Before the first drill there are none."""
-OWN: t.Mapping[str, t.Mapping[str, t.Any]] = {"pause": {"type": "float"}, "confirmed_by": {"type": "list"}}
+OWN: Mapping[str, Mapping[str, Any]] = {"pause": {"type": "float"}, "confirmed_by": {"type": "list"}}
 """What a drill of a plan has beside the role's options."""
 ELSEWHERE = {
     "confirm": "a plan needs no confirmation by name; confirmed_by lists the people who have to confirm a drill",
@@ -39,28 +40,28 @@ CONTROLLER = ("localhost", "127.0.0.1", "::1")
 _WINDOW = re.compile(r"([01]\d|2[0-4]):[0-5]\d-([01]\d|2[0-4]):[0-5]\d\Z")
 
 
-class Known(t.NamedTuple):
+class Known(NamedTuple):
     """What a plan can name. options: the role's argument specification. scenarios: those of the role. hosts: all hosts
     of the inventory. variables: the role's variables, for what the plan does not set. confirmed: the people who have
     confirmed already."""
 
-    options: t.Mapping[str, t.Mapping[str, t.Any]]
-    scenarios: t.Mapping[str, t.Mapping[str, t.Any]]
-    hosts: t.Collection[str]
-    variables: t.Mapping[str, t.Any]
-    confirmed: t.Sequence[str] = ()
+    options: Mapping[str, Mapping[str, Any]]
+    scenarios: Mapping[str, Mapping[str, Any]]
+    hosts: Collection[str]
+    variables: Mapping[str, Any]
+    confirmed: Sequence[str] = ()
 
 
-class Drill(t.NamedTuple):
+class Drill(NamedTuple):
     """One drill. options: the role's variables that the plan sets. pause: the seconds before it. unconfirmed: the
     people who still have to confirm it."""
 
-    options: dict[str, t.Any]
+    options: dict[str, Any]
     pause: float
     unconfirmed: list[str]
 
 
-class Plan(t.NamedTuple):
+class Plan(NamedTuple):
     """errors: all mistakes. If there are any, no drill may be played."""
 
     name: str
@@ -68,10 +69,10 @@ class Plan(t.NamedTuple):
     errors: list[PathFinding]
 
 
-class _Options(t.NamedTuple):
+class _Options(NamedTuple):
     """The values of options, the path of each, and the names of those whose value could not be read."""
 
-    values: dict[str, t.Any]
+    values: dict[str, Any]
     paths: dict[str, str]
     unread: set[str]
 
@@ -80,7 +81,7 @@ class _Options(t.NamedTuple):
         return _Options({**other.values, **self.values}, {**other.paths, **self.paths}, {*other.unread, *self.unread})
 
 
-def read(said: t.Any, known: Known, name: str) -> Plan:
+def read(said: Any, known: Known, name: str) -> Plan:
     """The plan from the content of its YAML file. name: what it is called unless it says so itself."""
     reader = _Reader(known)
     drills = reader.plan(said)
@@ -100,7 +101,7 @@ class _Reader:
     def bad(self, path: str, mistake: InvalidValue) -> None:
         self.errors.append(PathFinding(ERROR, mistake.code, mistake.message, mistake.help, path))
 
-    def plan(self, said: t.Any) -> list[Drill]:
+    def plan(self, said: Any) -> list[Drill]:
         if not isinstance(said, dict):
             self.bad("", InvalidValue(f"{shape_of(said)} does not belong here", "a mapping with the key drills"))
             return []
@@ -116,7 +117,7 @@ class _Reader:
             return []
         return [self._drill(one, f"drills[{number}]", common, given) for number, one in enumerate(drills)]
 
-    def _drill(self, said: t.Any, path: str, common: _Options, given: _Options) -> Drill:
+    def _drill(self, said: Any, path: str, common: _Options, given: _Options) -> Drill:
         if not isinstance(said, dict):
             self.bad(path, InvalidValue(f"{shape_of(said)} does not belong here", "a mapping, as scenario: kill"))
             return Drill({}, 0, [])
@@ -133,7 +134,7 @@ class _Reader:
             [one for one in people if _folded(one) not in map(_folded, self.known.confirmed)],
         )
 
-    def _read(self, said: t.Mapping[t.Any, t.Any], prefix: str, top: bool = False) -> _Options:
+    def _read(self, said: Mapping[Any, Any], prefix: str, top: bool = False) -> _Options:
         """The options of a mapping. prefix: what comes before their names in a path. top: beside `drills`."""
         found = _Options({}, {}, set())
         for key, item in said.items():
@@ -146,7 +147,7 @@ class _Reader:
                 self.bad(prefix + name, mistake)
         return found
 
-    def _spec(self, name: str, top: bool) -> t.Mapping[str, t.Any]:
+    def _spec(self, name: str, top: bool) -> Mapping[str, Any]:
         """The declaration of an option. Raises InvalidValue if there is none with this name."""
         if name in self.options:
             return self.options[name]
@@ -158,7 +159,7 @@ class _Reader:
         raise unknown_key(name, [*(("name", "drills") if top else ()), *self.options])
 
 
-def _value(spec: t.Mapping[str, t.Any], item: t.Any) -> t.Any:
+def _value(spec: Mapping[str, Any], item: Any) -> Any:
     """The value of an option with this declaration. Raises InvalidValue."""
     kind = spec.get("type", "str")
     if kind == "list":
@@ -175,7 +176,7 @@ def _value(spec: t.Mapping[str, t.Any], item: t.Any) -> t.Any:
     return text
 
 
-def _number(item: t.Any, whole: bool) -> float:
+def _number(item: Any, whole: bool) -> float:
     wanted = "a whole number" if whole else "a number of seconds"
     if isinstance(item, bool) or not isinstance(item, (int, float, str)):
         raise InvalidValue(f"{shape_of(item)} does not belong here", wanted)
@@ -190,7 +191,7 @@ def _number(item: t.Any, whole: bool) -> float:
     return int(value) if whole else value
 
 
-def _unknown(code: str, what: str, word: str, known: t.Collection[str]) -> InvalidValue:
+def _unknown(code: str, what: str, word: str, known: Collection[str]) -> InvalidValue:
     meant = nearest(word, known)
     help_text = f"did you mean '{meant}'?" if meant else f"one of {', '.join(sorted(known))}" if known else ""
     return InvalidValue(f"{what} '{word}'", help_text, code=code)
@@ -200,10 +201,10 @@ def _folded(name: str) -> str:
     return name.strip().casefold()
 
 
-Mistakes = t.Iterator[t.Tuple[str, InvalidValue]]
+Mistakes = Iterator[tuple[str, InvalidValue]]
 
 
-def _mistakes(drill: t.Mapping[str, t.Any], known: Known) -> Mistakes:
+def _mistakes(drill: Mapping[str, Any], known: Known) -> Mistakes:
     """What is wrong with the options of one drill, each with the name of the option."""
     scenario = known.scenarios.get(drill.get("scenario", ""))
     if "scenario" not in drill:
@@ -219,7 +220,7 @@ def _mistakes(drill: t.Mapping[str, t.Any], known: Known) -> Mistakes:
     yield from _limit(drill)
 
 
-def _hosts(drill: t.Mapping[str, t.Any], known: Known, scenario: t.Mapping[str, t.Any]) -> Mistakes:
+def _hosts(drill: Mapping[str, Any], known: Known, scenario: Mapping[str, Any]) -> Mistakes:
     if not drill.get("probe_host"):
         need = "the host that sends requests as a client: probe_host in the plan, or drill_probe_host in the inventory"
         yield "probe_host", InvalidValue("it is missing", need, code="missing-keyword")
@@ -238,7 +239,7 @@ def _hosts(drill: t.Mapping[str, t.Any], known: Known, scenario: t.Mapping[str, 
         yield "target", InvalidValue(wrong, help_text, code="contradiction")
 
 
-def _times(drill: t.Mapping[str, t.Any]) -> Mistakes:
+def _times(drill: Mapping[str, Any]) -> Mistakes:
     for name, least in (("before", 2), ("hold", 0), ("abort_after", 0)):
         if drill[name] <= least:
             yield name, InvalidValue(f"{drill[name]:g} is too short", f"more than {least} seconds", code="out-of-range")
@@ -250,7 +251,7 @@ def _times(drill: t.Mapping[str, t.Any]) -> Mistakes:
         yield "window", InvalidValue(f"'{drill['window']}' is no time of day", "write it as 02:00-04:00")
 
 
-def _probe(drill: t.Mapping[str, t.Any]) -> Mistakes:
+def _probe(drill: Mapping[str, Any]) -> Mistakes:
     """What the probe would refuse."""
     if not drill.get("address"):
         need = "the virtual address to test: address in the plan, or drill_address in the inventory"
@@ -263,7 +264,7 @@ def _probe(drill: t.Mapping[str, t.Any]) -> Mistakes:
         yield name.partition(" ")[0], InvalidValue(words)  # "path and virtualhost" is one problem
 
 
-def _limit(drill: t.Mapping[str, t.Any]) -> Mistakes:
+def _limit(drill: Mapping[str, Any]) -> Mistakes:
     """A limit that each drill breaks, or that none can break."""
     limit, interval = drill.get("max_blackout"), drill["interval"]
     observed = drill["hold"] + drill["after"]

@@ -10,8 +10,9 @@ role's documentation show these texts. All times are in seconds, relative to the
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any
 
 from ...module_utils.segment import frames
 from .timeline import Attempt, Span, Timeline, gaps, longest
@@ -56,13 +57,13 @@ class Limits:
     """The drill fails above these limits. `max_blackout` is in seconds, `max_lost` in new connections. None: no
     limit."""
 
-    max_blackout: Optional[float] = None
-    max_lost: Optional[int] = None
+    max_blackout: float | None = None
+    max_lost: int | None = None
 
 
 def report(
-    seen: Timeline, scenario: Scenario, limit: Bound, limits: Limits, names: Optional[Mapping[str, str]] = None
-) -> Dict[str, Any]:
+    seen: Timeline, scenario: Scenario, limit: Bound, limits: Limits, names: Mapping[str, str] | None = None
+) -> dict[str, Any]:
     """The report as a document for JSON. `names`: the host names by MAC and IP address."""
     fault, undo = moments(seen)
     zero = fault if fault is not None else seen.begin
@@ -81,7 +82,7 @@ def report(
         "ended": seen.why,
     }
     theory = {"kind": scenario.kind, "seconds": _round(limit.seconds), "formula": limit.formula}
-    document: Dict[str, Any] = {
+    document: dict[str, Any] = {
         "format": FORMAT,
         "version": VERSION,
         "scenario": dict(vars(scenario)),
@@ -139,7 +140,7 @@ class Names:
         return keys[0]
 
 
-def moments(seen: Timeline) -> Tuple[Optional[float], Optional[float]]:
+def moments(seen: Timeline) -> tuple[float | None, float | None]:
     """The times of the fault and of its repair, from the marks."""
     fault = next((mark.at for mark in seen.marks if mark.label == "fault"), None)
     undo = next((mark.at for mark in seen.marks if mark.label == "undo" and (fault is None or mark.at > fault)), None)
@@ -153,7 +154,7 @@ def stall(seen: Timeline) -> float:
     return max((later - earlier for earlier, later in zip(begun, begun[1:])), default=0.0)
 
 
-def both_held(seen: Timeline) -> List[Tuple[float, float, Tuple[str, str]]]:
+def both_held(seen: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
     """The times in which two MAC addresses answered for the virtual address, if longer than a normal takeover."""
     found = []
     tolerance = 2.5 * float(seen.settings.get("arp_interval") or 0.1)
@@ -166,7 +167,7 @@ def both_held(seen: Timeline) -> List[Tuple[float, float, Tuple[str, str]]]:
     return found
 
 
-def _measured(seen: Timeline, zero: float, undo: Optional[float]) -> Dict[str, Any]:
+def _measured(seen: Timeline, zero: float, undo: float | None) -> dict[str, Any]:
     end = seen.end if undo is None else undo
     interval = float(seen.settings.get("interval") or 0.01)
     tail = float(seen.settings.get("timeout") or 1.0)
@@ -197,10 +198,10 @@ def _measured(seen: Timeline, zero: float, undo: Optional[float]) -> Dict[str, A
     }
 
 
-def _detection(seen: Timeline, zero: float) -> Optional[float]:
+def _detection(seen: Timeline, zero: float) -> float | None:
     """The time in seconds until another director than the last one before the fault sent an advert, without priority
     0."""
-    found: List[float] = []
+    found: list[float] = []
     for vrid in {speaker.vrid for speaker in seen.speakers}:
         heard = sorted((t, s.source, p) for s in seen.speakers if s.vrid == vrid for t, p in s.adverts)
         before = [source for t, source, _p in heard if t <= zero]
@@ -210,7 +211,7 @@ def _detection(seen: Timeline, zero: float) -> Optional[float]:
     return _round(min(found) - zero) if found else None
 
 
-def _vip_move(seen: Timeline, zero: float) -> Optional[float]:
+def _vip_move(seen: Timeline, zero: float) -> float | None:
     held = seen.holders.get(str(seen.settings.get("address")), ())
     before = [span for span in held if span.begin <= zero]
     if not before:
@@ -220,13 +221,13 @@ def _vip_move(seen: Timeline, zero: float) -> Optional[float]:
     return _round(min(after) - zero) if after else None
 
 
-def _baseline(seen: Timeline, zero: float) -> Tuple[int, int]:
+def _baseline(seen: Timeline, zero: float) -> tuple[int, int]:
     """The number of new connections before the fault, and how many of them got no answer."""
     quiet = [a for a in seen.new if a.began < zero - float(seen.settings.get("timeout") or 1.0)]
     return len(quiet), sum(1 for a in quiet if a.answered is None and not a.open)
 
 
-def verdict(document: Mapping[str, Any], has_fault: bool, baseline: Tuple[int, int]) -> Tuple[str, List[str]]:
+def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, int]) -> tuple[str, list[str]]:
     """`passed`, `failed` or `unmeasured`, with the reasons."""
     measured, limits, probe = document["measured"], document["limits"], document["probe"]
     unsure = []
@@ -253,34 +254,34 @@ def verdict(document: Mapping[str, Any], has_fault: bool, baseline: Tuple[int, i
     return ("unmeasured" if unsure else "passed"), unsure
 
 
-def _moments(seen: Timeline, zero: float, measured: Mapping[str, Any]) -> List[Dict[str, Any]]:
+def _moments(seen: Timeline, zero: float, measured: Mapping[str, Any]) -> list[dict[str, Any]]:
     listed = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in seen.marks]
     own = ("detection", "vip_move", "first_answer")
     listed += [{"at": measured[label], "label": label, "host": ""} for label in own if measured[label] is not None]
     return sorted(listed, key=lambda row: float(str(row["at"])))
 
 
-def _span(span: Span, zero: float, host: str) -> Dict[str, Any]:
+def _span(span: Span, zero: float, host: str) -> dict[str, Any]:
     return {"host": host, "begin": round(span.begin - zero, 6), "end": round(span.end - zero, 6), "count": span.count}
 
 
-def _servers(attempts: Sequence[Attempt]) -> Dict[str, int]:
-    counts: Dict[str, int] = {}
+def _servers(attempts: Sequence[Attempt]) -> dict[str, int]:
+    counts: dict[str, int] = {}
     for attempt in attempts:
         if attempt.answered is not None and attempt.server:
             counts[attempt.server] = counts.get(attempt.server, 0) + 1
     return dict(sorted(counts.items()))
 
 
-def _errors(attempts: Sequence[Attempt]) -> Dict[str, int]:
-    counts: Dict[str, int] = {}
+def _errors(attempts: Sequence[Attempt]) -> dict[str, int]:
+    counts: dict[str, int] = {}
     for attempt in attempts:
         if attempt.error and not attempt.open:
             counts[attempt.error] = counts.get(attempt.error, 0) + 1
     return dict(sorted(counts.items()))
 
 
-def _round(value: Optional[float]) -> Optional[float]:
+def _round(value: float | None) -> float | None:
     return None if value is None else round(value, 6)
 
 

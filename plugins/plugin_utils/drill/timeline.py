@@ -9,8 +9,9 @@ fault.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Mapping, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from ...module_utils.drill.records import Record
@@ -21,7 +22,7 @@ class Attempt:
     """One request on a new or held connection, or one datagram. `answered` is None if there was no answer."""
 
     began: float
-    answered: Optional[float]
+    answered: float | None
     error: str = ""
     server: str = ""
 
@@ -57,10 +58,10 @@ class Connection:
 
     key: int
     opened: float
-    ended: Optional[float]
+    ended: float | None
     lost: bool
     why: str
-    requests: Tuple[Attempt, ...]
+    requests: tuple[Attempt, ...]
 
     @property
     def last_answer(self) -> float:
@@ -86,14 +87,14 @@ class Timeline:
     wall: float
     settings: Mapping[str, Any]
     host: str
-    new: Tuple[Attempt, ...]
-    skipped: Tuple[float, ...]
-    datagrams: Tuple[Attempt, ...]
-    held: Tuple[Connection, ...]
-    holders: Mapping[str, Tuple[Span, ...]]
-    announcements: Tuple[Tuple[float, str, str], ...]
-    speakers: Tuple[Speaker, ...]
-    marks: Tuple[Mark, ...]
+    new: tuple[Attempt, ...]
+    skipped: tuple[float, ...]
+    datagrams: tuple[Attempt, ...]
+    held: tuple[Connection, ...]
+    holders: Mapping[str, tuple[Span, ...]]
+    announcements: tuple[tuple[float, str, str], ...]
+    speakers: tuple[Speaker, ...]
+    marks: tuple[Mark, ...]
     lateness: float
     drops: int
     why: str
@@ -108,12 +109,12 @@ class Speaker:
     source: str
     mac: str
     interval: float
-    adverts: Tuple[Tuple[float, int], ...]
+    adverts: tuple[tuple[float, int], ...]
 
 
 def timeline(records: Sequence[Record]) -> Timeline:
     """The timeline of a whole log. Raises ValueError if the log has no start record."""
-    by_kind: Dict[str, List[Record]] = {}
+    by_kind: dict[str, list[Record]] = {}
     for record in records:
         by_kind.setdefault(record["e"], []).append(record)
     if "start" not in by_kind:
@@ -163,11 +164,11 @@ def _attempt(record: Record) -> Attempt:
     return Attempt(record["t"], record.get("a"), record.get("x", ""), record.get("by", ""))
 
 
-def spans(seen: Iterable[Tuple[float, str]], tolerance: float) -> Tuple[Span, ...]:
+def spans(seen: Iterable[tuple[float, str]], tolerance: float) -> tuple[Span, ...]:
     """The periods in which each name was seen without a pause longer than `tolerance` seconds, in order of their
     start."""
-    done: List[Span] = []
-    live: Dict[str, Span] = {}
+    done: list[Span] = []
+    live: dict[str, Span] = {}
     for t, name in sorted(seen):
         span = live.get(name)
         if span is None or t - span.end > tolerance:
@@ -180,9 +181,9 @@ def spans(seen: Iterable[Tuple[float, str]], tolerance: float) -> Tuple[Span, ..
 
 
 def _connections(records: Sequence[Record]) -> Iterable[Connection]:
-    requests: Dict[int, List[Attempt]] = {}
-    opened: Dict[int, float] = {}
-    gone: Dict[int, Record] = {}
+    requests: dict[int, list[Attempt]] = {}
+    opened: dict[int, float] = {}
+    gone: dict[int, Record] = {}
     for record in records:
         kind = record["e"]
         if kind == "open":
@@ -204,7 +205,7 @@ def _connections(records: Sequence[Record]) -> Iterable[Connection]:
 
 
 def _speakers(adverts: Iterable[Record]) -> Iterable[Speaker]:
-    groups: Dict[Tuple[int, int, str], List[Record]] = {}
+    groups: dict[tuple[int, int, str], list[Record]] = {}
     for record in adverts:
         groups.setdefault((record["vrid"], record["v"], record["src"]), []).append(record)
     for (vrid, version, source), rows in sorted(groups.items()):
@@ -212,7 +213,7 @@ def _speakers(adverts: Iterable[Record]) -> Iterable[Speaker]:
         yield Speaker(vrid, version, source, rows[-1]["mac"], rows[-1]["int"], times)
 
 
-def gaps(attempts: Sequence[Attempt], begin: float, end: float) -> List[Tuple[float, float]]:
+def gaps(attempts: Sequence[Attempt], begin: float, end: float) -> list[tuple[float, float]]:
     """The times without an answer between `begin` and `end`: from each answer to the next one, and to the end.
 
     The first gap starts at the last answer before `begin`, if there is one, because an interruption can have started at
@@ -227,6 +228,6 @@ def gaps(attempts: Sequence[Attempt], begin: float, end: float) -> List[Tuple[fl
     return list(zip(edges, edges[1:]))
 
 
-def longest(pairs: Sequence[Tuple[float, float]]) -> Tuple[float, float]:
+def longest(pairs: Sequence[tuple[float, float]]) -> tuple[float, float]:
     """The longest of the gaps. (0, 0) if there are none."""
     return max(pairs, key=lambda pair: pair[1] - pair[0], default=(0.0, 0.0))

@@ -9,11 +9,12 @@ holder needs a successor that is no worse than the holder.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Instance, Router
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
@@ -21,7 +22,7 @@ _BLOCKING = ("engine-stuck", "link-down", "port-closed", "forwarding-off", "mark
 _UNKNOWN: Instance = {"state": "", "priority": 0, "faults": [], "failed": []}
 
 
-class Move(t.NamedTuple):
+class Move(NamedTuple):
     """`lvs-agent COMMAND INSTANCE...` on a host. successor: the director that gets the addresses."""
 
     host: str
@@ -30,14 +31,14 @@ class Move(t.NamedTuple):
     successor: str
 
 
-class Handover(t.NamedTuple):
+class Handover(NamedTuple):
     """moves: empty if nothing has to move, or if neither side runs the agent. refusal: why the engine must not stop."""
 
     moves: list[Move]
     refusal: Finding | None = None
 
 
-def order_directors(surveys: t.Iterable[Survey]) -> tuple[list[str], list[str]]:
+def order_directors(surveys: Iterable[Survey]) -> tuple[list[str], list[str]]:
     """(the directors that hold no address, those that hold some), each in the inventory's order."""
     holds = {
         host: bool(report["holds"]) or any(one["state"] == "MASTER" for one in report["instances"].values())
@@ -47,7 +48,7 @@ def order_directors(surveys: t.Iterable[Survey]) -> tuple[list[str], list[str]]:
     return [host for host in holds if not holds[host]], [host for host in holds if holds[host]]
 
 
-def plan_handover(survey: Survey, holder: str, engine: str, planned: t.Mapping[str, str] | None = None) -> Handover:
+def plan_handover(survey: Survey, holder: str, engine: str, planned: Mapping[str, str] | None = None) -> Handover:
     """How the addresses leave `holder` before it changes to `engine`.
 
     planned: before a play, the engines that it will install. The play may still start or repair another director, so
@@ -89,7 +90,7 @@ def _find_instance(survey: Survey, host: str, router: Router) -> Instance:
 
 
 def _find_obstacle(
-    survey: Survey, holder: tuple[str, Router], peer: tuple[str, Router], planned: t.Mapping[str, str] | None
+    survey: Survey, holder: tuple[str, Router], peer: tuple[str, Router], planned: Mapping[str, str] | None
 ) -> str:
     """Why the peer would serve worse than the holder does, or ''."""
     ours, theirs = survey.directors[holder[0]], survey.directors[peer[0]]
@@ -114,7 +115,7 @@ def _find_obstacle(
     return ""
 
 
-def _refuse(address: str, engine: str, obstacles: t.Mapping[str, str]) -> Finding:
+def _refuse(address: str, engine: str, obstacles: Mapping[str, str]) -> Finding:
     reasons = "; ".join(f"{host} {obstacle}" for host, obstacle in obstacles.items() if obstacle)
     cause = f"the change to {engine} would move {address} to a director that cannot serve it: {reasons}"
     remedy = (

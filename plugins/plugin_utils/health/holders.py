@@ -5,17 +5,18 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import DIRECTOR, SERVER, STRANGER, Problem
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Router
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Owner, Survey
 
 
-class Holding(t.NamedTuple):
+class Holding(NamedTuple):
     """holders: the examined directors that have the address. text: its line of the verdict, without the address."""
 
     holders: list[str]
@@ -23,7 +24,7 @@ class Holding(t.NamedTuple):
     problems: list[Problem]
 
 
-def judge_address(survey: Survey, address: str, routers: t.Mapping[str, Router], *, after_change: bool) -> Holding:
+def judge_address(survey: Survey, address: str, routers: Mapping[str, Router], *, after_change: bool) -> Holding:
     """The verdict on one address. routers: its virtual router on each director."""
     router = next(iter(routers.values()))
     examined = [host for host in survey.directors if host in routers]
@@ -87,7 +88,7 @@ def _describe_backup(survey: Survey, host: str, router: Router) -> str:
     return f"{host} (its {' and '.join(failed)} fails)" if failed else host
 
 
-def _check_owners(address: str, owners: list[Owner], *, is_conflict: bool) -> t.Iterator[Problem]:
+def _check_owners(address: str, owners: list[Owner], *, is_conflict: bool) -> Iterator[Problem]:
     for owner in owners:
         if owner.kind == SERVER:
             cause = f"this real server answers ARP for {address}, so clients bypass the director"
@@ -98,7 +99,7 @@ def _check_owners(address: str, owners: list[Owner], *, is_conflict: bool) -> t.
             yield Problem("", Finding(ERROR, "address-in-use", cause, "remove the address from that host"))
 
 
-def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> t.Iterator[Problem]:
+def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> Iterator[Problem]:
     """Without a virtual service, the trackers are all that shows whether the holder serves."""
     report = survey.directors[host]
     if not report["engine"]:

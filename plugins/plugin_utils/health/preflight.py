@@ -5,18 +5,19 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import handover
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import STRANGER, Problem, Survey
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Report
 
 
-def check_privileges(reports: t.Mapping[str, Report]) -> list[Problem]:
+def check_privileges(reports: Mapping[str, Report]) -> list[Problem]:
     """An error for each host on which the play does not run as root."""
     remedy = "run the play with --become (and -K if sudo asks for a password), or set ansible_become: true"
     return [
@@ -26,7 +27,7 @@ def check_privileges(reports: t.Mapping[str, Report]) -> list[Problem]:
     ]
 
 
-def check_cluster(survey: Survey, engines: t.Mapping[str, str]) -> list[Problem]:
+def check_cluster(survey: Survey, engines: Mapping[str, str]) -> list[Problem]:
     """The faults that a play cannot repair. engines: the engine that the play installs on each director."""
     problems = [
         Problem(host, finding)
@@ -47,7 +48,7 @@ def list_pending(survey: Survey) -> list[str]:
     return [host for host in codes if "change-pending" in codes[host]]
 
 
-def _check_new_addresses(survey: Survey) -> t.Iterator[Problem]:
+def _check_new_addresses(survey: Survey) -> Iterator[Problem]:
     """A conflict over an address that the cluster has already stops nothing: the play may be what repairs it."""
     # Before the first play, a director that is not examined may hold the address with other software.
     is_certain = not survey.missing or any(report["configured"] for report in survey.directors.values())

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
     ERROR,
@@ -17,16 +18,16 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 MAX_NAMES = 6
-Paths = t.Dict[t.Tuple[str, str], t.Tuple[str, "Path"]]
+Paths = dict[tuple[str, str], tuple[str, "Path"]]
 """The host and its report, by service and server."""
 
 
-class Result(t.NamedTuple):
+class Result(NamedTuple):
     """text: the service's line without its name. unchecked: servers whose clients' path is not known."""
 
     text: str
@@ -43,7 +44,7 @@ def index_paths(survey: Survey) -> Paths:
     }
 
 
-def join_names(names: t.Sequence[str]) -> str:
+def join_names(names: Sequence[str]) -> str:
     """A list for one line of text."""
     more = f" and {len(names) - MAX_NAMES} more" if len(names) > MAX_NAMES else ""
     return ", ".join(names[:MAX_NAMES]) + more
@@ -150,7 +151,7 @@ def _check_way_back(survey: Survey, host: str, path: Path, server: Server, servi
 
 
 def find_receivers(
-    survey: Survey, service: Service, holders: t.Mapping[str, list[str]]
+    survey: Survey, service: Service, holders: Mapping[str, list[str]]
 ) -> tuple[list[str], list[Problem]]:
     """(the examined directors that get the service's clients, a problem if there is none and no address says so)."""
     address, directors = service["address"], survey.directors

@@ -5,14 +5,15 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Finding, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
         Description,
@@ -25,7 +26,7 @@ if t.TYPE_CHECKING:
 DIRECTOR, ROUTER, SERVER, STRANGER = "director", "router", "server", "stranger"
 
 
-class Problem(t.NamedTuple):
+class Problem(NamedTuple):
     """A finding and the host that it is about, '' for the cluster."""
 
     host: str
@@ -36,7 +37,7 @@ class Problem(t.NamedTuple):
         return self.finding.render(self.host)
 
 
-class Owner(t.NamedTuple):
+class Owner(NamedTuple):
     """Who answers for a virtual address. kind: a DIRECTOR of the cluster, an unnamed member of its virtual ROUTER, a
     real SERVER that should keep silent, or a STRANGER. name: the host, or its MAC address."""
 
@@ -44,7 +45,7 @@ class Owner(t.NamedTuple):
     name: str
 
 
-def describe_clusters(documents: t.Mapping[str, model.Document], inventory: Inventory) -> dict[str, Description]:
+def describe_clusters(documents: Mapping[str, model.Document], inventory: Inventory) -> dict[str, Description]:
     """The description of each cluster by its name."""
     return {
         name: {
@@ -60,7 +61,7 @@ class Survey:
     """One cluster. directors: the reports of those that were examined. missing: the others."""
 
     def __init__(
-        self, name: str, description: Description, reports: t.Mapping[str, Report], ignored: t.Collection[str] = ()
+        self, name: str, description: Description, reports: Mapping[str, Report], ignored: Collection[str] = ()
     ) -> None:
         self.name, self.reports, self.ignored = name, reports, ignored
         self.expected, self.addresses = description["directors"], description["addresses"]
@@ -68,7 +69,7 @@ class Survey:
         self.directors: dict[str, DirectorReport] = {host: report for host, report in examined.items() if report}
         self.missing = [host for host in self.expected if host not in self.directors]
 
-    def list_findings(self, findings: t.Iterable[t.Sequence[str]]) -> list[Finding]:
+    def list_findings(self, findings: Iterable[Sequence[str]]) -> list[Finding]:
         """The findings of a report, without those that the operator ignores."""
         return [finding for finding in (Finding(*row) for row in findings) if finding.code not in self.ignored]
 

@@ -8,20 +8,21 @@ An error means that clients fail now. A fault that would matter only after a fai
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 _HARMLESS_NOW = ("vrrp-blocked", "engine-stuck", "link-down", "no-such-interface", "no-such-address", "module-missing")
 """Faults of a director whose effect on clients shows in the holders or in the table, if they have any."""
 
 
-class Verdict(t.NamedTuple):
+class Verdict(NamedTuple):
     """serves None: no director was examined. unchecked: the servers on which the clients' path is not known."""
 
     serves: bool | None
@@ -63,7 +64,7 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     return Verdict(serves, [f"{title} {'serves' if serves else 'DOES NOT SERVE'}", *lines], problems, unchecked)
 
 
-def _judge_services(survey: Survey, held: t.Mapping[str, list[str]]) -> dict[str, tuple[list[str], services.Result]]:
+def _judge_services(survey: Survey, held: Mapping[str, list[str]]) -> dict[str, tuple[list[str], services.Result]]:
     """The directors that get the clients of each service, and its result with the whole line."""
     paths, results = services.index_paths(survey), {}
     every = {one["name"]: one for host in survey.directors for one in survey.expected[host]["services"]}
@@ -82,7 +83,7 @@ def _judge_services(survey: Survey, held: t.Mapping[str, list[str]]) -> dict[str
     return results
 
 
-def _list_director_problems(survey: Survey, serving: t.Mapping[str, list[str]]) -> t.Iterator[Problem]:
+def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) -> Iterator[Problem]:
     """serving: the directors that get the clients of each address, virtual router and service."""
     for host, report in survey.directors.items():
         is_active = any(host in each for each in serving.values())

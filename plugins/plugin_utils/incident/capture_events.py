@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, NamedTuple
 
 from .events import Event
 from .packets import Advert, Holder, Session, Sync
 from .times import clock
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from .holders import Routers
     from .packets import Packet, Read
 
@@ -21,7 +22,7 @@ MISSING = 3.0
 _VIRTUAL = ("00:00:5e:00:01:", "00:00:5e:00:02:")
 
 
-class Spell(t.NamedTuple):
+class Spell(NamedTuple):
     """Adverts of one sender with the same priority and without a pause, in the capture of one host."""
 
     host: str
@@ -33,7 +34,7 @@ class Spell(t.NamedTuple):
     adverts: int
 
 
-class Capture(t.NamedTuple):
+class Capture(NamedTuple):
     """What the capture of one host proves between its first and its last frame."""
 
     host: str
@@ -46,13 +47,13 @@ class Capture(t.NamedTuple):
 class Names:
     """The directors' names for the addresses in captures."""
 
-    def __init__(self, addresses: t.Mapping[str, t.Iterable[str]], routers: Routers) -> None:
+    def __init__(self, addresses: Mapping[str, Iterable[str]], routers: Routers) -> None:
         self._routers = routers
         self._names = {
             address: host for host, own in addresses.items() for address in own if not routers.having((address,))
         }
 
-    def learn(self, packets: t.Iterable[Packet]) -> None:
+    def learn(self, packets: Iterable[Packet]) -> None:
         """Take the MAC addresses of known senders, and then the other IP addresses of known MAC addresses."""
         pairs = {(one.source, one.mac) for one in packets if isinstance(one, Advert)}
         pairs |= {

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import re
 import time
-import typing as t
+from typing import TYPE_CHECKING
 
 from .report import CaptureFile
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     import pathlib
 
 MEBIBYTES = 64

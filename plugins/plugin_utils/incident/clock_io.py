@@ -6,14 +6,15 @@
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Mapping
+from typing import Any, Callable
 
 from . import clocks
 
 LOOKS = 5
 
 
-def measured(execute: t.Callable[[str], t.Mapping[str, t.Any]]) -> clocks.Clock:
+def measured(execute: Callable[[str], Mapping[str, Any]]) -> clocks.Clock:
     """The host's clock. execute: runs a command there, and returns its stdout. Raises ValueError."""
 
     def look() -> tuple[float, str, float]:

@@ -10,14 +10,15 @@ effect. Older entries only have the date of the host's clock, which is corrected
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
 
 STEP = 0.5
 """The smallest change of a clock in seconds that is reported."""
 _DATE = re.compile(r"^(\d{1,11}(?:\.\d+)?)\s*$", re.MULTILINE)
 
 
-class Clock(t.NamedTuple):
+class Clock(NamedTuple):
     """offset: the time in seconds by which a host's clock is ahead of the controller's. uncertainty: its possible
     error."""
 
@@ -25,7 +26,7 @@ class Clock(t.NamedTuple):
     uncertainty: float
 
 
-def best(looks: t.Iterable[tuple[float, str, float]]) -> Clock:
+def best(looks: Iterable[tuple[float, str, float]]) -> Clock:
     """The most exact of several measurements, which is the fastest one. Raises ValueError if none has a valid time.
 
     Each measurement is (controller's clock before, output of `date` on the host, controller's clock after).
@@ -45,31 +46,31 @@ def best(looks: t.Iterable[tuple[float, str, float]]) -> Clock:
 class Dates:
     """Converts the times in one host's log to the controller's clock."""
 
-    def __init__(self, now: t.Mapping[str, t.Any], clock: Clock) -> None:
+    def __init__(self, now: Mapping[str, Any], clock: Clock) -> None:
         self._boot, self._offset = now["boot"], clock.offset
         self._start = now["at"] - now["mono"] - clock.offset
 
-    def __call__(self, entry: t.Mapping[str, t.Any]) -> float:
+    def __call__(self, entry: Mapping[str, Any]) -> float:
         """The time of a log entry."""
         return self._start + entry["mono"] if entry["boot"] == self._boot else self.plain(entry["at"])
 
-    def plain(self, at: t.Any) -> float:
+    def plain(self, at: Any) -> float:
         """The time of something that only has a date by the host's clock."""
         return float(at) - self._offset
 
 
-class Step(t.NamedTuple):
+class Step(NamedTuple):
     """A change of a clock: the last entry before it, the first one after it, and the seconds forward."""
 
-    before: t.Mapping[str, t.Any]
-    after: t.Mapping[str, t.Any]
+    before: Mapping[str, Any]
+    after: Mapping[str, Any]
     seconds: float
 
 
-def steps(entries: t.Iterable[t.Mapping[str, t.Any]]) -> list[Step]:
+def steps(entries: Iterable[Mapping[str, Any]]) -> list[Step]:
     """Each change of the clock that the entries show."""
     found = []
-    last: dict[str, t.Mapping[str, t.Any]] = {}
+    last: dict[str, Mapping[str, Any]] = {}
     for entry in entries:
         before = last.get(entry["boot"], entry)
         forward = entry["at"] - entry["mono"] - (before["at"] - before["mono"])

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import datetime as dt
-import typing as t
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.picture import (
     GAP,
@@ -30,7 +31,7 @@ _DAY = 86400.0
 _MOMENTS = {"reloaded": "reload", "change": "change", "start": "start", "killed": "killed", "clock": "clock set"}
 
 
-def pictures(report: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
+def pictures(report: Mapping[str, Any]) -> list[dict[str, Any]]:
     """A diagram of the whole time. If the events are only in a small part of it, a diagram of that part comes first."""
     since, until = report["since"], report["until"]
     times = [event["at"] for event in report["events"] if event["kind"] in ("vrrp-state", "server-down", "start")]
@@ -44,7 +45,7 @@ def pictures(report: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
     return drawn
 
 
-def _picture(title: str, report: t.Mapping[str, t.Any], scale: Scale) -> dict[str, t.Any]:
+def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, Any]:
     hosts = [one["host"] for one in report["directors"]]
     colours = {host: f"n{index % 6}" for index, host in enumerate(hosts)}
     lanes = [*_masters(report, colours, scale), *_adverts(report, colours, scale), *_outages(report, scale)]
@@ -72,7 +73,7 @@ def _picture(title: str, report: t.Mapping[str, t.Any], scale: Scale) -> dict[st
     }
 
 
-def _said_masters(report: t.Mapping[str, t.Any], scale: Scale) -> list[str]:
+def _said_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
     """For each address of the diagram, who was its master from when to when."""
     turns: dict[str, list[tuple[float, float, str]]] = {}
     for one in report["masters"]:
@@ -92,7 +93,7 @@ def _said_masters(report: t.Mapping[str, t.Any], scale: Scale) -> list[str]:
     return sentences
 
 
-def _said_outages(report: t.Mapping[str, t.Any], scale: Scale) -> list[str]:
+def _said_outages(report: Mapping[str, Any], scale: Scale) -> list[str]:
     """How often each real server of the diagram was down."""
     times: dict[str, list[float]] = {}
     for one in report["outages"]:
@@ -111,11 +112,9 @@ def _label(what: str, name: str) -> str:
     return text if len(text) <= ROOM else f"…{text[1 - ROOM :]}"
 
 
-def _lane(
-    label: str, spans: t.Iterable[tuple[float, float]], colour: str, scale: Scale, last: bool
-) -> dict[str, t.Any]:
+def _lane(label: str, spans: Iterable[tuple[float, float]], colour: str, scale: Scale, last: bool) -> dict[str, Any]:
     """One row of the diagram. Spans that would touch each other are joined."""
-    shapes: list[dict[str, t.Any]] = []
+    shapes: list[dict[str, Any]] = []
     for begin, end in sorted(spans):
         if not scale.shows(begin, end):
             continue
@@ -128,7 +127,7 @@ def _lane(
     return {"label": label, "height": 14.0, "shapes": shapes, "last": last}
 
 
-def _masters(report: t.Mapping[str, t.Any], colours: t.Mapping[str, str], scale: Scale) -> list[dict[str, t.Any]]:
+def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[dict[str, Any]]:
     spans: dict[str, dict[str, list[tuple[float, float]]]] = {}
     for one in report["masters"]:
         begin = report["since"] if one["begin"] is None else one["begin"]
@@ -143,7 +142,7 @@ def _masters(report: t.Mapping[str, t.Any], colours: t.Mapping[str, str], scale:
     return lanes
 
 
-def _adverts(report: t.Mapping[str, t.Any], colours: t.Mapping[str, str], scale: Scale) -> list[dict[str, t.Any]]:
+def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[dict[str, Any]]:
     """The adverts in captures: one row for each sender and each host that captured them."""
     spans: dict[tuple[str, str], list[tuple[float, float]]] = {}
     for one in report["adverts"]:
@@ -154,7 +153,7 @@ def _adverts(report: t.Mapping[str, t.Any], colours: t.Mapping[str, str], scale:
     ]
 
 
-def _outages(report: t.Mapping[str, t.Any], scale: Scale) -> list[dict[str, t.Any]]:
+def _outages(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     spans: dict[str, list[tuple[float, float]]] = {}
     for one in report["outages"]:
         end = report["until"] if one["end"] is None else one["end"]
@@ -164,7 +163,7 @@ def _outages(report: t.Mapping[str, t.Any], scale: Scale) -> list[dict[str, t.An
     ]
 
 
-def _ticks(scale: Scale) -> list[dict[str, t.Any]]:
+def _ticks(scale: Scale) -> list[dict[str, Any]]:
     """At most ten ticks at round times of day."""
     length = scale.end - scale.begin
     step = next((step for step in _STEPS if length / step <= 10), _DAY * max(1, -(-length // (10 * _DAY))))
@@ -181,9 +180,9 @@ def _ticks(scale: Scale) -> list[dict[str, t.Any]]:
     return rows
 
 
-def _bands(report: t.Mapping[str, t.Any], scale: Scale) -> list[dict[str, t.Any]]:
+def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     """Shaded areas for the times without a master or with more than one. Those that overlap are joined."""
-    rows: list[dict[str, t.Any]] = []
+    rows: list[dict[str, Any]] = []
     for one in sorted(report["odd"], key=lambda each: each["begin"]):
         if scale.shows(one["begin"], one["end"]):
             x = scale(one["begin"])
@@ -196,10 +195,10 @@ def _bands(report: t.Mapping[str, t.Any], scale: Scale) -> list[dict[str, t.Any]
     return rows
 
 
-def _flags(report: t.Mapping[str, t.Any], scale: Scale) -> list[dict[str, t.Any]]:
+def _flags(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     """Vertical lines for single events. If two are close together, the text of the later one is placed higher."""
     found = [one for one in report["events"] if one["kind"] in _MOMENTS and scale.shows(one["at"], one["at"])]
-    placed: list[dict[str, t.Any]] = []
+    placed: list[dict[str, Any]] = []
     for one in found[:MOMENTS]:
         x, label, level = scale(one["at"]), f"{one['host']}: {_MOMENTS[one['kind']]}", 0
         while any(each["level"] == level and x - each["x"] < 7.5 * len(each["label"]) + 8 for each in placed):

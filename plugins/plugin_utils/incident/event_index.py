@@ -6,16 +6,17 @@
 from __future__ import annotations
 
 import bisect
-import typing as t
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING
 
 from . import holders
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from .capture_events import Capture
     from .clocks import Clock
     from .events import Event, Log
 
-_SUBJECTS: t.Mapping[str, tuple[str, ...]] = {
+_SUBJECTS: Mapping[str, tuple[str, ...]] = {
     "check": ("virtual_server", "real_server"),
     "advert-refused": ("vrrp_instance",),
     "timer-late": ("vrrp_instance",),
@@ -39,11 +40,11 @@ class Past:
 
     def __init__(
         self,
-        logs: t.Mapping[str, Log],
-        clocks: t.Mapping[str, Clock],
+        logs: Mapping[str, Log],
+        clocks: Mapping[str, Clock],
         routers: holders.Routers,
-        missing: t.Collection[str],
-        captures: t.Sequence[Capture] = (),
+        missing: Collection[str],
+        captures: Sequence[Capture] = (),
     ) -> None:
         self.routers, self.missing = routers, tuple(missing)
         self.clocks, self.captures = clocks, captures

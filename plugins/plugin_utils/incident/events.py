@@ -12,7 +12,8 @@ from __future__ import annotations
 
 import collections
 import re
-import typing as t
+from collections.abc import Mapping
+from typing import Any, NamedTuple
 
 from .clocks import Clock, Dates, steps
 from .keepalived_lines import Translator, plain
@@ -23,18 +24,18 @@ WARNING = 4
 """The syslog level up to which unknown lines are shown."""
 
 
-class Event(t.NamedTuple):
+class Event(NamedTuple):
     """One event. at: seconds since 1970 by the controller's clock. text: the original log line."""
 
     at: float
     host: str
     kind: str
     text: str
-    fields: t.Mapping[str, t.Any]
+    fields: Mapping[str, Any]
     level: int = 6
 
 
-class Log(t.NamedTuple):
+class Log(NamedTuple):
     """The events of one host in order. before: the states of its virtual routers before that time."""
 
     happened: list[Event]
@@ -58,7 +59,7 @@ _LINES: tuple[tuple[str, re.Pattern[str]], ...] = (
 )
 
 
-def of_host(host: str, log: t.Mapping[str, t.Any], clock: Clock) -> Log:
+def of_host(host: str, log: Mapping[str, Any], clock: Clock) -> Log:
     """The events in the log of one host."""
     date = Dates(log["now"], clock)
     by_boot: dict[str, Translator] = collections.defaultdict(Translator)  # no state outlives the host's end
@@ -79,7 +80,7 @@ def of_host(host: str, log: t.Mapping[str, t.Any], clock: Clock) -> Log:
     return Log(sorted(found, key=lambda one: one.at), [one for one in before if one.kind == "vrrp-state"])
 
 
-def _of_entry(host: str, at: float, entry: t.Mapping[str, t.Any], translate: Translator) -> list[Event]:
+def _of_entry(host: str, at: float, entry: Mapping[str, Any], translate: Translator) -> list[Event]:
     text, level = entry["text"], entry["level"]
     if "event" in entry:
         fields = {name: plain(name, value) for name, value in entry["fields"].items()}

@@ -9,13 +9,14 @@ Virtual routers are identified by their addresses, because their names can diffe
 from __future__ import annotations
 
 import math
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from .events import Event, Log
 
 
-class Member(t.NamedTuple):
+class Member(NamedTuple):
     """A virtual router in the file of one host. patience: the time in seconds without an advert before it takes
     over."""
 
@@ -28,7 +29,7 @@ class Member(t.NamedTuple):
     patience: float | None = None
 
 
-class Move(t.NamedTuple):
+class Move(NamedTuple):
     """A change of state of a virtual router on a host."""
 
     at: float
@@ -39,7 +40,7 @@ class Move(t.NamedTuple):
     reason: str
 
 
-class Span(t.NamedTuple):
+class Span(NamedTuple):
     """A time in which a host was master of a router. begin and end are None if they are outside the log."""
 
     router: str
@@ -59,7 +60,7 @@ class Span(t.NamedTuple):
 class Routers:
     """The virtual routers in the files of all hosts."""
 
-    def __init__(self, said: t.Mapping[str, t.Iterable[t.Mapping[str, t.Any]]]) -> None:
+    def __init__(self, said: Mapping[str, Iterable[Mapping[str, Any]]]) -> None:
         self._members: dict[tuple[str, str], Member] = {}
         self._names: dict[str, str] = {}
         self._by_address: dict[str, str] = {}
@@ -94,7 +95,7 @@ class Routers:
         """The members of a router, by host."""
         return {host: one for (host, _name), one in self._members.items() if one.router == router}
 
-    def having(self, addresses: t.Iterable[str]) -> str:
+    def having(self, addresses: Iterable[str]) -> str:
         """The router with one of these virtual addresses, '' if there is none."""
         return next((self._by_address[one] for one in addresses if one in self._by_address), "")
 
@@ -147,7 +148,7 @@ def spans(log: Log, routers: Routers) -> list[Span]:
     return [*found, *(Span(router, host, begin, None) for router, begin in held.items())]
 
 
-def lived(span: Span, start: float, moves: t.Iterable[Move], spans: t.Iterable[Span], routers: Routers) -> Span:
+def lived(span: Span, start: float, moves: Iterable[Move], spans: Iterable[Span], routers: Routers) -> Span:
     """The span of a host that went down without a shutdown, until when the others prove that it was master.
 
     span: it ends with the host's journal, which may be long before: a master with nothing to tell writes nothing.
@@ -168,7 +169,7 @@ def lived(span: Span, start: float, moves: t.Iterable[Move], spans: t.Iterable[S
     return span._replace(end=max(alive, silent) if taken else alive)
 
 
-class Together(t.NamedTuple):
+class Together(NamedTuple):
     """A time without exactly one master. hosts: the masters at that time, empty if there was none."""
 
     router: str
@@ -193,9 +194,7 @@ def known(host: str, log: Log, routers: Routers) -> dict[str, float]:
     return found
 
 
-def odd(
-    found: t.Sequence[Span], begin: float, end: float, least: float, since: t.Mapping[str, float]
-) -> list[Together]:
+def odd(found: Sequence[Span], begin: float, end: float, least: float, since: Mapping[str, float]) -> list[Together]:
     """The times in which a router had no master or several ones for longer than `least` seconds.
 
     since: the time since which the states of a router are known on all its directors. Only then is it certain that

@@ -10,7 +10,7 @@ missing adverts only with its option -D. The patterns match the messages of 2.2.
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Mapping
 
 Event = tuple[str, dict[str, str]]
 """(kind, fields)"""
@@ -35,7 +35,7 @@ _TROUBLES: tuple[tuple[re.Pattern[str], str], ...] = (
     (re.compile(r"VRRP_Script\((.+?)\) (failed.*|timed out.*)"), "script {0} {1}"),
     (re.compile(r"Netlink reports (\S+) down"), "interface {0} is down"),
 )
-_EVENTS: tuple[tuple[str, re.Pattern[str], t.Mapping[str, str]], ...] = (
+_EVENTS: tuple[tuple[str, re.Pattern[str], Mapping[str, str]], ...] = (
     ("server-down", re.compile(rf"(?:Remov|Disabl)ing service {_SERVER} (?:from|of) {_SERVICE}"), {}),
     ("server-up", re.compile(rf"(?:Add|Enabl)ing service {_SERVER} (?:to|of) {_SERVICE}"), {}),
     (

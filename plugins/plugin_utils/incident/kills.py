@@ -9,9 +9,10 @@ A killed engine logs nothing, so without this its last logged state would seem t
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from .events import Event
 
 KILLED = "its engine was killed"
@@ -23,7 +24,7 @@ _EXIT = re.compile(
 _RELEASED, _SURVIVED = "nothing of it is left on this host", "a process of the agent serves on"
 
 
-def mark_kills(before: t.Sequence[Event], happened: t.Sequence[Event]) -> list[Event]:
+def mark_kills(before: Sequence[Event], happened: Sequence[Event]) -> list[Event]:
     """The events of one host, with the kinds `killed` and `released`, and a killed master's change of state."""
     states = {one.fields.get("vrrp_instance", ""): one.fields.get("to", "") for one in before}
     marked: list[Event] = []
@@ -54,7 +55,7 @@ def mark_kills(before: t.Sequence[Event], happened: t.Sequence[Event]) -> list[E
     return marked
 
 
-def _has_survivor(kill: Event, later: t.Sequence[Event]) -> bool:
+def _has_survivor(kill: Event, later: Sequence[Event]) -> bool:
     """Whether only the agent's parent process died. Its VRRP process serves on until the next parent has started."""
     for event in later:
         if event.at - kill.at > RELEASE_DELAY or event.text.startswith(_RELEASED):

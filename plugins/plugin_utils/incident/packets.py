@@ -12,7 +12,8 @@ import importlib
 import io
 import logging
 import struct
-import typing as t
+from collections.abc import Mapping
+from typing import Any, NamedTuple, Union
 
 MOST = 30_000
 """The largest number of different frames that are read of one file. scapy reads about 2,000 in a second."""
@@ -35,7 +36,7 @@ class CaptureError(Exception):
     """The file cannot be read. The message says why."""
 
 
-class Advert(t.NamedTuple):
+class Advert(NamedTuple):
     """A VRRP advertisement. interval: seconds; guard: how it is authenticated, '' if not."""
 
     at: float
@@ -49,7 +50,7 @@ class Advert(t.NamedTuple):
     guard: str = ""
 
 
-class Holder(t.NamedTuple):
+class Holder(NamedTuple):
     """A message in which a MAC address has an IP address. announced: nobody had asked for it."""
 
     at: float
@@ -58,7 +59,7 @@ class Holder(t.NamedTuple):
     announced: bool
 
 
-class Sync(t.NamedTuple):
+class Sync(NamedTuple):
     """A message with connections from the master daemon of IPVS."""
 
     at: float
@@ -67,7 +68,7 @@ class Sync(t.NamedTuple):
     connections: int
 
 
-class Session(t.NamedTuple):
+class Session(NamedTuple):
     """A BFD control packet."""
 
     at: float
@@ -77,10 +78,10 @@ class Session(t.NamedTuple):
     reason: str
 
 
-Packet = t.Union[Advert, Holder, Sync, Session]
+Packet = Union[Advert, Holder, Sync, Session]
 
 
-class Read(t.NamedTuple):
+class Read(NamedTuple):
     """The messages in a file, in order. begin, end: the times of its first and last frame; cut: there are more."""
 
     packets: list[Packet]
@@ -121,7 +122,7 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
     return Read(sorted(found, key=lambda one: one.at), min(times, default=0.0), max(times, default=0.0), cut)
 
 
-def _place(frames: t.Any, about: t.Any) -> tuple[float, int]:
+def _place(frames: Any, about: Any) -> tuple[float, int]:
     """(the time of a frame, the number of its link layer), from what scapy has of both kinds of files."""
     if hasattr(about, "tshigh"):
         return ((about.tshigh << 32) + about.tslow) / about.tsresol, about.linktype
@@ -135,7 +136,7 @@ def _lasting(frame: bytes) -> bytes:
     return frame[:18] + frame[20:24] + frame[26:]
 
 
-def _scapy() -> t.Any:
+def _scapy() -> Any:
     """scapy.utils, after the layers that this file knows are loaded. Raises CaptureError without scapy."""
     logging.getLogger("scapy").setLevel(logging.ERROR)  # it warns if the controller has no IPv6 route
     try:
@@ -149,9 +150,9 @@ def _scapy() -> t.Any:
         raise CaptureError("the controller has no scapy; install it with: pip install scapy") from error
 
 
-def of_frame(frame: t.Any) -> Packet | None:
+def of_frame(frame: Any) -> Packet | None:
     """The message in a frame that scapy has parsed, with the time 0. None for all others."""
-    layers: dict[str, t.Any] = {}
+    layers: dict[str, Any] = {}
     layer = frame
     while layer:
         layers[type(layer).__name__] = layer
@@ -173,7 +174,7 @@ def of_frame(frame: t.Any) -> Packet | None:
     return None
 
 
-def _advert(mac: str, network: t.Any, advert: t.Any, sealed: bool) -> Advert:
+def _advert(mac: str, network: Any, advert: Any, sealed: bool) -> Advert:
     rest = bytes(advert.payload)
     if sealed:
         guard = "AH"
@@ -186,13 +187,13 @@ def _advert(mac: str, network: t.Any, advert: t.Any, sealed: bool) -> Advert:
     return Advert(*head, interval, tuple(str(one) for one in advert.addrlist), guard)
 
 
-def _arp(message: t.Any) -> Holder | None:
+def _arp(message: Any) -> Holder | None:
     if message is None or message.psrc == "0.0.0.0":
         return None
     return Holder(0.0, str(message.psrc), str(message.hwsrc), message.psrc == message.pdst)
 
 
-def _neighbor(mac: str, network: t.Any, layers: t.Mapping[str, t.Any]) -> Holder | None:
+def _neighbor(mac: str, network: Any, layers: Mapping[str, Any]) -> Holder | None:
     """RFC 4861, 4.3 and 4.4."""
     told = layers.get("ICMPv6ND_NA")
     if told is not None:

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import bisect
-import typing as t
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from .events import REVERTED
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from .events import Event
 
 RELOAD_TIME = 3.0
@@ -21,7 +22,7 @@ CHECK_TIME = 5.0
 """The longest time in seconds from a failed check to the line about its server."""
 
 
-def mark_reverts(happened: t.Sequence[Event]) -> list[Event]:
+def mark_reverts(happened: Sequence[Event]) -> list[Event]:
     """The events of one host with one `change` event for each revert, in the place of its reload.
 
     The guard logs a revert when it begins, and saves the last one when it has ended.
@@ -44,7 +45,7 @@ def mark_reverts(happened: t.Sequence[Event]) -> list[Event]:
     return [event for event in marked if event is not None]
 
 
-def mark_removals(happened: t.Sequence[Event]) -> list[Event]:
+def mark_removals(happened: Sequence[Event]) -> list[Event]:
     """The events of one host, with the kind `server-removed` for a server that a reload took out of the file."""
     reloads = [one.at for one in happened if one.kind == "reloaded"]
     marked = list(happened)

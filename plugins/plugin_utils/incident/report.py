@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import base64
 import json
-import typing as t
 import zlib
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from . import capture_events, causes, events, holders, kills, packets, reloads, rows
 from .clocks import Clock
@@ -29,16 +30,16 @@ _NOTABLE = ("killed", "server-removed", "drain", "quorum-down", "vrrp-addresses-
 """The further kinds of events without which the summary would claim that nothing happened."""
 
 
-def unpacked(log: str) -> dict[str, t.Any]:
+def unpacked(log: str) -> dict[str, Any]:
     """The log from the module's result. Raises ValueError."""
     try:
-        found: dict[str, t.Any] = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
+        found: dict[str, Any] = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
     except zlib.error as error:
         raise ValueError(str(error)) from error
     return found
 
 
-class CaptureFile(t.NamedTuple):
+class CaptureFile(NamedTuple):
     """A capture of a host. ahead: the time in seconds by which its clock is ahead of the controller's. problem: why it
     cannot be read."""
 
@@ -49,7 +50,7 @@ class CaptureFile(t.NamedTuple):
     problem: str = ""
 
 
-def of_answers(logs: t.Mapping[t.Any, t.Any], files: t.Sequence[CaptureFile] = ()) -> dict[str, t.Any]:
+def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> dict[str, Any]:
     """The report from the results of all directors, including failed ones. Raises ValueError if none has a log.
 
     files: the captures on the controller.
@@ -68,19 +69,19 @@ def of_answers(logs: t.Mapping[t.Any, t.Any], files: t.Sequence[CaptureFile] = (
         raise ValueError(message) from error
 
 
-def _why(log: t.Any) -> str:
+def _why(log: Any) -> str:
     """The reason why a director has no log, in one line."""
     said = str(log.get("msg") or "") if isinstance(log, dict) else ""
     return " ".join(said.split()) or "it gave no answer"
 
 
 def report(
-    answers: t.Mapping[str, t.Mapping[str, t.Any]],
-    missing: t.Mapping[str, str],
+    answers: Mapping[str, Mapping[str, Any]],
+    missing: Mapping[str, str],
     since: float,
     until: float,
-    files: t.Sequence[CaptureFile] = (),
-) -> dict[str, t.Any]:
+    files: Sequence[CaptureFile] = (),
+) -> dict[str, Any]:
     """The report. answers: the results of the directors with a log. missing: the reasons for the others. Raises
     ValueError."""
     logs = {host: unpacked(answer["log"]) for host, answer in answers.items()}
@@ -127,25 +128,25 @@ def report(
     return {**made, "summary": summary(made)}
 
 
-def _read_events(host: str, log: t.Mapping[str, t.Any], clock_of: Clock) -> events.Log:
+def _read_events(host: str, log: Mapping[str, Any], clock_of: Clock) -> events.Log:
     """The events of one host, with those that only several lines together prove."""
     happened, before = events.of_host(host, log, clock_of)
     return events.Log(reloads.mark_reverts(reloads.mark_removals(kills.mark_kills(before, happened))), before)
 
 
-def _on_host(host: str, log: t.Mapping[str, t.Any], clock_of: Clock) -> list[CaptureFile]:
+def _on_host(host: str, log: Mapping[str, Any], clock_of: Clock) -> list[CaptureFile]:
     """The captures that a director had itself, by its own clock."""
     found = log.get("captures", ())
     return [CaptureFile(host, one["path"], base64.b64decode(one["data"]), clock_of.offset) for one in found]
 
 
 def _captures(
-    files: t.Iterable[CaptureFile], since: float, until: float, names: capture_events.Names
-) -> tuple[list[capture_events.Capture], list[dict[str, t.Any]]]:
+    files: Iterable[CaptureFile], since: float, until: float, names: capture_events.Names
+) -> tuple[list[capture_events.Capture], list[dict[str, Any]]]:
     """What the files prove, and a row for each file with something of this time, or with a problem."""
     found, told = [], []
     for one in files:
-        row: dict[str, t.Any] = {"host": one.host, "path": one.path, "problem": one.problem}
+        row: dict[str, Any] = {"host": one.host, "path": one.path, "problem": one.problem}
         if not one.problem:
             try:
                 read = packets.read(one.data, since, until, one.ahead)
@@ -166,7 +167,7 @@ def _within(log: events.Log, since: float, until: float) -> events.Log:
     return events.Log([one for one in log.happened if since <= one.at <= until], [*log.before, *earlier])
 
 
-def _director(host: str, log: t.Mapping[str, t.Any], read: events.Log, clock_of: Clock) -> dict[str, t.Any]:
+def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clock) -> dict[str, Any]:
     engines = {one["by"].partition("_")[0].lower() for one in log["entries"]} & {"lvs-agent", "keepalived"}
     return {
         "host": host,
@@ -178,14 +179,14 @@ def _director(host: str, log: t.Mapping[str, t.Any], read: events.Log, clock_of:
     }
 
 
-def _span(span: holders.Span, past: Past) -> dict[str, t.Any]:
+def _span(span: holders.Span, past: Past) -> dict[str, Any]:
     return {**span._asdict(), "addresses": list(past.routers.addresses(span.router))}
 
 
-def _outages(happened: t.Iterable[events.Event]) -> list[dict[str, t.Any]]:
+def _outages(happened: Iterable[events.Event]) -> list[dict[str, Any]]:
     """The times in which each director had a server of a service down. end: None if that lasted until the end."""
-    out: dict[tuple[str, str, str], dict[str, t.Any]] = {}
-    found: list[dict[str, t.Any]] = []
+    out: dict[tuple[str, str, str], dict[str, Any]] = {}
+    found: list[dict[str, Any]] = []
     for one in happened:
         if one.kind not in ("server-up", "server-down", "server-removed"):
             continue
@@ -199,9 +200,9 @@ def _outages(happened: t.Iterable[events.Event]) -> list[dict[str, t.Any]]:
     return found
 
 
-def _servers(outages: t.Iterable[t.Mapping[str, t.Any]], until: float) -> list[dict[str, t.Any]]:
+def _servers(outages: Iterable[Mapping[str, Any]], until: float) -> list[dict[str, Any]]:
     """For each director, how often and for how many seconds in total it had a server of a service down."""
-    found: dict[tuple[str, str, str], dict[str, t.Any]] = {}
+    found: dict[tuple[str, str, str], dict[str, Any]] = {}
     for one in outages:
         names = {name: one[name] for name in ("server", "service", "host")}
         row = found.setdefault(
@@ -212,7 +213,7 @@ def _servers(outages: t.Iterable[t.Mapping[str, t.Any]], until: float) -> list[d
     return list(found.values())
 
 
-def _missed(past: Past) -> list[dict[str, t.Any]]:
+def _missed(past: Past) -> list[dict[str, Any]]:
     """The times in which the adverts of a master did not arrive at another director, as proved by its takeover."""
     rows = []
     for one in past.happened:
@@ -235,7 +236,7 @@ def _missed(past: Past) -> list[dict[str, t.Any]]:
     return rows
 
 
-def summary(made: t.Mapping[str, t.Any]) -> list[str]:
+def summary(made: Mapping[str, Any]) -> list[str]:
     """What the page begins with: the same that its picture shows, in sentences."""
     said = [f"{one['host']} could not be asked: {one['why']}" for one in made["directors"] if not one["asked"]]
     for one in made["directors"]:

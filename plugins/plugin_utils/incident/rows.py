@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import explain
 
@@ -14,7 +14,7 @@ from . import causes, holders
 from .events import REVERTED, WARNING, Event
 from .times import clock, lasted
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from .event_index import Past
 
 MOST = 2000
@@ -46,7 +46,7 @@ _FINDING = re.compile(r"(?:error|warning)\[([a-z0-9-]+)\]: ")
 _ROUTINE = ("check", "check-failed-once", "script", "vrrp-group", "server-weight", "child-started")
 
 
-def rows(past: Past) -> tuple[list[dict[str, t.Any]], dict[str, int]]:
+def rows(past: Past) -> tuple[list[dict[str, Any]], dict[str, int]]:
     """The rows in order, and the number of events without a row as {"routine": ..., "less important": ...}."""
     subjects: dict[tuple[str, ...], list[Event]] = {}
     routine = 0
@@ -103,7 +103,7 @@ def _subject(one: Event) -> tuple[str, ...]:
     return one.kind, one.text
 
 
-def _row(one: Event, more: list[Event], past: Past) -> dict[str, t.Any]:
+def _row(one: Event, more: list[Event], past: Past) -> dict[str, Any]:
     what, cause = _description(one, past)
     if more and one.kind in _SERVER:
         outs = sum(each.kind == "server-down" for each in (one, *more))

@@ -11,7 +11,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Dict, Optional
+from typing import TYPE_CHECKING, Any
 
 from .keepalived import configuration
 from .speaker import Refused, Running
@@ -71,7 +71,7 @@ class RunningAgent(Running):
         self.programs[0].send_signal(signal.SIGHUP)
         time.sleep(0.8)
 
-    def status(self) -> Dict[str, Any]:
+    def status(self) -> dict[str, Any]:
         """`lvs-agent status --json`."""
         command = [sys.executable, "-m", "lvs_agent", "status", "--json", "--socket", str(self.place / "socket")]
         done = subprocess.run(
@@ -79,7 +79,7 @@ class RunningAgent(Running):
         )
         return dict(json.loads(done.stdout)) if done.returncode == 0 else {}
 
-    def counters(self) -> Optional[Counters]:
+    def counters(self) -> Counters | None:
         found: Counters = {}
         for instance in self.status().get("vrrp", {}).get("instances", {}).values():
             found.update(instance["counters"])

@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, List, Optional
+from typing import TYPE_CHECKING
 
 from conformance.facts import DEVICE
 from conformance.frames import virtual_mac
@@ -105,10 +105,10 @@ class RunningFrr(Running):
 
     def vtysh(self, command: str) -> str:
         """One command to vrrpd."""
-        asked: List[str] = ["vtysh", "--vty_socket", f"/run/frr/{self.place.name}", "-d", "vrrpd", "-c", command]
+        asked: list[str] = ["vtysh", "--vty_socket", f"/run/frr/{self.place.name}", "-d", "vrrpd", "-c", command]
         return subprocess.run(asked, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False).stdout
 
-    def counters(self) -> Optional[Counters]:
+    def counters(self) -> Counters | None:
         try:
             routers = json.loads(self.vtysh("show vrrp json"))
         except ValueError:

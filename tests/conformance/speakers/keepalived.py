@@ -8,7 +8,7 @@ import re
 import signal
 import subprocess
 import time
-from typing import TYPE_CHECKING, List, Optional
+from typing import TYPE_CHECKING
 
 from conformance.facts import DEVICE
 
@@ -27,7 +27,7 @@ OWN_TMP = ("unshare", "--mount", "sh", "-c", 'mount --bind "$0" /tmp; exec "$@"'
 
 def configuration(facts: Facts) -> str:
     """keepalived.conf for the facts; everything not said is the speaker's default."""
-    lines: List[str] = ["global_defs {", "    router_id ledger", "}", "vrrp_instance L {"]
+    lines: list[str] = ["global_defs {", "    router_id ledger", "}", "vrrp_instance L {"]
     if facts.check_peers:
         lines.insert(2, "    vrrp_check_unicast_src")
     if facts.garp_once:
@@ -103,7 +103,7 @@ class RunningKeepalived(Running):
         self.programs[0].send_signal(signal.SIGHUP)
         time.sleep(0.5)
 
-    def counters(self) -> Optional[Counters]:
+    def counters(self) -> Counters | None:
         statistics = self.place / "tmp" / "keepalived.stats"
         if statistics.exists():
             statistics.unlink()

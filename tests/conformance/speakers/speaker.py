@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import signal
 from pathlib import Path
-from typing import TYPE_CHECKING, List, Optional, Protocol, Tuple
+from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:
     import subprocess
@@ -39,7 +39,7 @@ class Speaker(Protocol):
 class Running:
     """A started speaker: its processes (the first is the one that speaks for it), its log and its folder."""
 
-    def __init__(self, host: Host, programs: List[subprocess.Popen[bytes]], place: Path) -> None:
+    def __init__(self, host: Host, programs: list[subprocess.Popen[bytes]], place: Path) -> None:
         self.host, self.programs, self.place = host, programs, place
 
     @property
@@ -79,14 +79,14 @@ class Running:
         """Run with other facts, without a restart."""
         raise NotImplementedError
 
-    def counters(self) -> Optional[Counters]:
+    def counters(self) -> Counters | None:
         """Discards by cause and adverts sent and received, where it tells; None when it does not."""
         return None
 
 
-def children(pid: int) -> Tuple[int, ...]:
+def children(pid: int) -> tuple[int, ...]:
     """All descendants of a process."""
-    found: List[int] = []
+    found: list[int] = []
     for thread in Path(f"/proc/{pid}/task").glob("*/children"):
         try:
             for child in map(int, thread.read_text().split()):

@@ -15,9 +15,9 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
-from typing import Dict, Iterator, List, Tuple
 
 import pytest
 from netns import Host, bridge, plug, wait
@@ -121,7 +121,7 @@ RS, VS = (
 )
 
 
-def instances(state: str) -> List[Tuple[str, str]]:
+def instances(state: str) -> list[tuple[str, str]]:
     """The mails of both instances and their group."""
     does = {"MASTER": "now owning VRRP VIPs"}.get(state, "no longer owning VRRP VIPs")
     own = [(f"VRRP Instance VI_{n} - Entering {state} state", f"=> VRRP Instance is {does} <=") for n in (1, 2)]
@@ -131,7 +131,7 @@ def instances(state: str) -> List[Tuple[str, str]]:
     ]
 
 
-STORY: Dict[str, List[Tuple[str, str]]] = {
+STORY: dict[str, list[tuple[str, str]]] = {
     "start": [
         *instances("BACKUP"),
         *instances("MASTER"),
@@ -199,7 +199,7 @@ class Director(Host):
         both = INSTANCE.format(1) + INSTANCE.format(2)
         Path(self.conf).write_text(FILE.format(recipient=recipient, more=more, instances=both, servers=servers))
 
-    def mails(self, box: str = "admin") -> List[mailbox.mboxMessage]:
+    def mails(self, box: str = "admin") -> list[mailbox.mboxMessage]:
         path = self.folder / "boxes" / "all"
         if not path.exists():
             return []
@@ -235,7 +235,7 @@ class Theirs(Director):
 
 
 @pytest.fixture(scope="module")
-def directors() -> Iterator[Tuple[Ours, Theirs]]:
+def directors() -> Iterator[tuple[Ours, Theirs]]:
     Path("/run/misc").touch()
     made = (Ours("ours"), Theirs("theirs"))
     try:
@@ -269,7 +269,7 @@ def happen(director: Director, event: str) -> None:
         director.daemon.send_signal(signal.SIGHUP)
 
 
-def collected(director: Director, wanted: List[Tuple[str, str]]) -> Counter:
+def collected(director: Director, wanted: list[tuple[str, str]]) -> Counter:
     """The news, waited for until all that is wanted has come, and a moment longer for what is not."""
     found: Counter = Counter()
 
@@ -329,7 +329,7 @@ def test_starttls_and_auth(directors) -> None:
     ],
     ids=["unknown-certificate", "wrong-password", "no-tls", "no-auth"],
 )
-def test_without_one_of_them_nothing_is_delivered(directors, change: Dict[str, object], words: str) -> None:
+def test_without_one_of_them_nothing_is_delivered(directors, change: dict[str, object], words: str) -> None:
     ours, _theirs = directors
     usual = {"starttls": True, "ca": str(ours.certificate), "user": "director", "password": "s3cret"}
     server = mails.Server("127.0.0.1", "25", "director.lab", 5, **{**usual, **change})

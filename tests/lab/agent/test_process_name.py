@@ -10,7 +10,7 @@ import os
 import signal
 import subprocess
 import sys
-from typing import Iterator, List
+from collections.abc import Iterator
 
 import pytest
 from netns import Host, bridge, plug, wait
@@ -35,7 +35,7 @@ vrrp_instance V {
 """
 
 
-def found() -> List[int]:
+def found() -> list[int]:
     """Processes whose first word in ps is keepalived, as gen2brain/keepalived_exporter searches for them."""
     lines = subprocess.run(["ps", "-axwwo", "pid,args"], capture_output=True, text=True, check=True).stdout.splitlines()
     return [int(line.split()[0]) for line in lines[1:] if os.path.basename(line.split()[1]) == "keepalived"]

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
-from typing import Dict
 
 import pytest
 
@@ -30,7 +29,7 @@ ROWS = (
 
 
 @pytest.fixture(scope="module")
-def table(tmp_path_factory: pytest.TempPathFactory) -> Dict[str, Result]:
+def table(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Result]:
     """What surprises is looked at again by itself: a deviation is one when it was seen in two runs."""
     speaker = speakers.speaker("agent")
     found = dict(runner.Run(speaker, tmp_path_factory.mktemp("ledger")).table(ROWS))
@@ -42,7 +41,7 @@ def table(tmp_path_factory: pytest.TempPathFactory) -> Dict[str, Result]:
 
 
 @pytest.mark.parametrize("row", ROWS)
-def test_row(row: str, table: Dict[str, Result]) -> None:
+def test_row(row: str, table: dict[str, Result]) -> None:
     result = table[row]
     if row in DEPARTURES:
         assert result.verdict is Verdict.DEVIATES, f"it departs no more: {result.cell}"

@@ -8,7 +8,8 @@ the tables.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Callable, Dict, Iterator, List, Tuple
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Callable
 
 import pytest
 from monitored_director import KEEPALIVED, Watched, pair
@@ -61,7 +62,7 @@ vrrp_instance W {
 """
 
 
-def states(each: Watched) -> List[str]:
+def states(each: Watched) -> list[str]:
     """The states of both virtual routers, as SNMP has them."""
     return list(each.walk(f"{KEEPALIVED}.2.3.1.4").values())
 
@@ -70,7 +71,7 @@ MASTERS, FAULTS = ["INTEGER: 2", "INTEGER: 2"], ["INTEGER: 3", "INTEGER: 3"]
 
 
 @pytest.fixture(scope="module")
-def both() -> Iterator[Tuple[Watched, Watched]]:
+def both() -> Iterator[tuple[Watched, Watched]]:
     made = pair()
     for each in made:
         each.trapd()
@@ -89,7 +90,7 @@ def test_nothing_can_be_set(both) -> None:
 
 
 def test_the_bus_has_the_same_objects(both) -> None:
-    found: List[List[str]] = []
+    found: list[list[str]] = []
     for each in both:
         said = [
             each.busctl("tree", "--list", NAME),
@@ -112,7 +113,7 @@ def test_a_call_writes_the_data(both) -> None:
 
 def test_the_same_signals_and_notifications_for_the_same_events(both) -> None:
     """A tracked link goes and comes back, the file is read again, the daemon ends."""
-    events: Dict[str, Tuple[Event, Callable[[Watched], bool]]] = {
+    events: dict[str, tuple[Event, Callable[[Watched], bool]]] = {
         "link down": (lambda each: each.batch("link set eth1 down"), lambda each: states(each) == FAULTS),
         "link up": (lambda each: each.batch("link set eth1 up"), lambda each: states(each) == MASTERS),
         "reload": (Watched.reload, lambda each: any("VrrpReloaded" in signal for signal in each.signals)),
@@ -120,7 +121,7 @@ def test_the_same_signals_and_notifications_for_the_same_events(both) -> None:
     }
     before = [(len(each.traps), len(each.signals)) for each in both]
 
-    def told(place: int) -> Tuple[List[Tuple[str, ...]], List[str]]:
+    def told(place: int) -> tuple[list[tuple[str, ...]], list[str]]:
         """What one has sent since. Which of two virtual routers was a moment earlier does not count."""
         traps, signals = before[place]
         return sorted(both[place].traps[traps:]), sorted(both[place].signals[signals:])

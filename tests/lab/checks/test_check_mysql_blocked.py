@@ -11,8 +11,9 @@ import shutil
 import socket
 import subprocess
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Iterator, NamedTuple, Tuple
+from typing import NamedTuple
 
 import pytest
 import service_servers
@@ -32,7 +33,7 @@ MOST_ERRORS = 5
 class Case(NamedTuple):
     """blocked: whether the server refuses the address in the end; text: what the check says in the end."""
 
-    lines: Tuple[str, ...]
+    lines: tuple[str, ...]
     blocked: bool
     text: str
 

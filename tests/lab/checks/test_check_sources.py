@@ -10,7 +10,8 @@ import socket
 import ssl
 import subprocess
 import threading
-from typing import TYPE_CHECKING, Callable, Dict, Iterator, List, Tuple
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Callable
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -59,7 +60,7 @@ CASES = {
 
 
 @pytest.fixture(scope="module")
-def hosts() -> Iterator[Tuple[Host, Host]]:
+def hosts() -> Iterator[tuple[Host, Host]]:
     director, server = Host("director"), Host("server")
     for number in (0, 1):
         bridge(f"lan{number}")
@@ -85,13 +86,13 @@ def listening(host: Host, address: str, kind: int) -> socket.socket:
     return made
 
 
-def checked(text: str, times: int) -> Tuple[List[Tuple[bool, str]], Dict[str, int]]:
+def checked(text: str, times: int) -> tuple[list[tuple[bool, str]], dict[str, int]]:
     """What the one check of a file saw, so many times, and the attempts that could not be made."""
     planned = plan_checks.plan(conf.read(text, "keepalived.conf").document)
     assert len(planned.checks) == 1
     loop = Loop()
     runner = Runner(loop, lambda *_news: None, lambda: 0.0)
-    seen: Dict[float, Tuple[bool, str]] = {}
+    seen: dict[float, tuple[bool, str]] = {}
     runner.load(planned.checks, lambda _key: None)
     end = loop.now() + 4.0
     while len(seen) < times and loop.now() < end:
@@ -105,7 +106,7 @@ def checked(text: str, times: int) -> Tuple[List[Tuple[bool, str]], Dict[str, in
     return list(seen.values()), dict(runner.context.not_made)
 
 
-def virtual(keyword: str, address: str, lines: Tuple[str, ...]) -> str:
+def virtual(keyword: str, address: str, lines: tuple[str, ...]) -> str:
     body = "".join(f"   {line}\n" for line in lines)
     return (
         "virtual_server 192.0.2.1 80 {\n delay_loop 0.1\n warmup 0\n retry 0\n protocol TCP\n lvs_sched rr\n"
@@ -115,7 +116,7 @@ def virtual(keyword: str, address: str, lines: Tuple[str, ...]) -> str:
 
 @pytest.mark.parametrize("keyword", ["TCP_CHECK", "UDP_CHECK"])
 @pytest.mark.parametrize("name", CASES)
-def test_the_server_sees_where_a_check_comes_from(hosts: Tuple[Host, Host], name: str, keyword: str) -> None:
+def test_the_server_sees_where_a_check_comes_from(hosts: tuple[Host, Host], name: str, keyword: str) -> None:
     """Every time, though the checking side closes first and the kernel keeps its port for a minute."""
     director, server = hosts
     lines, source, port = CASES[name]
@@ -151,7 +152,7 @@ def test_the_server_sees_where_a_check_comes_from(hosts: Tuple[Host, Host], name
 
 
 @pytest.mark.parametrize("name", [name for name, (_lines, _source, port) in CASES.items() if not port])
-def test_the_server_sees_where_a_ping_comes_from(hosts: Tuple[Host, Host], name: str) -> None:
+def test_the_server_sees_where_a_ping_comes_from(hosts: tuple[Host, Host], name: str) -> None:
     director, server = hosts
     lines, source, _port = CASES[name]
     family, protocol = (socket.AF_INET6, "ipv6-icmp") if name.endswith("6") else (socket.AF_INET, "icmp")
@@ -171,7 +172,7 @@ def test_the_server_sees_where_a_ping_comes_from(hosts: Tuple[Host, Host], name:
     assert set(requests) == {source}
 
 
-def test_the_interface_toward_a_server_among_many_addresses(hosts: Tuple[Host, Host]) -> None:
+def test_the_interface_toward_a_server_among_many_addresses(hosts: tuple[Host, Host]) -> None:
     director, _server = hosts
     director.batch(*(f"addr add 10.9.{number // 250}.{number % 250 + 1}/32 dev lo" for number in range(1500)))
     director.batch("link add last type bridge", "addr add 10.8.0.1/24 dev last", "link set last up")
@@ -181,7 +182,7 @@ def test_the_interface_toward_a_server_among_many_addresses(hosts: Tuple[Host, H
 
 
 @pytest.fixture
-def demanding(hosts: Tuple[Host, Host], tmp_path: Path) -> Iterator[Path]:
+def demanding(hosts: tuple[Host, Host], tmp_path: Path) -> Iterator[Path]:
     """A web server that takes clients with a certificate of its authority alone; the folder with those."""
     certificates(tmp_path)
     aes = (
@@ -221,7 +222,7 @@ def demanding(hosts: Tuple[Host, Host], tmp_path: Path) -> Iterator[Path]:
     listener.close()
 
 
-CERTIFICATE: Dict[str, Callable[[bool, str], bool]] = {
+CERTIFICATE: dict[str, Callable[[bool, str], bool]] = {
     "certificate {0}/cert.pem\n key {0}/key.pem": lambda ok, _text: ok,
     "certificate {0}/cert.pem\n key {0}/locked.pem\n password word": lambda ok, _text: ok,
     "certificate {0}/cert.pem\n key {0}/locked.pem\n password other": lambda ok, text: not ok and "TLS" in text,
@@ -230,7 +231,7 @@ CERTIFICATE: Dict[str, Callable[[bool, str], bool]] = {
 
 
 @pytest.mark.parametrize("words", CERTIFICATE)
-def test_a_server_that_demands_a_certificate(hosts: Tuple[Host, Host], demanding: Path, words: str) -> None:
+def test_a_server_that_demands_a_certificate(hosts: tuple[Host, Host], demanding: Path, words: str) -> None:
     ssl_block = f"SSL {{\n {words.format(demanding)}\n}}\n"
     with hosts[0]:
         seen, not_made = checked(ssl_block + virtual("SSL_GET", SERVER, ("url {\n path /\n}",)), 1)

@@ -11,7 +11,6 @@ import ssl
 import subprocess
 import threading
 import time
-from typing import Dict, Optional, Set
 
 import pytest
 from checker_directors import PLAIN, both, run, virtual
@@ -28,7 +27,7 @@ def directors():
     yield from both()
 
 
-def weights(director) -> Dict[str, int]:
+def weights(director) -> dict[str, int]:
     """The weight of each server of the one service, by the last digit of its address."""
     (pool,) = director.ipvs().values()
     return {server.partition(":")[0][-1]: weight for server, weight in pool.items()}
@@ -107,7 +106,7 @@ def test_fast_recovery_does_not_wait_between_the_urls(directors) -> None:
     for director in directors:
         director.kill_web("10.0.0.1")
     assert wait(lambda: not any(there(d, number) for d in directors for number in (1, 2)), 20, 0.1) is not None
-    came: Dict[tuple, float] = {}
+    came: dict[tuple, float] = {}
     for director in directors:  # one after the other: each is timed from its own server's return
         director.revive_web("10.0.0.1")
         begun = time.monotonic()
@@ -124,7 +123,7 @@ class Tls:
     """A server on 10.0.0.1 of one director: 200 to everybody, and which server names it was asked by, by port."""
 
     def __init__(self, director) -> None:
-        self.names: Dict[int, Set[Optional[str]]] = {port: set() for port in NAMED}
+        self.names: dict[int, set[str | None]] = {port: set() for port in NAMED}
         self.listeners = []
         for port in NAMED:
             with director:

@@ -12,8 +12,9 @@ import ssl
 import subprocess
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Callable, Dict, Iterator, List, NamedTuple, Tuple
+from typing import Callable, NamedTuple
 
 import pytest
 import service_servers
@@ -43,7 +44,7 @@ class Case(NamedTuple):
     keyword: str
     port: int
     up: bool
-    lines: Tuple[str, ...] = ()
+    lines: tuple[str, ...] = ()
     udp: bool = False
 
 
@@ -134,7 +135,7 @@ HEALTHY = {f"{name}-{family}": case.up for family in FAMILIES for name, case in 
 SLOW = {f"{name}-{family}": case for family in FAMILIES for name, case in CASES.items() if case.up}
 
 
-def configuration(root: Path, ports: Callable[[Case], int], names: Dict[str, bool]) -> str:
+def configuration(root: Path, ports: Callable[[Case], int], names: dict[str, bool]) -> str:
     """One virtual server a check, told by its port."""
     text = f"SSL {{\n  ca {root}/ca.pem\n}}\n"
     for number, name in enumerate(names):
@@ -154,20 +155,20 @@ def configuration(root: Path, ports: Callable[[Case], int], names: Dict[str, boo
 class Watch:
     """The checks of a configuration, running; `settle` waits until they all say what is expected."""
 
-    def __init__(self, text: str, names: Dict[str, bool]) -> None:
+    def __init__(self, text: str, names: dict[str, bool]) -> None:
         reading = conf.read(text, "keepalived.conf")
         assert [finding.render() for finding in reading.findings if finding.level == "error"] == []
         planned = plan_checks.plan(reading.document)
         self.names = dict(zip(planned.services, names))
         self.loop = Loop()
         self.runner = Runner(self.loop, lambda *_news: None, lambda: 0.0)
-        self.warnings: List[str] = []
+        self.warnings: list[str] = []
         self.runner.context.warn = lambda key, _name, text: self.warnings.append(f"{self.names[key.service]}: {text}")
         self.since = 0.0
         self.runner.load(planned.checks, lambda _key: None)
         assert len(planned.checks) == len(names)
 
-    def settle(self, wanted: Dict[str, bool], seconds: float = 15.0) -> Dict[str, str]:
+    def settle(self, wanted: dict[str, bool], seconds: float = 15.0) -> dict[str, str]:
         """What the checks that say something else saw, once there are none or the time is up."""
         self.since, end = self.loop.now(), self.loop.now() + seconds * SLOWER
         print(f"{time.monotonic():.1f} {sum(wanted.values())} of {len(wanted)} are to be up")
@@ -178,7 +179,7 @@ class Watch:
             wrong = self.wrong(wanted)
         return wrong
 
-    def wrong(self, wanted: Dict[str, bool]) -> Dict[str, str]:
+    def wrong(self, wanted: dict[str, bool]) -> dict[str, str]:
         found = {}
         for key, state, last in self.runner.results():
             name = self.names[key.service]
@@ -205,14 +206,14 @@ def root() -> Iterator[Path]:
 
 
 @pytest.fixture(scope="module")
-def servers(root: Path) -> Iterator[Dict[str, service_servers.Server]]:
+def servers(root: Path) -> Iterator[dict[str, service_servers.Server]]:
     started = service_servers.start_all(root)
     yield started
     service_servers.stop_all(started)
 
 
 @pytest.fixture(scope="module")
-def watch(servers: Dict[str, service_servers.Server], root: Path) -> Iterator[Watch]:
+def watch(servers: dict[str, service_servers.Server], root: Path) -> Iterator[Watch]:
     made = Watch(configuration(root, lambda case: case.port, HEALTHY), HEALTHY)
     yield made
     made.close()
@@ -240,7 +241,7 @@ class Page(Conversation):
 
 @pytest.mark.parametrize("compliant", [True, False])
 def test_tls_compliant_ends_tls_with_a_good_bye(
-    servers: Dict[str, service_servers.Server], root: Path, compliant: bool
+    servers: dict[str, service_servers.Server], root: Path, compliant: bool
 ) -> None:
     """Both sides on memory buffers. The server sees the end of TLS, or not."""
     server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -268,7 +269,7 @@ def test_tls_compliant_ends_tls_with_a_good_bye(
             side.read(100)
 
 
-def test_scripts_are_proven_in_a_network_of_their_own(servers: Dict[str, service_servers.Server]) -> None:
+def test_scripts_are_proven_in_a_network_of_their_own(servers: dict[str, service_servers.Server]) -> None:
     """What asks a server fails there, though the server is well here; what asks nobody stays green."""
     ask = "/usr/bin/socat -u OPEN:/dev/null TCP:127.0.0.1:21"
     text = "virtual_server 10.0.0.1 80 {\nprotocol TCP\nreal_server 10.0.0.2 80 {\n"
@@ -280,7 +281,7 @@ def test_scripts_are_proven_in_a_network_of_their_own(servers: Dict[str, service
 
 
 @pytest.mark.parametrize("speed", DELAYS)
-def test_slow_servers(servers: Dict[str, service_servers.Server], root: Path, speed: str) -> None:
+def test_slow_servers(servers: dict[str, service_servers.Server], root: Path, speed: str) -> None:
     """What answers within connect_timeout is up, however often it has to answer; what does not is down."""
     ports = {(case.port, case.udp) for case in SLOW.values()}
     between = [Delay(OFFSET[speed] + port, port, DELAYS[speed], udp=udp) for port, udp in ports]
@@ -293,7 +294,7 @@ def test_slow_servers(servers: Dict[str, service_servers.Server], root: Path, sp
     assert wrong == {}
 
 
-def test_hanging_servers_are_down_and_up_again(watch: Watch, servers: Dict[str, service_servers.Server]) -> None:
+def test_hanging_servers_are_down_and_up_again(watch: Watch, servers: dict[str, service_servers.Server]) -> None:
     for server in servers.values():
         server.signal(signal.SIGSTOP)
     down = dict.fromkeys(HEALTHY, False)
@@ -304,6 +305,6 @@ def test_hanging_servers_are_down_and_up_again(watch: Watch, servers: Dict[str, 
     assert watch.settle(HEALTHY) == {}
 
 
-def test_dead_servers_are_down(watch: Watch, servers: Dict[str, service_servers.Server]) -> None:
+def test_dead_servers_are_down(watch: Watch, servers: dict[str, service_servers.Server]) -> None:
     service_servers.stop_all(servers)
     assert watch.settle(dict.fromkeys(HEALTHY, False)) == {}

@@ -10,8 +10,9 @@ from __future__ import annotations
 import sys
 import threading
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Callable, Iterator
+from typing import Callable
 
 LABEL = 34  # columns of a line's label
 BEAT = 10.0  # s between two signs of life where there is no terminal

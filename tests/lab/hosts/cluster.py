@@ -20,9 +20,9 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
-from typing import Dict, List, Sequence
 
 from kernels import qemu, user_mode_linux
 from program import Program
@@ -63,7 +63,7 @@ class Cluster:
         except FileNotFoundError:
             raise LabError(f"no lab in {self.folder}") from None
         self.keeper = Program(*state["keeper"])
-        self._programs: Dict[str, Program] = {}
+        self._programs: dict[str, Program] = {}
         self.images = {release: Path(path) for release, path in state["images"].items()}
         self.ends: float = state["ends"]
         self.memory: str = state["memory"]
@@ -113,7 +113,7 @@ class Cluster:
         """ssh_config and inventory.ini. Only this ssh_config knows the names NAME.lab.invalid: a command that
         lacks it fails, rather than sending packets to this machine's default gateway. It knows the addresses too,
         for inventories that have them."""
-        lines: List[str] = []
+        lines: list[str] = []
         for name, host in self.hosts.items():
             proxy = f"nsenter --net=/proc/{self.keeper.pid}/ns/net socat - TCP:{host.address}:%p"
             lines += [
@@ -136,7 +136,7 @@ class Cluster:
         inventory += [f"ansible_ssh_args=-F {self.folder}/ssh_config"]
         (self.folder / "inventory.ini").write_text("\n".join(inventory) + "\n")
 
-    def inside(self, command: Sequence[str]) -> List[str]:
+    def inside(self, command: Sequence[str]) -> list[str]:
         """The command line that runs `command` in the cluster's network namespace, as the client."""
         return ["nsenter", f"--net=/proc/{self.keeper.pid}/ns/net", *command]
 
@@ -179,7 +179,7 @@ class Cluster:
         finally:
             os.close(fd)
 
-    def boot(self, *names: str) -> Dict[str, float]:
+    def boot(self, *names: str) -> dict[str, float]:
         """Power on; returns when every sshd answers: seconds for each."""
         for name in names:
             self._power_on(self.require(name))
@@ -200,7 +200,7 @@ class Cluster:
         (folder / "program").write_text(json.dumps([started.pid, started.began]))
         self._programs[host.name] = started
 
-    def _wait(self, names: Sequence[str]) -> Dict[str, float]:
+    def _wait(self, names: Sequence[str]) -> dict[str, float]:
         start, left, took = time.monotonic(), list(names), {}
         while left:
             for name in list(left):
@@ -249,6 +249,6 @@ class Cluster:
         self.keeper.kill()
 
 
-def tie(tied: bool) -> List[str]:
+def tie(tied: bool) -> list[str]:
     """The words before a command that is to die with the thread that started it."""
     return ["setpriv", "--pdeathsig", "KILL"] if tied else []

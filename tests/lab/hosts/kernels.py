@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import subprocess
 from pathlib import Path
-from typing import List
 
 from topology import HostSpec, mac
 
@@ -20,14 +19,14 @@ QEMU = Path(__file__).resolve().parents[3] / ".cache" / "qemu"
 INIT = "/usr/sbin/host-init"
 
 
-def _settings(host: HostSpec) -> List[str]:
+def _settings(host: HostSpec) -> list[str]:
     """The words of the kernel's command line that both kernels get."""
     nets = ",".join(f"eth{i}={address}" for i, (_, address) in enumerate(host.nets))
     usual = "rw quiet selinux=0 panic=1 systemd.show_status=0 systemd.log_level=warning"
     return [f"LAB_NAME={host.name}", f"LAB_NET={nets}", *usual.split()]
 
 
-def user_mode_linux(host: HostSpec, folder: Path, image: Path, memory: str) -> List[str]:
+def user_mode_linux(host: HostSpec, folder: Path, image: Path, memory: str) -> list[str]:
     """The image's own kernel, or this machine's."""
     own = image / "kernel"
     if own.is_dir():  # its loader is in the present folder, see build-image
@@ -45,7 +44,7 @@ def user_mode_linux(host: HostSpec, folder: Path, image: Path, memory: str) -> L
     return [str(JAIL), str(folder), *command, *_settings(host)]
 
 
-def qemu(host: HostSpec, folder: Path, image: Path) -> List[str]:
+def qemu(host: HostSpec, folder: Path, image: Path) -> list[str]:
     """An emulated processor, so no KVM is needed. The disks are NVMe, which this kernel reads without modules."""
     disk = folder / "disk.qcow2"
     if not disk.exists():

@@ -8,9 +8,10 @@ import os
 import signal
 import subprocess
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import IO, List, Optional, Sequence
+from typing import IO
 
 
 @dataclass(frozen=True)
@@ -19,7 +20,7 @@ class Program:
 
     pid: int
     began: int
-    popen: Optional[subprocess.Popen[bytes]] = field(default=None, compare=False, repr=False)
+    popen: subprocess.Popen[bytes] | None = field(default=None, compare=False, repr=False)
 
     @classmethod
     def start(cls, command: Sequence[str], output: IO[bytes]) -> Program:
@@ -37,7 +38,7 @@ class Program:
         stat = _stat(self.pid)
         return bool(stat) and stat[0] not in "ZX" and int(stat[19]) == self.began
 
-    def below(self) -> List[Program]:
+    def below(self) -> list[Program]:
         """The programs that it started, and those that they did."""
         try:
             children = Path(f"/proc/{self.pid}/task/{self.pid}/children").read_text().split()
@@ -59,7 +60,7 @@ class Program:
             self.popen.wait()
 
 
-def _stat(pid: int) -> List[str]:
+def _stat(pid: int) -> list[str]:
     """The words of /proc/PID/stat from the state on; none when there is no such process."""
     try:
         return Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()

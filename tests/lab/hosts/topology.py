@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 from dataclasses import dataclass, field, replace
-from typing import List, Tuple
 
 
 def usual_release() -> str:
@@ -23,7 +22,7 @@ class HostSpec:
     """
 
     name: str
-    nets: Tuple[Tuple[str, str], ...]
+    nets: tuple[tuple[str, str], ...]
     release: str = field(default_factory=usual_release)
     qemu: bool = False
 
@@ -37,8 +36,8 @@ class HostSpec:
 class Topology:
     """Hosts, and the addresses that the cluster's namespace itself (the client) has on bridges."""
 
-    hosts: Tuple[HostSpec, ...]
-    client: Tuple[Tuple[str, str], ...]
+    hosts: tuple[HostSpec, ...]
+    client: tuple[tuple[str, str], ...]
     memory: str = "192M"
 
 
@@ -64,7 +63,7 @@ def mac(address: str) -> str:
     return ":".join(f"{int(part):02x}" for part in address.split("/", maxsplit=1)[0].split("."))
 
 
-def network(topology: Topology) -> List[str]:
+def network(topology: Topology) -> list[str]:
     """The shell lines that make the bridges and the hosts' tap devices in the cluster's namespace."""
     lines = ["ip link set lo up"]
     names = dict.fromkeys(net[0] for host in topology.hosts for net in host.nets)

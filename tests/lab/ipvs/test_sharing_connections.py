@@ -10,8 +10,8 @@ import socket
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Dict, Iterator, List
 
 import pytest
 from failover_pair import established
@@ -52,9 +52,9 @@ class Connections:
                 socket.create_connection((VIP, 80), 20, (f"10.64.{n // 250}.{n % 250 + 1}", 0)) for n in range(count)
             ]
 
-    def broken(self) -> Dict[str, int]:
+    def broken(self) -> dict[str, int]:
         """Read from each until a byte comes that was sent after now: why that failed, and how often."""
-        found: Dict[str, int] = {}
+        found: dict[str, int] = {}
         for one in self.open:
             one.setblocking(False)
             try:
@@ -80,7 +80,7 @@ class Connections:
 def segment() -> Iterator[Segment]:
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=True)
     made = Segment(SERVICES)
-    servers: List[Host] = []
+    servers: list[Host] = []
     try:
         for last in (11, 12):
             server = Host(f"r{last}")

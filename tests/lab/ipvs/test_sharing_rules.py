@@ -10,8 +10,8 @@ import socket
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Dict, Iterator, List
 
 import pytest
 from netns import Host, bridge, plug, wait
@@ -51,7 +51,7 @@ class Director(Host):
             for role in ("master", "backup"):
                 _run("ipvsadm", "--start-daemon", role, "--mcast-interface", "eth0", "--syncid", "7")
 
-    def accept(self, weights: Dict[str, int]) -> None:
+    def accept(self, weights: dict[str, int]) -> None:
         with self:
             _run("nft", "-f", "-", text=RULES.accept(divide(weights)[self.address]))
 
@@ -75,7 +75,7 @@ def _run(*words: str, text: str = "") -> None:
 
 
 @pytest.fixture
-def directors(monkeypatch: pytest.MonkeyPatch) -> Iterator[List[Director]]:
+def directors(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[Director]]:
     monkeypatch.setattr(lease, "FAMILY", 7)
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=True)
     front()
@@ -87,7 +87,7 @@ def directors(monkeypatch: pytest.MonkeyPatch) -> Iterator[List[Director]]:
 
 
 @pytest.fixture
-def client(directors: List[Director]) -> Iterator[Host]:
+def client(directors: list[Director]) -> Iterator[Host]:
     host = Host("client")
     plug(host, "eth0", "br0", "10.0.0.9/24")
     host.batch(f"route add local {CLIENTS} dev lo")
@@ -111,7 +111,7 @@ def listens() -> bool:
         return one.connect_ex(("127.0.0.1", 80)) == 0
 
 
-def alive(connections: List[socket.socket]) -> int:
+def alive(connections: list[socket.socket]) -> int:
     """How many get a byte that was sent after now."""
     for one in connections:
         one.setblocking(False)
@@ -130,7 +130,7 @@ def alive(connections: List[socket.socket]) -> int:
     return count
 
 
-def test_the_others_continue_the_connections_of_one_that_is_gone(directors: List[Director], client: Host) -> None:
+def test_the_others_continue_the_connections_of_one_that_is_gone(directors: list[Director], client: Host) -> None:
     weights = {director.address: 1 for director in directors}
     for director in directors:
         director.accept(weights)

@@ -9,7 +9,7 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Dict, List
+from typing import TYPE_CHECKING, Any
 
 import exporters
 import pytest
@@ -45,13 +45,13 @@ SERVED_OTHERWISE = {"process", "strict-no-nft", "peer-with-prefix"}
 """The dumps show another state or address, for the reason that the ledger gives."""
 
 
-def parts(stage: Stage) -> Dict[str, Any]:
+def parts(stage: Stage) -> dict[str, Any]:
     """What exporters read of a running director, nothing of one that has ended."""
     folder = stage.director.root / "tmp"
     if stage.director.read("ended"):
         return {"ended": True}
     stage.director.sh(DUMP)
-    found: Dict[str, Any] = {}
+    found: dict[str, Any] = {}
     for name, kinds in (
         ("keepalived.data", (exporters.data, exporters.scripts)),
         ("keepalived.stats", (exporters.stats,)),
@@ -67,7 +67,7 @@ def parts(stage: Stage) -> Dict[str, Any]:
     return found
 
 
-def compared(row: Row) -> List[str]:
+def compared(row: Row) -> list[str]:
     """Start both with the row's file; list what stays different."""
     with ThreadPoolExecutor(2) as pool:
         engines = ("debian13" if row.name in AS_NEWER else "debian12", AGENT)

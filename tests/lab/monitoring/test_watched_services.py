@@ -7,7 +7,7 @@ snmptrapd gets the same when real servers go and come back.
 from __future__ import annotations
 
 import time
-from typing import Iterator, List, Tuple
+from collections.abc import Iterator
 
 import pytest
 from monitored_director import Watched, differences, pair
@@ -19,7 +19,7 @@ SCHEDULERS = ("rr", "wrr", "wlc", "sh", "mh")
 
 
 @pytest.fixture(scope="module")
-def both() -> Iterator[Tuple[Watched, Watched]]:
+def both() -> Iterator[tuple[Watched, Watched]]:
     made = pair("ip_vs", *(f"ip_vs_{name}" for name in SCHEDULERS))
     for each in made:
         each.trapd()
@@ -54,7 +54,7 @@ def test_the_same_notifications_for_the_same_events(both) -> None:
     wait(quiet, 60)
     before = [len(each.traps) for each in both]
 
-    def told(place: int) -> List[Tuple[str, ...]]:
+    def told(place: int) -> list[tuple[str, ...]]:
         return sorted(both[place].traps[before[place] :])
 
     for weight, servers in (("1", []), ("0", ["10.0.0.11:80"])):

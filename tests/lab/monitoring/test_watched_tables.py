@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Iterator, Tuple
+from collections.abc import Iterator
 
 import pytest
 from monitored_director import Watched, differences, pair
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.netns(limit=400)
 
 
 @pytest.fixture(scope="module")
-def both() -> Iterator[Tuple[Watched, Watched]]:
+def both() -> Iterator[tuple[Watched, Watched]]:
     made = pair()
     yield made
     for each in made:

@@ -18,8 +18,9 @@ import socket
 import threading
 import time
 from collections import defaultdict
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Callable, Dict, Iterator, List, Tuple
+from typing import Callable
 
 import pytest
 from checker_directors import Director, both
@@ -59,7 +60,7 @@ virtual_server_group G {{
 ENVIRONMENT = re.compile(r"^export (PATH|NOTIFY_SOCKET|LVS\w*|KEEPALIVED\w*)=")
 # What a service is called in every alert; its head, its words, its servers.
 TWO, THREE = ("10.0.0.1", "10.0.0.2"), ("10.0.0.1", "10.0.0.2", "10.0.0.3")
-SERVICES: Dict[str, Tuple[str, str, Tuple[str, ...]]] = {
+SERVICES: dict[str, tuple[str, str, tuple[str, ...]]] = {
     "[192.0.2.1]:tcp:80": ("192.0.2.1 80", "protocol TCP", TWO),
     "[192.0.2.2]:tcp:80": ("192.0.2.2 80", "protocol TCP\n quorum 2\n hysteresis 1\n sorry_server 10.0.0.9 80", THREE),
     "[192.0.2.3]:tcp:80": (
@@ -78,7 +79,7 @@ HERE = "{}_CHECK {{\n connect_ip 127.0.0.1\n connect_port {}\n connect_timeout 1
 MISC = 'MISC_CHECK {{\n misc_path "{}"\n misc_timeout 1\n }}'
 DNS = "type A\n name www.lab.example\n"
 # One server each: its checks; whether it is well (told behind alpha), or fails (it counts as up before).
-KINDS: Dict[str, Tuple[str, bool]] = {
+KINDS: dict[str, tuple[str, bool]] = {
     "tcp": (HERE.format("TCP", 81, ""), True),
     "tcp-closed": (HERE.format("TCP", 99, ""), False),
     "tcp-full": (HERE.format("TCP", 88, ""), False),
@@ -162,7 +163,7 @@ class Sink:
     """A mail server on a director's loopback that keeps what it gets, in the order of the letters' ends."""
 
     def __init__(self, director: Director) -> None:
-        self.letters: List[str] = []
+        self.letters: list[str] = []
         with director:
             self.listener = socket.create_server(("127.0.0.1", 25), backlog=64)
         threading.Thread(target=self._serve, daemon=True).start()
@@ -176,7 +177,7 @@ class Sink:
             threading.Thread(target=self._talk, args=(connection,), daemon=True).start()
 
     def _talk(self, connection: socket.socket) -> None:
-        envelope: List[str] = []
+        envelope: list[str] = []
         with connection, connection.makefile("rwb", buffering=0) as lines:
             try:
                 lines.write(b"220 sink\r\n")
@@ -217,7 +218,7 @@ class Heard:
         self.sink = Sink(director)
         with director:
             self.odd, self.datagrams = FaultyServers(), Datagrams("127.0.0.1")
-        self.seen: Dict[str, int] = defaultdict(int)
+        self.seen: dict[str, int] = defaultdict(int)
         (self.home / "told").mkdir(exist_ok=True)
         for name, text in (
             ("tell", TELLER.format(told=self.home / "told")),
@@ -227,7 +228,7 @@ class Heard:
             (self.home / name).write_text(text)
             (self.home / name).chmod(0o755)
 
-    def all(self) -> Dict[str, List[str]]:
+    def all(self) -> dict[str, list[str]]:
         """What each source has told since the beginning."""
         found = {"mail": list(self.sink.letters)}
         found["told"] = [script(path) for path in sorted((self.home / "told").iterdir(), key=os.path.getmtime)]
@@ -237,9 +238,9 @@ class Heard:
             found[source] = [f"{source}: {line}" for line in text.splitlines()]
         return found
 
-    def news(self) -> Dict[str, List[str]]:
+    def news(self) -> dict[str, list[str]]:
         """For each source and service the lines that came; of mails the order between two services is not kept."""
-        news: Dict[str, List[str]] = defaultdict(list)
+        news: dict[str, list[str]] = defaultdict(list)
         for source, lines in self.all().items():
             for whole in lines[self.seen[source] :]:
                 line = SMTP_REASON.sub("", whole)
@@ -256,7 +257,7 @@ class Heard:
 
 
 @pytest.fixture(scope="module")
-def heard() -> Iterator[Tuple[Heard, Heard]]:
+def heard() -> Iterator[tuple[Heard, Heard]]:
     for ours, theirs in both():
         made = (Heard(ours), Heard(theirs))
         yield made
@@ -302,7 +303,7 @@ def stop(director: Director) -> None:
     director.daemon = None
 
 
-STORY: Dict[str, Callable[[Director], None]] = {
+STORY: dict[str, Callable[[Director], None]] = {
     "start": start,
     "one dies": kill("10.0.0.1", "fd00::1"),
     "the second dies": kill("10.0.0.2", "fd00::2"),
@@ -317,7 +318,7 @@ STORY: Dict[str, Callable[[Director], None]] = {
 }
 
 
-def still(heard: Tuple[Heard, Heard], least: float) -> None:
+def still(heard: tuple[Heard, Heard], least: float) -> None:
     """Wait until neither has told anything for a while: a short one when they told equally much."""
     time.sleep(least)
     quiet, counts = 0, [each.count() for each in heard]
@@ -327,9 +328,9 @@ def still(heard: Tuple[Heard, Heard], least: float) -> None:
         quiet = quiet + 1 if before == counts else 0
 
 
-def test_both_tell_the_same(heard: Tuple[Heard, Heard]) -> None:
+def test_both_tell_the_same(heard: tuple[Heard, Heard]) -> None:
     ours, theirs = heard
-    told: Dict[str, Told] = {}
+    told: dict[str, Told] = {}
     for event, happen in STORY.items():
         for each in heard:
             happen(each.director)
@@ -344,7 +345,7 @@ def test_both_tell_the_same(heard: Tuple[Heard, Heard]) -> None:
     assert differences(heard, told) == []
 
 
-def test_every_check_tells_the_same(heard: Tuple[Heard, Heard]) -> None:
+def test_every_check_tells_the_same(heard: tuple[Heard, Heard]) -> None:
     for each in heard:
         Path(each.director.conf).write_text(kinds(each.home))
         each.director.up()
@@ -355,10 +356,10 @@ def test_every_check_tells_the_same(heard: Tuple[Heard, Heard]) -> None:
     assert differences(heard, told) == []
 
 
-Told = Tuple[Dict[str, List[str]], Dict[str, List[str]]]
+Told = tuple[dict[str, list[str]], dict[str, list[str]]]
 
 
-def differences(heard: Tuple[Heard, Heard], told: Dict[str, Told]) -> List[str]:
+def differences(heard: tuple[Heard, Heard], told: dict[str, Told]) -> list[str]:
     """Where they told other things; what they told is printed."""
     wrong = []
     for event, (said, wanted) in told.items():

@@ -18,8 +18,9 @@ import signal
 import socket
 import threading
 import time
+from collections.abc import Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, Iterator, Tuple
+from typing import TYPE_CHECKING, Any, Callable
 
 import pytest
 from limit_trials import Cost, Row, apart, resident, tried
@@ -89,7 +90,7 @@ FILES = {
 
 @pytest.mark.parametrize("times", [1, 10])
 @pytest.mark.parametrize("kind", FILES, ids=lambda kind: kind[1].strip() or "findings")
-def test_files(tmp_path: Path, kind: Tuple[Row, str], times: int) -> None:
+def test_files(tmp_path: Path, kind: tuple[Row, str], times: int) -> None:
     row, code = kind
     (tmp_path / "k.conf").write_text(FILES[kind](tmp_path, times))
 

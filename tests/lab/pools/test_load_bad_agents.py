@@ -12,7 +12,6 @@ import os
 import threading
 import time
 from pathlib import Path
-from typing import Dict, List, Tuple
 
 import pytest
 from agent_cluster import Director
@@ -59,11 +58,11 @@ class Table(threading.Thread):
     def __init__(self, director: Director) -> None:
         super().__init__(daemon=True)
         self.director = director
-        self.seen: List[Tuple[float, Dict[str, int]]] = []
+        self.seen: list[tuple[float, dict[str, int]]] = []
         self.stopping = threading.Event()
         self.start()
 
-    def now(self) -> Dict[str, int]:
+    def now(self) -> dict[str, int]:
         table = self.director.ipvs().get("TCP 10.9.0.100:80 wlc", {})
         return {server.partition(":")[0]: weight for server, weight in table.items()}
 
@@ -109,7 +108,7 @@ class Lab:
         self.director.up()
         self.table = Table(self.director)
 
-    def comes_to(self, wanted: Dict[str, int], limit: float = 60) -> None:
+    def comes_to(self, wanted: dict[str, int], limit: float = 60) -> None:
         """Wait until the table has these weights."""
         assert wait(lambda: self.table.now() == wanted, limit, 0.1) is not None, (
             f"{self.table.now()}\nwanted {wanted}\n{self.director.log()[-3000:]}"

@@ -12,7 +12,7 @@ import json
 import socket
 import sys
 from pathlib import Path
-from typing import Dict, NamedTuple, Optional, Tuple
+from typing import NamedTuple
 
 import pytest
 from load_agents import Port
@@ -27,16 +27,16 @@ class Seen(NamedTuple):
 
     state: str
     weight: int = 0
-    most: Optional[int] = None
+    most: int | None = None
 
 
-def up(weight: int, most: Optional[int] = None) -> Seen:
+def up(weight: int, most: int | None = None) -> Seen:
     return Seen("up", weight, most)
 
 
 DRAIN, OUT = Seen("drain"), Seen("out")
 
-SAME: Dict[bytes, Seen] = {
+SAME: dict[bytes, Seen] = {
     b"up\n": up(100),
     b"ready\n": up(100),
     b"up ready 100%\n": up(100),
@@ -98,7 +98,7 @@ SAME: Dict[bytes, Seen] = {
 }
 """Answers that mean the same to both."""
 
-DIFFERENT: Dict[bytes, Tuple[Seen, Seen, str]] = {
+DIFFERENT: dict[bytes, tuple[Seen, Seen, str]] = {
     b"0%\n": (up(0), up(1), "a busy server keeps agent_floor, here 1; `drain` takes new connections from it"),
     b"150%\n": (up(150), up(100), "an agent only lowers the weight in the file"),
     b"weight:30%\n": (up(100), up(30), "words of other agents, which HAProxy 2.6 ignores"),
@@ -108,7 +108,7 @@ DIFFERENT: Dict[bytes, Tuple[Seen, Seen, str]] = {
 }
 """What an answer means to HAProxy and to us, and why."""
 
-WHOLE: Dict[Tuple[bytes, bytes], Tuple[Seen, Seen]] = {
+WHOLE: dict[tuple[bytes, bytes], tuple[Seen, Seen]] = {
     (b"down\n", b"up\n"): (up(100), up(100)),
     (b"maint\n", b"ready\n"): (up(100), up(100)),
     (b"drain\n", b"up ready 50%\n"): (up(50), up(50)),
@@ -171,7 +171,7 @@ class Both:
     def socket(self) -> str:
         return f"{self.folder}/control.sock"
 
-    def theirs(self) -> Dict[int, Seen]:
+    def theirs(self) -> dict[int, Seen]:
         """By agent's port, what HAProxy has of the servers whose agents it has asked."""
         with socket.socket(socket.AF_UNIX) as sock:
             sock.connect(f"{self.folder}/haproxy.sock")
@@ -186,7 +186,7 @@ class Both:
                 found[int(row["svname"][1:])] = seen
         return found
 
-    def ours(self) -> Dict[int, Seen]:
+    def ours(self) -> dict[int, Seen]:
         """The same of the agent."""
         with socket.socket(socket.AF_UNIX) as sock:
             sock.connect(self.socket)

@@ -10,8 +10,8 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Iterator, Tuple
 
 from netns import Host, wait
 from speaker import ENVIRONMENT
@@ -94,7 +94,7 @@ class Theirs(Director):
         self.daemon = self.start("keepalived", "-C", "-n", "-l", "-D", "-f", self.conf, *pids, log=self.log)
 
 
-def both() -> Iterator[Tuple[Ours, Theirs]]:
+def both() -> Iterator[tuple[Ours, Theirs]]:
     """The body of a fixture."""
     subprocess.run(["modprobe", "-a", *MODULES], check=True)
     Path("/run/number").write_text("12\n")

@@ -8,7 +8,7 @@ import socket
 import subprocess
 import threading
 import time
-from typing import List, Sequence
+from collections.abc import Sequence
 
 from netns import Host
 
@@ -20,7 +20,7 @@ class Delay:
         self, port: int, to: int, delay: float, *, udp: bool, addresses: Sequence[str] = ("127.0.0.1", "::1")
     ) -> None:
         self.to, self.delay = to, delay
-        self.listeners: List[socket.socket] = []
+        self.listeners: list[socket.socket] = []
         for address in addresses:
             family = socket.AF_INET6 if ":" in address else socket.AF_INET
             opened = socket.socket(family, socket.SOCK_DGRAM if udp else socket.SOCK_STREAM)

@@ -8,26 +8,26 @@ The rules are those of mehdy/keepalived-exporter (text and JSON) and gen2brain/k
 from __future__ import annotations
 
 import json
-from typing import Any, Dict, List, Tuple
+from typing import Any
 
-Found = Dict[str, Any]
+Found = dict[str, Any]
 WANTED = ("State", "Wantstate", "Interface", "Gratuitous ARP delay", "Virtual Router ID")
 OF_JSON = ("iname", "state", "wantstate", "ifp_ifname", "vrid", "garp_delay", "vips", "evips")
 
 
-def address(line: str) -> Tuple[str, str]:
+def address(line: str) -> tuple[str, str]:
     """The address and the interface of a line: its first and its third word."""
     words = line.split(" ")
     return words[0], words[2]
 
 
-def data(text: str) -> Dict[str, Found]:
+def data(text: str) -> dict[str, Found]:
     """keepalived.data: the virtual routers by name.
 
     One begins with ` VRRP Instance = NAME` and ends with a line that is not indented by three spaces. Five spaces are a
     value of the last label.
     """
-    routers: Dict[str, Found] = {}
+    routers: dict[str, Found] = {}
     current: Found = {}
     label = ""
     for line in text.splitlines():
@@ -53,9 +53,9 @@ def data(text: str) -> Dict[str, Found]:
     return routers
 
 
-def scripts(text: str) -> Dict[str, str]:
+def scripts(text: str) -> dict[str, str]:
     """keepalived.data: whether each tracked script is GOOD or BAD. Its State has to be one of four words."""
-    found: Dict[str, str] = {}
+    found: dict[str, str] = {}
     name = ""
     for line in text.splitlines():
         if line.startswith(" VRRP Script") and "=" in line:
@@ -71,10 +71,10 @@ def scripts(text: str) -> Dict[str, str]:
     return found
 
 
-def stats(text: str) -> Dict[str, Dict[str, int]]:
+def stats(text: str) -> dict[str, dict[str, int]]:
     """keepalived.stats: the counters of each virtual router, by section and label."""
-    routers: Dict[str, Dict[str, int]] = {}
-    current: Dict[str, int] = {}
+    routers: dict[str, dict[str, int]] = {}
+    current: dict[str, int] = {}
     section = ""
     for line in text.splitlines():
         label, _sign, value = (part.strip() for part in line.partition(":"))
@@ -89,7 +89,7 @@ def stats(text: str) -> Dict[str, Dict[str, int]]:
     return routers
 
 
-def as_json(text: str) -> List[Found]:
+def as_json(text: str) -> list[Found]:
     """keepalived.json: an array. Numbers are integers, but for last_transition and garp_delay."""
     found = []
     for each in json.loads(text):

@@ -7,7 +7,7 @@ from __future__ import annotations
 import socket
 import threading
 import time
-from typing import TYPE_CHECKING, Callable, Union
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from netns import Host
@@ -42,7 +42,7 @@ def floods(client: socket.socket) -> None:
 class Port:
     """One port of a host. `behaviour` may be changed at any time; `close` and `open` restart it."""
 
-    def __init__(self, host: Host, address: str, port: int, behaviour: Union[Behaviour, bytes] = b"") -> None:
+    def __init__(self, host: Host, address: str, port: int, behaviour: Behaviour | bytes = b"") -> None:
         self.host, self.place = host, (address, port)
         self.behaviour = behaviour
         self.answered = 0

@@ -9,8 +9,8 @@ import os
 import subprocess
 import sys
 import uuid
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Sequence
 
 from netns import Host, plug, wait
 from speaker import ENVIRONMENT, ROOT

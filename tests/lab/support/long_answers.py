@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import socket
 import threading
-from typing import Any, Callable, Iterator, List, Tuple
+from collections.abc import Iterator
+from typing import Any, Callable
 
 from limit_trials import Row
 
@@ -36,7 +37,7 @@ def chunks(head: bytes, size: int, tail: bytes, filling: bytes = b"x") -> Iterat
     yield tail
 
 
-def outcome_of(check: Any) -> Tuple[bool, str]:
+def outcome_of(check: Any) -> tuple[bool, str]:
     """The first verdict of a check, by the runner that the agent has."""
     loop, told = Loop(), []
 
@@ -95,7 +96,7 @@ class Found:
         return None if at < 0 else at
 
 
-def entries(times: int) -> List[Callable[..., Any]]:
+def entries(times: int) -> list[Callable[..., Any]]:
     """An LDAP server: bound, then an entry, then the end."""
     size = (1 << 20) * times - 100
     entry = ldap.message(2, ldap.element(0x64, ldap.element(ldap.OCTETS, b"x" * size)))
@@ -104,17 +105,17 @@ def entries(times: int) -> List[Callable[..., Any]]:
     return [lambda: [ldap.message(1, ldap.element(0x61, *words))], lambda: [entry, done]]
 
 
-def rows(times: int) -> List[Callable[..., Any]]:
+def rows(times: int) -> list[Callable[..., Any]]:
     """A PostgreSQL server: no password wanted, ready; a row; ready."""
     ready = pgsql.message(b"Z", b"I")
     row = pgsql.message(b"D", b"x" * ((1 << 20) * times - 4))
     return [lambda: [pgsql.message(b"R", bytes(4)) + ready], lambda: [row, ready]]
 
 
-def scrammed(times: int) -> List[Callable[..., Any]]:
+def scrammed(times: int) -> list[Callable[..., Any]]:
     """A PostgreSQL server that wants so many iterations."""
 
-    def first(asked: bytes) -> List[bytes]:
+    def first(asked: bytes) -> list[bytes]:
         nonce = asked.partition(b"r=")[2]
         text = b"r=" + nonce + b"x,s=c2FsdA==,i=%d" % (100_000 * times)
         return [pgsql.message(b"R", (11).to_bytes(4, "big") + text)]
@@ -126,7 +127,7 @@ def scrammed(times: int) -> List[Callable[..., Any]]:
     ]
 
 
-def greeting(times: int) -> List[Callable[..., Any]]:
+def greeting(times: int) -> list[Callable[..., Any]]:
     """A MySQL server whose greeting is so long."""
     size = min((1 << 20) * times, (1 << 24) - 1)
     return [lambda: [size.to_bytes(3, "little") + b"\0", b"\x0a" + b"5" * (size - 1)]]

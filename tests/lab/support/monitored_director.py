@@ -13,7 +13,6 @@ import signal
 import subprocess
 import sys
 from pathlib import Path
-from typing import Dict, List, Optional, Tuple
 
 from netns import Host, wait
 from speaker import ENVIRONMENT
@@ -77,8 +76,8 @@ class Watched(Host):
         self.folder.mkdir(exist_ok=True)
         self.batch(*LINKS, *ADDRESSES)
         self.conf, self.log = self.folder / "keepalived.conf", self.folder / "log"
-        self.daemon: Optional[subprocess.Popen[bytes]] = None
-        self.snmpd_program: Optional[subprocess.Popen[bytes]] = None
+        self.daemon: subprocess.Popen[bytes] | None = None
+        self.snmpd_program: subprocess.Popen[bytes] | None = None
 
     # -- snmpd ---------------------------------------------------------------------
 
@@ -106,7 +105,7 @@ class Watched(Host):
             raise RuntimeError((self.folder / "trapd.log").read_text())
 
     @property
-    def traps(self) -> List[Tuple[str, ...]]:
+    def traps(self) -> list[tuple[str, ...]]:
         """What came: the values of each notification, without the time."""
         path = self.folder / "traps"
         lines = path.read_text().splitlines() if path.exists() else []
@@ -119,7 +118,7 @@ class Watched(Host):
             check=False,
         )  # fmt: skip
 
-    def walk(self, root: str) -> Dict[str, str]:
+    def walk(self, root: str) -> dict[str, str]:
         """Every value below, by its name."""
         found = self.ask("snmpwalk", "-Cc", root).rstrip("\n")
         values = dict(re.findall(r"^(\.[.\d]+) = (.*(?:\n(?!\.\d).*)*)", found, re.MULTILINE))
@@ -149,7 +148,7 @@ class Watched(Host):
             raise RuntimeError((self.folder / "signals").read_text())
 
     @property
-    def signals(self) -> List[str]:
+    def signals(self) -> list[str]:
         """keepalived's signals that came: the object, the signal, its values."""
         lines = (self.folder / "signals").read_text().splitlines()
         found = [json.loads(line) for line in lines if line.startswith("{")]
@@ -207,7 +206,7 @@ class Watched(Host):
             self.daemon = None
 
 
-def pair(*modules: str) -> Tuple[Watched, Watched]:
+def pair(*modules: str) -> tuple[Watched, Watched]:
     """Both, with snmpd. Must be called in a guest or a private namespace."""
     if modules:
         subprocess.run(["modprobe", "-a", *modules], check=True)
@@ -235,14 +234,14 @@ WRONG = r"\.2\.6\.1\.11\.([2-9]|1\d)\."
 """It says that only the first virtual router's addresses are advertised."""
 
 
-def _comparable(value: Optional[str], *, counts: bool) -> Optional[str]:
+def _comparable(value: str | None, *, counts: bool) -> str | None:
     """A value without what belongs to one program; of one that counts the type, which snmpwalk omits for time ticks."""
     if value is None or not counts:
         return value and re.sub(r"(Keepalived v[\d.]+) \(.*\)", r"\1", value)
     return "Timeticks" if value.isdigit() else value.partition(":")[0]
 
 
-def unlike(theirs: Dict[str, str], ours: Dict[str, str]) -> Dict[str, Tuple[Optional[str], Optional[str]]]:
+def unlike(theirs: dict[str, str], ours: dict[str, str]) -> dict[str, tuple[str | None, str | None]]:
     """What differs, but for counters and times; of those the type has to be the same."""
     root = next(each for each in COUNTERS if next(iter(theirs)).startswith(each + "."))
     found = {}
@@ -256,12 +255,12 @@ def unlike(theirs: Dict[str, str], ours: Dict[str, str]) -> Dict[str, Tuple[Opti
     return found
 
 
-def differences(both: Tuple[Watched, Watched], conf: str) -> List[str]:
+def differences(both: tuple[Watched, Watched], conf: str) -> list[str]:
     """Run a file on both, and list what snmpwalk shows differently of them, once it has not become the same in time."""
     for each in both:
         each.prepare()
         each.up(conf.replace("@HERE@", str(each.folder)))
-    found: List[str] = []
+    found: list[str] = []
 
     def alike() -> bool:
         found.clear()

@@ -19,7 +19,7 @@ import subprocess
 import threading
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Callable, Dict, List, Optional, Set, Tuple, Type
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from types import TracebackType
@@ -35,7 +35,7 @@ def _setns(fd: int) -> None:
         raise OSError(ctypes.get_errno(), "setns")
 
 
-def _ip(lines: List[str]) -> str:
+def _ip(lines: list[str]) -> str:
     """One `ip -batch` for many lines, in the calling thread's namespace; raises with ip's words."""
     done = subprocess.run(
         ["ip", "-batch", "-"],
@@ -57,8 +57,8 @@ class Host:
         if "LAB" not in os.environ:
             raise RuntimeError("hosts are made in a guest or a private namespace only: mark the test uml or netns")
         self.name = name
-        self.programs: List[subprocess.Popen[bytes]] = []
-        self.cables: List[str] = []
+        self.programs: list[subprocess.Popen[bytes]] = []
+        self.cables: list[str] = []
         self._home = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
         subprocess.run(["ip", "netns", "add", name], check=True)
         self.fd = os.open(f"/run/netns/{name}", os.O_RDONLY)
@@ -69,7 +69,7 @@ class Host:
         return self
 
     def __exit__(
-        self, kind: Optional[Type[BaseException]], error: Optional[BaseException], traceback: Optional[TracebackType]
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         _setns(self._home)
 
@@ -126,10 +126,10 @@ class Host:
         with self:
             return Path(path).read_text()
 
-    def ipvs(self) -> Dict[str, Dict[str, int]]:
+    def ipvs(self) -> dict[str, dict[str, int]]:
         """The IPv4 table: {"TCP 10.0.0.1:80 rr": {"10.0.0.2:80": weight}}; a mark's is "FWM 1 rr"."""
-        table: Dict[str, Dict[str, int]] = {}
-        servers: Dict[str, int] = {}
+        table: dict[str, dict[str, int]] = {}
+        servers: dict[str, int] = {}
         for line in self.read("/proc/thread-self/net/ip_vs").splitlines()[3:]:
             words = line.split()
             if words[0] == "->":
@@ -142,7 +142,7 @@ class Host:
                 servers = table.setdefault(" ".join(words), {})
         return table
 
-    def real_servers(self) -> List[str]:
+    def real_servers(self) -> list[str]:
         """Real servers with a weight above 0, over all virtual services."""
         return sorted({server for pool in self.ipvs().values() for server, weight in pool.items() if weight > 0})
 
@@ -195,7 +195,7 @@ def plug(host: Host, device: str, switch: str, *addresses: str) -> None:
         host.batch(*(f"addr add {address} dev {device}" for address in addresses), f"link set {device} up")
 
 
-def get(address: str, port: int = 80, timeout: float = 1.0, source_port: int = 0) -> Optional[str]:
+def get(address: str, port: int = 80, timeout: float = 1.0, source_port: int = 0) -> str | None:
     """One HTTP request on a new connection: the body, or None when it failed."""
     source = ("::" if ":" in address else "", source_port)
     try:
@@ -220,11 +220,11 @@ class Poller(threading.Thread):
     """
 
     def __init__(
-        self, host: Optional[Host], address: str, port: int = 80, every: float = 0.02, timeout: float = 0.15
+        self, host: Host | None, address: str, port: int = 80, every: float = 0.02, timeout: float = 0.15
     ) -> None:
         super().__init__(daemon=True)
         self.host, self.address, self.port, self.every, self.timeout = host, address, port, every, timeout
-        self.log: List[Tuple[float, float, Optional[str]]] = []
+        self.log: list[tuple[float, float, str | None]] = []
         self._stopping = threading.Event()
         self.start()
 
@@ -245,7 +245,7 @@ class Poller(threading.Thread):
         self.join()
         return self
 
-    def since(self, start: float) -> List[Tuple[float, float, Optional[str]]]:
+    def since(self, start: float) -> list[tuple[float, float, str | None]]:
         """The requests that began at `start` or later."""
         return [entry for entry in self.log if entry[0] >= start]
 
@@ -266,8 +266,8 @@ class KeepOpen(threading.Thread):
     def __init__(self, host: Host, address: str, port: int = 80, every: float = 0.05, timeout: float = 30) -> None:
         super().__init__(daemon=True)
         self.host, self.address, self.port, self.every, self.timeout = host, address, port, every, timeout
-        self.names: Set[str] = set()
-        self.dead: Optional[str] = None
+        self.names: set[str] = set()
+        self.dead: str | None = None
         self.count = self.source_port = 0
         self.longest = 0.0
         self._stopping = threading.Event()
@@ -306,7 +306,7 @@ SLOWER = 4
 
 def settled(right: Callable[[], object]) -> Callable[[float], bool]:
     """Whether at this time (seconds) and at every look of the last SETTLED seconds it was right."""
-    since: Optional[float] = None
+    since: float | None = None
 
     def look(now: float) -> bool:
         nonlocal since
@@ -325,7 +325,7 @@ def seen_during(seconds: float, look: Callable[[], object]) -> set:
     return seen
 
 
-def wait(condition: Callable[[], object], limit: float, every: float = 0.02) -> Optional[float]:
+def wait(condition: Callable[[], object], limit: float, every: float = 0.02) -> float | None:
     """Seconds until the condition held, or None when it did not come. limit: the seconds that a quiet machine needs at most."""
     start = time.monotonic()
     while time.monotonic() - start < limit * SLOWER:

@@ -9,7 +9,7 @@ import socket
 import subprocess
 import threading
 import time
-from typing import TYPE_CHECKING, Callable, Dict, List
+from typing import TYPE_CHECKING, Callable
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -41,7 +41,7 @@ http {{
 """
 
 
-PORTS: Dict[str, int] = {"hang": 81, "rude": 82, "garbage": 83, "drip": 84, "cut": 85, "slow": 86, "late": 87}
+PORTS: dict[str, int] = {"hang": 81, "rude": 82, "garbage": 83, "drip": 84, "cut": 85, "slow": 86, "late": 87}
 PORTS.update({"busy": 89, "polite": 90, "unfriendly": 91})
 FULL = 88
 
@@ -147,7 +147,7 @@ class Daemon:
         self.process.wait(10)
 
 
-ANSWERS: Dict[int, Callable[[bytes], bytes]] = {
+ANSWERS: dict[int, Callable[[bytes], bytes]] = {
     7: lambda asked: asked,
     92: lambda asked: b"what?" + asked[:2],
     93: lambda asked: bytes((asked[0] ^ 1,)) + asked[1:2] + b"\x81\x80" + asked[4:],
@@ -161,7 +161,7 @@ class Datagrams:
     """
 
     def __init__(self, *addresses: str) -> None:
-        self.sockets: List[socket.socket] = []
+        self.sockets: list[socket.socket] = []
         for address in addresses:
             for port in (*ANSWERS, 9):
                 opened = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_DGRAM)
@@ -193,7 +193,7 @@ class FaultyServers:
     """
 
     def __init__(self) -> None:
-        self.sockets: List[socket.socket] = []
+        self.sockets: list[socket.socket] = []
         for name, port in PORTS.items():
             listener = self._listen(port, 128)
             threading.Thread(target=self._serve, args=(name, listener), daemon=True).start()

@@ -18,8 +18,9 @@ import re
 import signal
 import sys
 import time
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Sequence, Tuple
+from typing import Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 from netns import Host, bridge, plug, wait
@@ -72,9 +73,9 @@ class Routed:
             bridge(name)
         self.routers = [self._router(number) for number in (1, 2)]
         self.clients = [self._client(number) for number in (1, 2)]
-        self.servers: List[Host] = []
-        self.directors: List[Host] = []
-        self.listed: List[int] = list(range(1, servers + 1))
+        self.servers: list[Host] = []
+        self.directors: list[Host] = []
+        self.listed: list[int] = list(range(1, servers + 1))
         """The numbers of the real servers in the directors' files."""
         for number in self.listed:
             self.add_server(number)
@@ -210,9 +211,9 @@ class Routed:
 
     # what is seen
 
-    def hops(self) -> Dict[Tuple[str, str], List[int]]:
+    def hops(self) -> dict[tuple[str, str], list[int]]:
         """By router and virtual address, the numbers of the directors to which the router sends its packets."""
-        found: Dict[Tuple[str, str], List[int]] = {}
+        found: dict[tuple[str, str], list[int]] = {}
         for router in self.routers:
             vip = ""
             for line in router.run("ip", "route", "show", "table", "all", "protocol", "bird").splitlines():
@@ -277,7 +278,7 @@ class Traffic:
         wait(lambda: self.open() == self.held or any(each.poll() for each in programs), 300, 0.5)
         assert self.open() == self.held, ([Path(f"/run/{c.name}.log").read_text() for c in net.clients], net.logs())
 
-    def _read(self) -> List[Dict[str, Any]]:
+    def _read(self) -> list[dict[str, Any]]:
         paths = [Path(f"/run/held{number}") for number in range(len(self.places))]
         return [json.loads(path.read_text()) for path in paths if path.exists()]
 
@@ -289,7 +290,7 @@ class Traffic:
         """Downloads that have ended."""
         return sum(count for each in self._read() for count in each["broken"].values())
 
-    def during(self, what: str, change: Callable[[], object], seconds: float) -> Tuple[int, int, int]:
+    def during(self, what: str, change: Callable[[], object], seconds: float) -> tuple[int, int, int]:
         """Make a change under load, and go on for so long: broken downloads, failed requests, requests."""
         before, programs = self.broken(), []
         for number, (client, vip) in enumerate(self.places):

@@ -20,7 +20,6 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Dict, List, Optional, Tuple
 
 import pytest
 from netns import SLOWER
@@ -38,7 +37,7 @@ PRIVATE = """set -e; mount -t tmpfs -o mode=755 tmpfs /run; mkdir -p /run/netns 
 mount -t sysfs sys /sys; ip link set lo up; "$@" || exit $? """
 
 
-def place(item: pytest.Item) -> Optional[pytest.Mark]:
+def place(item: pytest.Item) -> pytest.Mark | None:
     """The mark that sends a test elsewhere, or None when its place is here."""
     if "LAB" in os.environ:
         return None
@@ -48,13 +47,13 @@ def place(item: pytest.Item) -> Optional[pytest.Mark]:
 class Run:
     """One inner pytest: the tests of one file and mark, run in one guest or one private namespace."""
 
-    def __init__(self, mark: pytest.Mark, items: List[pytest.Item]) -> None:
+    def __init__(self, mark: pytest.Mark, items: list[pytest.Item]) -> None:
         self.config = items[0].config
         self.todo = {item.nodeid for item in items}
         self.failed = False
         self.limit = SLOWER * int(mark.kwargs.get("limit", LIMIT))
         self.out = Path(tempfile.mkdtemp(prefix=f"lvs-lab-{mark.name}-"))
-        self.reports: Dict[str, List[pytest.TestReport]] = {}
+        self.reports: dict[str, list[pytest.TestReport]] = {}
         self._read = 0
         # Without plugins and their options: a guest takes seconds to import them.
         inner = ["env", "PYTEST_DISABLE_PLUGIN_AUTOLOAD=1", sys.executable, "-m", "pytest", "-q", "-o", "addopts="]
@@ -101,13 +100,13 @@ class Run:
                     report.longrepr = tuple(report.longrepr)
                 self.reports.setdefault(report.nodeid, []).append(report)
 
-    def _ended(self, limit: float) -> Optional[int]:
+    def _ended(self, limit: float) -> int | None:
         try:
             return self.process.wait(limit)
         except subprocess.TimeoutExpired:
             return None
 
-    def take(self, item: pytest.Item) -> List[pytest.TestReport]:
+    def take(self, item: pytest.Item) -> list[pytest.TestReport]:
         """Wait for all reports of one test; a failed one stands in for those that never came."""
         while True:
             ended = self.process.poll() is not None
@@ -151,10 +150,10 @@ class Elsewhere:
     """The machine's side: starts a run when its first test's turn has come, logs its reports."""
 
     def __init__(self) -> None:
-        self.runs: Dict[Tuple[Path, str], Run] = {}
+        self.runs: dict[tuple[Path, str], Run] = {}
 
     @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_protocol(self, item: pytest.Item, nextitem: Optional[pytest.Item]) -> Optional[bool]:
+    def pytest_runtest_protocol(self, item: pytest.Item, nextitem: pytest.Item | None) -> bool | None:
         mark = place(item)
         if mark is None:
             return None

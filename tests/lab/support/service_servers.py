@@ -12,9 +12,9 @@ import signal
 import socket
 import subprocess
 import time
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Dict, List, Sequence
 
 from real_servers import EXIM, NGINX, PAGE, UNBOUND
 
@@ -206,7 +206,7 @@ class Server:
         said = (self.home / "output").read_text(errors="replace")[-3000:]
         raise RuntimeError(f"{self.name} is not up (status {self.process.poll()}): {said}")
 
-    def members(self) -> List[int]:
+    def members(self) -> list[int]:
         """All its processes: those of its session, and what they started."""
         found, parents = {self.process.pid}, {}
         for entry in Path("/proc").glob("[0-9]*"):
@@ -375,7 +375,7 @@ def exim(root: Path) -> Server:
 KINDS = (mariadb, postgresql, slapd, dovecot, vsftpd, radius, kamailio, leafnode, nginx, unbound, exim)
 
 
-def start_all(root: Path, kinds: Sequence[object] = KINDS) -> Dict[str, Server]:
+def start_all(root: Path, kinds: Sequence[object] = KINDS) -> dict[str, Server]:
     """All of them, side by side, by name."""
     root.chmod(0o755)
     certificates(root)
@@ -383,7 +383,7 @@ def start_all(root: Path, kinds: Sequence[object] = KINDS) -> Dict[str, Server]:
         return {server.name: server for server in pool.map(lambda kind: kind(root), kinds)}
 
 
-def stop_all(servers: Dict[str, Server]) -> None:
+def stop_all(servers: dict[str, Server]) -> None:
     for server in servers.values():
         server.kill()
 

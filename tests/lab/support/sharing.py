@@ -14,7 +14,6 @@ import signal
 import socket
 import sys
 from pathlib import Path
-from typing import Dict, List, Optional
 
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
@@ -133,7 +132,7 @@ class Segment:
         self.client = Host("client")
         plug(self.client, "eth0", "br0", "10.0.0.9/24")
         self.client.batch(f"route add local {CLIENTS} dev lo")
-        self.directors: Dict[str, Director] = {}
+        self.directors: dict[str, Director] = {}
 
     def boot(self, name: str, weight: int = 1) -> Director:
         self.directors[name] = made = Director(name, self.services, weight)
@@ -159,7 +158,7 @@ class Segment:
         assert took is not None, f"not these share it: {names}"
         return took
 
-    def ask(self, count: int, port: int = 80, timeout: float = 5.0) -> List[Optional[str]]:
+    def ask(self, count: int, port: int = 80, timeout: float = 5.0) -> list[str | None]:
         """Who answers each of so many clients: always the same addresses."""
         with self.client:
             return [_ask(f"10.64.{number // 250}.{number % 250 + 1}", port, timeout) for number in range(count)]
@@ -169,7 +168,7 @@ class Segment:
             host.close()
 
 
-def _ask(source: str, port: int, timeout: float) -> Optional[str]:
+def _ask(source: str, port: int, timeout: float) -> str | None:
     try:
         with socket.create_connection((VIP, port), timeout, (source, 0)) as connection:
             connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n")

@@ -8,7 +8,6 @@ import json
 import signal
 import sys
 from pathlib import Path
-from typing import Tuple
 
 from netns import Host
 
@@ -29,7 +28,7 @@ class Speaker(Host):
         self.folder.mkdir(exist_ok=True)
         self.conf = self.folder / "keepalived.conf"
 
-    def agent(self, *arguments: str) -> Tuple[str, ...]:
+    def agent(self, *arguments: str) -> tuple[str, ...]:
         """A command of our agent."""
         socket = ("--socket", f"{self.folder}/control.sock")
         return ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", *arguments, *socket)

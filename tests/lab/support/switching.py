@@ -15,7 +15,7 @@ import os
 import signal
 import time
 from pathlib import Path
-from typing import Any, Dict
+from typing import Any
 
 from agent_cluster import VIP, Cluster, Director, Load
 from netns import wait
@@ -59,7 +59,7 @@ class Pair:
     def __init__(self, d1: str = "agent", d2: str = "agent") -> None:
         self.cluster = Cluster()
         self.directors = {"d1": self.cluster.d1, "d2": self.cluster.d2}
-        self.engines: Dict[str, str] = {}
+        self.engines: dict[str, str] = {}
         for server in self.cluster.servers:
             for program in server.programs:
                 _first(program.pid)
@@ -108,11 +108,11 @@ class Pair:
             len(d.ipvs()) == 2 and len(d.real_servers()) == 4 for d in self.directors.values()
         )
 
-    def ask(self, name: str, **request: Any) -> Dict[str, Any]:
+    def ask(self, name: str, **request: Any) -> dict[str, Any]:
         """One request to the agent there."""
         return unix.ask(request, self.directors[name].socket, 30)
 
-    def moved(self, to: str, name: str, **request: Any) -> Dict[str, Any]:
+    def moved(self, to: str, name: str, **request: Any) -> dict[str, Any]:
         """Ask it under load: the load's figures, how long the answer took, what it was.
 
         `switch` is the longest pause from the request until 0.3 s after the answer, 5 ms when there was none above.
@@ -133,7 +133,7 @@ class Pair:
         switch = [pause for end, pause in figures.pop("pauses") if begin <= end <= begin + took + 0.3]
         return {**figures, "switch": max(switch, default=0.005), "took": round(took, 3), "answer": answer}
 
-    def status(self, name: str) -> Dict[str, Any]:
+    def status(self, name: str) -> dict[str, Any]:
         """What the agent says of itself."""
         return self.ask(name, command="status")["status"]
 

@@ -9,7 +9,7 @@ import os
 import signal
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
@@ -50,8 +50,8 @@ class Pair:
             self.folder(host).mkdir(exist_ok=True)
         self.agent = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent")
         self.socket = ("--socket", f"{self.folder(self.ours)}/control.sock")
-        self.program: Optional[subprocess.Popen[bytes]] = None
-        self.rival: Optional[subprocess.Popen[bytes]] = None
+        self.program: subprocess.Popen[bytes] | None = None
+        self.rival: subprocess.Popen[bytes] | None = None
 
     def folder(self, host: Host) -> Path:
         return Path("/run") / host.name

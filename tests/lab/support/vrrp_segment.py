@@ -9,7 +9,7 @@ import json
 import signal
 import socket
 import subprocess
-from typing import Iterator
+from collections.abc import Iterator
 
 from netns import Host, bridge, plug, wait
 from speaker import Speaker

@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-from typing import Dict
-
 HEAD = """
 global_defs {
     router_id lab
@@ -325,7 +323,7 @@ MAIL_MORE = """notification_email {
     enable_traps
     dynamic_interfaces"""
 
-VRRP: Dict[str, str] = {
+VRRP: dict[str, str] = {
     name: HEAD.replace("@MORE@", more) + text
     for name, more, text in (
         ("addresses", "", ADDRESSES),
@@ -480,7 +478,7 @@ SYNC = """lvs_sync_daemon eth0 V id 5 maxlen 1400 port 8849 ttl 3 group 224.0.0.
     lvs_flush
     lvs_flush_on_stop VS"""
 
-IPVS: Dict[str, str] = {
+IPVS: dict[str, str] = {
     name: HEAD.replace("@MORE@", more) + text
     for name, more, text in (
         ("services", "", SERVICES),

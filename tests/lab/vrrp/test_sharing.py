@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import subprocess
 from collections import Counter
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Iterator
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer

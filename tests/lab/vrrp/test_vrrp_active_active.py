@@ -13,7 +13,7 @@ import os
 import signal
 import subprocess
 import threading
-from typing import Dict, Iterator, List
+from collections.abc import Iterator
 
 import pytest
 from netns import bridge, plug, wait
@@ -45,7 +45,7 @@ class Director(Speaker):
         self.conf.write_text(text)
         self.up()
 
-    def held(self) -> List[str]:
+    def held(self) -> list[str]:
         have = self.run("ip", "-br", "addr")
         return sorted(vip for vip in BOTH if f" {vip}/" in have)
 
@@ -80,7 +80,7 @@ def test_a_lost_link_moves_both_instances_of_one_director_and_back(segments: Non
         for director in directors:
             director.play(configuration(director.number))
 
-        def stand(first: List[str], second: List[str], what: str) -> None:
+        def stand(first: list[str], second: list[str], what: str) -> None:
             reached = wait(lambda: (one.held(), two.held()) == (first, second), 15, 0.05)
             assert reached is not None, f"{what}: {one.held()} and {two.held()}"
 
@@ -144,14 +144,14 @@ vrrp_instance IN {{
 """
 
 
-def tell(director: Director) -> Dict[str, List[str]]:
+def tell(director: Director) -> dict[str, list[str]]:
     """One life with every change; what was told of each name, by pipe and by scripts."""
     script, pipe = director.folder / "told", director.folder / "fifo"
     script.write_text(f'#!/bin/sh\necho "$*" >> {director.folder}/scripts\n')
     script.chmod(0o755)
     (director.folder / "scripts").touch()
     os.mkfifo(pipe)
-    lines: List[str] = []
+    lines: list[str] = []
     descriptor = os.open(pipe, os.O_RDWR)
     reader = threading.Thread(target=_read, args=(descriptor, lines), daemon=True)
     reader.start()
@@ -180,12 +180,12 @@ def tell(director: Director) -> Dict[str, List[str]]:
     return {**found, **{f"scripts {name}": sorted(line for line in ran if line.startswith(name)) for name in words}}
 
 
-def _read(descriptor: int, lines: List[str]) -> None:
+def _read(descriptor: int, lines: list[str]) -> None:
     with os.fdopen(descriptor) as pipe:
         lines.extend(line.strip() for line in pipe)
 
 
-def wait_for(lines: List[str], *beginnings: str, number: int = 1) -> None:
+def wait_for(lines: list[str], *beginnings: str, number: int = 1) -> None:
     def come() -> bool:
         return all(sum(line.startswith(f"{each} ") or line == each for line in lines) >= number for each in beginnings)
 

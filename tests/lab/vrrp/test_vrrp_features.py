@@ -7,7 +7,6 @@ from __future__ import annotations
 import socket
 import struct
 import time
-from typing import Dict, List
 
 import pytest
 from netns import wait
@@ -77,9 +76,9 @@ def test_without_nft_an_instance_that_must_not_accept_stays_in_fault(pair) -> No
 SO_TIMESTAMP = 29
 
 
-def arps(sniffer: socket.socket, seconds: float) -> Dict[str, List[float]]:
+def arps(sniffer: socket.socket, seconds: float) -> dict[str, list[float]]:
     """When the kernel received gratuitous ARPs, by address."""
-    seen: Dict[str, List[float]] = {}
+    seen: dict[str, list[float]] = {}
     end = time.monotonic() + seconds
     sniffer.settimeout(0.05)
     while time.monotonic() < end:

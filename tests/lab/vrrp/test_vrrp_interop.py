@@ -16,7 +16,6 @@ import subprocess
 import time
 from ipaddress import IPv4Address
 from pathlib import Path
-from typing import Dict, List, Tuple
 
 import pytest
 from netns import SLOWER, bridge, plug, wait
@@ -26,7 +25,7 @@ pytestmark = pytest.mark.netns(limit=420)
 
 
 # vrid: (version, interface, VIPs, other lines of the block)
-ROUTERS: Dict[int, Tuple[int, str, Tuple[str, ...], str]] = {
+ROUTERS: dict[int, tuple[int, str, tuple[str, ...], str]] = {
     51: (2, "eth0", ("10.1.51.100", "10.1.51.101"), ""),
     52: (2, "eth0", ("10.1.52.100",), "authentication {\n auth_type PASS\n auth_pass 1111\n }"),
     53: (3, "eth0", ("10.1.53.100",), ""),
@@ -57,7 +56,7 @@ nowhere else. The first figure of a cell has lvs-agent as the preferred director
 - equal priority: two masters hear each other again, and the one with the higher address stays.
 
 """
-Cells = Dict[Tuple[str, str], List[str]]
+Cells = dict[tuple[str, str], list[str]]
 VIPS = [vip.partition("/")[0] for _, _, vips, _ in ROUTERS.values() for vip in vips]
 
 
@@ -99,7 +98,7 @@ class Director(Speaker):
             )
         self.conf.write_text(text)
 
-    def held(self) -> List[str]:
+    def held(self) -> list[str]:
         have = self.run("ip", "-br", "addr")
         return [vip for vip in VIPS if f" {vip}/" in have]
 
@@ -327,7 +326,7 @@ def test_scapy_reads_every_advert_and_both_agree(segment: Segment) -> None:
     from scapy.all import AH, IP, IPv6, rdpcap
     from scapy.layers.vrrp import VRRP, VRRPv3
 
-    seen: Dict[int, Dict[str, set]] = {}
+    seen: dict[int, dict[str, set]] = {}
     for name in ("br0", "br1"):
         for frame in rdpcap(f"/run/{name}.pcap"):
             header = frame[IP] if IP in frame else frame[IPv6]

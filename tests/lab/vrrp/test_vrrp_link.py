@@ -11,7 +11,6 @@ import json
 import select
 import subprocess
 from pathlib import Path
-from typing import Dict, List
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Encap
@@ -46,12 +45,12 @@ def netlink():
         yield opened
 
 
-def shown(device: str = "va") -> Dict[str, dict]:
+def shown(device: str = "va") -> dict[str, dict]:
     entries = json.loads(iproute2("-j", "addr", "show", device))[0]["addr_info"]
     return {entry["local"]: entry for entry in entries if not entry["local"].startswith("fe80:") or "nodad" in entry}
 
 
-CASES: List[tuple] = [
+CASES: list[tuple] = [
     (Address(ip("10.0.0.1"), 32, "va"), {"prefixlen": 32, "scope": "global", "label": "va"}),
     (Address(ip("10.0.0.2"), 24, "va", broadcast=ip("10.0.0.255")), {"prefixlen": 24, "broadcast": "10.0.0.255"}),
     (Address(ip("10.0.0.3"), 32, "va", scope=253, label="va:1"), {"scope": "link", "label": "va:1"}),
@@ -95,12 +94,12 @@ def test_an_interface_that_is_not_there_is_left_out(index) -> None:
     assert netlink_io.batch([Address(ip("10.0.0.1"), 32, "gone")], {"va": index}).messages == ()
 
 
-def routes(family: str, table: str) -> List[dict]:
+def routes(family: str, table: str) -> list[dict]:
     return json.loads(iproute2("-j", family, "route", "show", "table", table, "proto", "18"))
 
 
 VIA = Hop(ip("10.0.0.254"), "va")
-ROUTES: List[tuple] = [
+ROUTES: list[tuple] = [
     (Route(ip("192.0.2.0"), 24, (VIA,)), "main", {"dst": "192.0.2.0/24", "gateway": "10.0.0.254", "dev": "va"}),
     (Route(ip("0.0.0.0"), 0, (VIA,), table=100, source=ip("10.0.0.1")), "100", {"dst": "default", "prefsrc": "10.0.0.1"}),
     (Route(ip("192.0.2.1"), 32, (Hop(None, "va"),), priority=7), "main", {"dst": "192.0.2.1", "scope": "link", "metric": 7}),
@@ -141,7 +140,7 @@ def test_several_gateways(index, netlink) -> None:
     assert routes("-4", "main") == []
 
 
-RULES: List[tuple] = [
+RULES: list[tuple] = [
     (Rule(4, 100, table=100), {"priority": 100, "src": "all", "table": "100"}),
     (
         Rule(4, 101, source=(ip("10.0.0.0"), 8), iif="va"),
@@ -161,7 +160,7 @@ RULES: List[tuple] = [
 
 @pytest.mark.parametrize(("rule", "fields"), RULES, ids=lambda value: "")
 def test_a_rule_is_set_as_told_and_removed_again(index, netlink, rule: Rule, fields: dict) -> None:
-    def shown_rules() -> List[dict]:
+    def shown_rules() -> list[dict]:
         found = json.loads(iproute2("-j", f"-{rule.family}", "rule", "show"))
         return [each for each in found if each["priority"] == rule.priority]
 

@@ -11,7 +11,6 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import List
 
 import pytest
 from netns import Host, bridge, plug, wait
@@ -77,7 +76,7 @@ class Director(Host):
     def status(self) -> dict:
         return json.loads(self.run(*self.agent, "status", "--json", *self.socket))["vrrp"]["instances"]
 
-    def transitions(self) -> List[int]:
+    def transitions(self) -> list[int]:
         return [instance["counters"]["transitions"] for instance in self.status().values()]
 
 
@@ -91,12 +90,12 @@ class Pair:
     def settled(self) -> bool:
         return all(self.one.has(vip) and not self.two.has(vip) for vip in VIPS)
 
-    def capture(self, count: int) -> List[bytes]:
+    def capture(self, count: int) -> list[bytes]:
         """Frames with adverts as they pass, one of each virtual router at least."""
         with self.mallory, socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3)) as listening:
             listening.bind(("eth0", 0))
             listening.settimeout(5)
-            found: List[bytes] = []
+            found: list[bytes] = []
             while len(found) < count:
                 frame = listening.recv(2000)
                 if (frame[12:14] == b"\x08\x00" and frame[23] == 112) or (
@@ -105,7 +104,7 @@ class Pair:
                     found.append(frame)
         return found
 
-    def send(self, frames: List[bytes]) -> None:
+    def send(self, frames: list[bytes]) -> None:
         with self.mallory, socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0) as sending:
             sending.bind(("eth0", 0))
             for frame in frames:

@@ -13,7 +13,6 @@ import os
 import signal
 import socket
 import time
-from typing import Dict, List, Set, Tuple
 
 import pytest
 from netns import Host, becomes, bridge, plug, wait
@@ -21,7 +20,7 @@ from speaker import ENGINES, Speaker
 
 pytestmark = pytest.mark.netns(limit=240)
 
-ROUTERS: Dict[int, Tuple[int, str, str]] = {
+ROUTERS: dict[int, tuple[int, str, str]] = {
     51: (3, "10.0.0.51", "use_vmac"),
     52: (3, "10.0.0.52", "use_vmac\n vmac_xmit_base"),
     53: (3, "fe80::53:100/64\n  fd00::53/64", "use_vmac"),
@@ -44,7 +43,7 @@ class Director(Speaker):
         for segment in (0, 1):
             plug(self, f"eth{segment}", f"br{segment}", f"10.{segment}.0.{last}/24", f"fd0{segment}::{last}/64")
 
-    def write(self, priority: int, *, without: Tuple[int, ...] = ()) -> None:
+    def write(self, priority: int, *, without: tuple[int, ...] = ()) -> None:
         text = "global_defs {\n vrrp_garp_master_delay 1\n vrrp_garp_master_repeat 1\n}\n"
         for vrid, (version, addresses, lines) in ROUTERS.items():
             if vrid not in without:
@@ -54,11 +53,11 @@ class Director(Speaker):
                 )
         self.conf.write_text(text)
 
-    def held(self) -> List[str]:
+    def held(self) -> list[str]:
         have = self.run("ip", "-br", "addr")
         return [vip for vip in VIPS if f" {vip}/" in have]
 
-    def macvlans(self) -> Dict[str, bool]:
+    def macvlans(self) -> dict[str, bool]:
         """By name: whether it is up."""
         shown = json.loads(self.run("ip", "-j", "link", "show", "type", "macvlan"))
         return {each["ifname"]: "UP" in each["flags"] for each in shown if "ifname" in each}
@@ -85,7 +84,7 @@ class Segment:
     def master_is(self, master: Director, other: Director) -> bool:
         return sorted(master.held()) == sorted(VIPS) and not other.held()
 
-    def speakers(self, seconds: float) -> Dict[int, Set[str]]:
+    def speakers(self, seconds: float) -> dict[int, set[str]]:
         """Who sent adverts to the first segment: source MAC addresses by VRID."""
         self.wire.setblocking(False)
         while True:
@@ -93,7 +92,7 @@ class Segment:
                 self.wire.recv(4096)
             except BlockingIOError:
                 break
-        seen: Dict[int, Set[str]] = {}
+        seen: dict[int, set[str]] = {}
         end = time.monotonic() + seconds
         self.wire.settimeout(0.1)
         while time.monotonic() < end:
@@ -107,7 +106,7 @@ class Segment:
                 seen.setdefault(vrid, set()).add(frame[6:12].hex(":"))
         return seen
 
-    def resolved(self) -> Dict[str, str]:
+    def resolved(self) -> dict[str, str]:
         """What the client's caches say after asking each address anew."""
         found = {}
         self.client.run("ip", "neigh", "flush", "all")

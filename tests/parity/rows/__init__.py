@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Dict, Tuple
+from typing import TYPE_CHECKING
 
 from . import elections, files, groups, interfaces, notices, refusals, reloads, scripts, servers, starting, tracking
 
 if TYPE_CHECKING:
     from ..row import Row
 
-SUBJECTS: Dict[str, Tuple[Row, ...]] = {
+SUBJECTS: dict[str, tuple[Row, ...]] = {
     "Starting and stopping": starting.ROWS,
     "What the file says": files.ROWS,
     "Mistakes that public files have": refusals.ROWS,
@@ -24,9 +24,9 @@ SUBJECTS: Dict[str, Tuple[Row, ...]] = {
     "Reloads": reloads.ROWS,
     "Virtual and real servers": servers.ROWS,
 }
-ROWS: Dict[str, Row] = {row.name: row for rows in SUBJECTS.values() for row in rows}
+ROWS: dict[str, Row] = {row.name: row for rows in SUBJECTS.values() for row in rows}
 _MODULES = (starting, files, refusals, interfaces, scripts, tracking, groups, elections, notices, reloads, servers)
-FILES: Dict[str, Tuple[str, ...]] = {
+FILES: dict[str, tuple[str, ...]] = {
     module.__name__.rpartition(".")[2]: tuple(row.name for row in module.ROWS) for module in _MODULES
 }
 """Names of rows by the file that they stand in."""

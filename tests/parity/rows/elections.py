@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Tuple
 
 from ..row import ROOT, OnPurpose, Row, block, script, tracked, vrrp
 
@@ -23,7 +22,7 @@ GONE = "lan: kill $(cat /run/rival)"
 WHO = "lan: ip -o addr | grep -c 10.0.0.100"
 FAILS = "/usr/bin/test -e /run/good"
 
-_ROWS: Tuple[Row, ...] = (
+_ROWS: tuple[Row, ...] = (
     Row(
         "rival-higher",
         "A router with a higher priority comes and goes",

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Tuple
 
 from ..row import ROOT, TOLD, OnPurpose, Row, block, vrrp
 
@@ -31,7 +30,7 @@ ASK = f"ask http://{VIP}/ 4"
 MISC = 'MISC_CHECK {\nmisc_path "/usr/bin/test -e /run/good"\nmisc_timeout 1\n}'
 QUORUM = f'quorum_up "{TOLD} quorum up"\nquorum_down "{TOLD} quorum down"'
 
-_ROWS: Tuple[Row, ...] = (
+_ROWS: tuple[Row, ...] = (
     Row(
         "served",
         "Two servers are served; one dies and comes back",

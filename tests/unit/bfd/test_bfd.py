@@ -7,7 +7,7 @@ from __future__ import annotations
 import heapq
 import itertools
 from dataclasses import replace
-from typing import Callable, Dict, List, Optional, Tuple
+from typing import Callable
 
 import pytest
 
@@ -65,12 +65,12 @@ class Link:
 
     def __init__(self, a: Config = USUAL, b: Config = USUAL) -> None:
         self.now = 0.0
-        self.sessions: Dict[str, Session] = {"a": session.begin(a, 1, 0.0), "b": session.begin(b, 2, 0.0)}
+        self.sessions: dict[str, Session] = {"a": session.begin(a, 1, 0.0), "b": session.begin(b, 2, 0.0)}
         self.lost: Callable[[str], bool] = lambda _to: False
         self.alive = {"a", "b"}
-        self.sent: List[Tuple[float, str, Control]] = []
-        self.states: List[Tuple[float, str, State]] = []
-        self._queue: List[Tuple[float, int, str, Optional[Control]]] = []
+        self.sent: list[tuple[float, str, Control]] = []
+        self.states: list[tuple[float, str, State]] = []
+        self._queue: list[tuple[float, int, str, Control | None]] = []
         self._count = itertools.count()
 
     def run(self, until: float, jitter: float = 1.0) -> None:

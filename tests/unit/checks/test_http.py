@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Tuple
+from typing import Any
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
@@ -130,7 +130,7 @@ def test_server_name(tls, url: Url, expected):
     assert HttpCheck(V4, (url,), "www.example", tls=tls).server_name(0) == expected
 
 
-def match(pattern: str, options: Tuple[str, ...] = (), **words: Any) -> Match:
+def match(pattern: str, options: tuple[str, ...] = (), **words: Any) -> Match:
     return Match(Expression(pattern, options), **words)
 
 

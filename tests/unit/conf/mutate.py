@@ -22,8 +22,8 @@ import sys
 import tempfile
 import time
 import traceback
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 if __name__ == "__main__":
     sys.path[:0] = [str(Path(__file__).parents[3])]
@@ -34,9 +34,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cach
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.formatter import CannotFormat, fmt
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import spec
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 FOLDER = Path(__file__).parents[2] / "vectors" / "conf"
 SHARE = 25_000

@@ -15,10 +15,11 @@ import random
 import sys
 import time
 import traceback
+from collections.abc import Callable, Iterator
 from dataclasses import is_dataclass, replace
 from functools import cache, lru_cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 if __name__ == "__main__":
     sys.path[:0] = [str(Path(__file__).parents[3]), str(Path(__file__).parents[1])]
@@ -39,8 +40,6 @@ if __name__ == "__main__":
 else:
     from . import strategies
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 SHARE = 100_000
 POOL = 30

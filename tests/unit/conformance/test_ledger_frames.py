@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Dict
 
 import pytest
 from conformance import frames
@@ -14,7 +13,7 @@ from conformance.frames import Advert, Arp, Icmp, Says, Trailer
 VECTORS = Path(__file__).parents[2] / "vectors" / "vrrp"
 
 
-def vectors(name: str) -> Dict[str, bytes]:
+def vectors(name: str) -> dict[str, bytes]:
     lines = (line.split("\t") for line in (VECTORS / name).read_text().splitlines() if not line.startswith("#"))
     return {key: bytes.fromhex(value) for key, value in lines}
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
 
@@ -15,13 +15,13 @@ SETTINGS = {"address": VIP, "port": 80, "protocol": "http", "interval": 0.01, "t
 
 def log(
     begin: float = 1000.0,
-    fault: Optional[float] = 1003.0,
-    dark: Tuple[float, float] = (1003.0, 1006.5),
-    undo: Optional[float] = None,
+    fault: float | None = 1003.0,
+    dark: tuple[float, float] = (1003.0, 1006.5),
+    undo: float | None = None,
     end: float = 1010.0,
-    extra: Tuple[str, ...] = (),
+    extra: tuple[str, ...] = (),
     held: str = "lost",
-) -> List[Dict[str, Any]]:
+) -> list[dict[str, Any]]:
     """A director dies at `fault`; nobody answers within `dark`; the other one has the address from dark[1] - 5 ms on.
 
     New connections are answered after 2 ms, adverts come every second, questions every 0.1 s.
@@ -60,7 +60,7 @@ def log(
     return parsed
 
 
-def _held(begin: float, end: float, dark: Tuple[float, float], fate: str) -> List[str]:
+def _held(begin: float, end: float, dark: tuple[float, float], fate: str) -> list[str]:
     lines = [records.line("open", begin + 0.01, k=1)]
     t = begin + 0.05
     number = 0

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import ipaddress
-from typing import Optional
 
 import pytest
 
@@ -45,7 +44,7 @@ LINKS = {2: ETH0}
         (AddressSeen(7, held("192.0.2.3")), ETH0),
     ],
 )
-def test_news(news: state.LinkEvent, after: Optional[Interface]) -> None:
+def test_news(news: state.LinkEvent, after: Interface | None) -> None:
     assert state.apply(LINKS, news) == ({2: after} if after else {})
     assert LINKS == {2: ETH0}
 
@@ -95,7 +94,7 @@ V6 = (held("2001:db8::1", 64), held("fe80::99", 64), held("fe80::1", 64))
     ],
 )
 def test_the_primary_address_is_never_a_virtual_one(
-    addresses: tuple, family: int, virtual: tuple, expected: Optional[str]
+    addresses: tuple, family: int, virtual: tuple, expected: str | None
 ) -> None:  # T06, T07
     interface = Interface(2, "eth0", UP, MAC, 1500, addresses)
     assert state.primary(interface, family, {ip(v) for v in virtual}) == (ip(expected) if expected else None)

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import re
 from pathlib import Path
-from typing import Dict, List
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
@@ -20,7 +19,7 @@ VARIES = re.compile(r"( (Last transition =|Received:|Sent:|Became master:|Releas
 """Labels whose values depend on the moment."""
 
 
-def made(name: str) -> Dict[str, str]:
+def made(name: str) -> dict[str, str]:
     """The agent's dumps for a file, of its status beside it."""
     document = read((VECTORS / f"{name}.conf").read_text(), "k.conf").document
     status = json.loads((VECTORS / f"{name}.status.json").read_text())
@@ -35,11 +34,11 @@ def made(name: str) -> Dict[str, str]:
     }
 
 
-def lines(text: str) -> List[str]:
+def lines(text: str) -> list[str]:
     return [VARIES.sub(r"\1", line) for line in text.splitlines()]
 
 
-def missing(ours: List[str], theirs: List[str]) -> List[str]:
+def missing(ours: list[str], theirs: list[str]) -> list[str]:
     """Lines of ours that do not stand in theirs, in this order."""
     found, left = [], list(theirs)
     for line in ours:

@@ -9,8 +9,8 @@ import re
 import select
 import socket
 import threading
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Dict, Iterator, List, Tuple
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -64,7 +64,7 @@ def document(more: str = "smtp_alert") -> object:
     return conf.read(GLOBAL.format(more=more) + REST, "x.conf").document
 
 
-def vectors() -> Dict[str, Tuple[str, bytes]]:
+def vectors() -> dict[str, tuple[str, bytes]]:
     """By subject: the date and the bytes."""
     found = {}
     for text in VECTORS.read_text().split("-----\n")[1:]:
@@ -75,7 +75,7 @@ def vectors() -> Dict[str, Tuple[str, bytes]]:
     return found
 
 
-def every_mail() -> List[Mail]:
+def every_mail() -> list[Mail]:
     """Ours of the events that the vectors are of."""
     planned = plan_mail.mailing(document())
     post = plan_mail.office(document())
@@ -118,7 +118,7 @@ def test_dates_are_rfc_5322_s_whatever_the_locale() -> None:
         ("smtp_alert\n no_email_faults", (True, False, False)),
     ],
 )
-def test_switches_of_vrrp(more: str, wanted: Tuple[bool, ...]) -> None:
+def test_switches_of_vrrp(more: str, wanted: tuple[bool, ...]) -> None:
     planned = plan_mail.mailing(document(more))
     made = (
         planned.instance("VI_0", Notice.MASTER),
@@ -142,7 +142,7 @@ def test_without_a_server_or_a_recipient_nothing_is_mailed() -> None:
 class Sink:
     """Takes connections, answers each command, keeps what it was told."""
 
-    def __init__(self, answers: Dict[str, str]) -> None:
+    def __init__(self, answers: dict[str, str]) -> None:
         self.answers, self.sessions = answers, []
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.server = Server("127.0.0.1", str(self.listener.getsockname()[1]), "director.lab", 5)
@@ -159,7 +159,7 @@ class Sink:
                 self.sessions.append([])  # whole when the client has its last answer
                 self.talk(connection, lines, self.sessions[-1])
 
-    def talk(self, connection: socket.socket, lines: Iterator[bytes], told: List[bytes]) -> None:
+    def talk(self, connection: socket.socket, lines: Iterator[bytes], told: list[bytes]) -> None:
         connection.sendall(b"220 sink\r\n")
         body = False
         for line in lines:
@@ -184,7 +184,7 @@ def sink(request: pytest.FixtureRequest) -> Iterator[Sink]:
     made.listener.close()
 
 
-def mail(server: Server, body: str = "=> text <=", recipients: Tuple[str, ...] = ("a@x", "b@x")) -> Mail:
+def mail(server: Server, body: str = "=> text <=", recipients: tuple[str, ...] = ("a@x", "b@x")) -> Mail:
     return Mail(server, "me@x", recipients, "[r] subject", body)
 
 
@@ -248,14 +248,14 @@ def test_a_host_without_a_word_is_called_by_its_canonical_name(sink: Sink, monke
     ],
     indirect=["sink"],
 )
-def test_what_a_server_refuses_is_said(sink: Sink, trouble: Dict[str, int], bodies: int) -> None:
+def test_what_a_server_refuses_is_said(sink: Sink, trouble: dict[str, int], bodies: int) -> None:
     assert mails.deliver([(mail(sink.server), 0.0)]) == trouble
     sink.thread.join(0.2)
     assert [line for line in sink.sessions[0] if line == b".\r\n"] == [b".\r\n"] * bodies
 
 
 @pytest.mark.parametrize("words", [{"starttls": True}, {"user": "me", "password": "s3cret"}])
-def test_protection_that_is_not_offered_is_not_done_without(sink: Sink, words: Dict[str, object]) -> None:
+def test_protection_that_is_not_offered_is_not_done_without(sink: Sink, words: dict[str, object]) -> None:
     server = Server(sink.server.host, sink.server.port, "director.lab", 5, **words)
     with pytest.raises(OSError, match="not supported"):
         mails.deliver([(mail(server), 0.0)])

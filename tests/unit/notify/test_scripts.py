@@ -9,8 +9,9 @@ import pickle
 import pwd
 import select
 import signal
+from collections.abc import Iterator
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Iterator, List, Tuple
+from typing import TYPE_CHECKING
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
@@ -31,8 +32,8 @@ def scripts() -> Iterator[Scripts]:
     os.waitpid(made.pid, 0)
 
 
-def results(scripts: Scripts, count: int) -> List[Tuple[str, int]]:
-    found: List[Tuple[str, int]] = []
+def results(scripts: Scripts, count: int) -> list[tuple[str, int]]:
+    found: list[tuple[str, int]] = []
     while len(found) < count and select.select([scripts], [], [], 10)[0]:
         found += scripts.results()
     return sorted(found)
@@ -199,7 +200,7 @@ def test_without_a_user_for_scripts_none_is_run_as_root_where_that_is_secured(sc
     assert results(scripts, 2) == [("refused", NOT_STARTED), ("run", 0)]
 
 
-def lines(path: pathlib.Path, count: int) -> List[str]:
+def lines(path: pathlib.Path, count: int) -> list[str]:
     for _ in range(500):
         if path.exists() and len(path.read_text().splitlines()) >= count:
             break

@@ -9,7 +9,7 @@ import signal
 import time
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, List
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from lvs_agent.control import unix
 from lvs_agent.ipc import messages
@@ -43,7 +43,7 @@ class Config:
 
     document: Document
     errors: bool = False
-    rendered: List[str] = field(default_factory=list)
+    rendered: list[str] = field(default_factory=list)
     sha256: str = "0"
 
     def at_reload(self, _served: Config) -> Config:

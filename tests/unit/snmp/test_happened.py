@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, List
+from typing import Any
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
@@ -67,7 +67,7 @@ WORLD = Snapshot(DOCUMENT, {}, {"eth0": Link(4, b"")}, SERVICES)
 ALL = SnmpSettings(vrrp=True, checker=True, rfcv2=True, rfcv3=True, traps=True)
 
 
-def told(what: Any, parts: SnmpSettings = ALL) -> List[List[tuple]]:
+def told(what: Any, parts: SnmpSettings = ALL) -> list[list[tuple]]:
     """Kind of notification below its MIB, then names below K or mib-2 and values."""
     found = []
     for first, *rest in notifications.of(what, WORLD, parts):
@@ -165,7 +165,7 @@ def test_why_it_became_master(heard: tuple, own: int, reason: str) -> None:
 
 
 def test_a_flood_of_wrong_packets_is_told_now_and_then() -> None:
-    said: List[Any] = []
+    said: list[Any] = []
     reasons = Reasons(said.append)
     for number in range(100):
         reasons.refused("A", Discard.CHECKSUM, b"", number * PERIOD / 10)

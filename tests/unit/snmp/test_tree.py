@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import Dict, Optional
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -40,14 +38,14 @@ FLAT = {
 }
 
 
-def following(start: Oid, end: Oid = (), *, include: bool = False) -> Optional[Oid]:
+def following(start: Oid, end: Oid = (), *, include: bool = False) -> Oid | None:
     found = TREE.following(Range(start, include, end))
     return None if found.kind is Kind.END else found.name
 
 
 def test_a_walk_gives_everything_in_order() -> None:
     at: Oid = (1,)
-    seen: Dict[Oid, object] = {}
+    seen: dict[Oid, object] = {}
     while (found := TREE.following(Range(at, False, ()))).kind is not Kind.END:
         seen[found.name] = found.value
         at = found.name

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from types import SimpleNamespace
-from typing import Dict, List
 
 import pytest
 
@@ -27,7 +26,7 @@ def mac(text: str) -> bytes:
 
 
 RFC4, RFC6 = mac("00:00:5e:00:01:33"), mac("00:00:5e:00:02:33")
-CASES: List[tuple] = [
+CASES: list[tuple] = [
     ("use_vmac", "10.0.0.1", "", [Device("vrrp.51", "eth0", RFC4)], {"10.0.0.1": "vrrp.51"}),
     ("use_vmac mine", "10.0.0.1", "", [Device("mine", "eth0", RFC4)], {"10.0.0.1": "mine"}),
     ("use_vmac 02:1:2:3:4", "10.0.0.1", "", [Device("vrrp.51", "eth0", mac("02:01:02:03:04:33"))], {}),
@@ -88,7 +87,7 @@ CASES: List[tuple] = [
 
 
 @pytest.mark.parametrize(("lines", "addresses", "before", "devices", "places"), CASES)
-def test_devices(lines: str, addresses: str, before: str, devices: list, places: Dict[str, str]) -> None:
+def test_devices(lines: str, addresses: str, before: str, devices: list, places: dict[str, str]) -> None:
     plan = planned(lines, addresses, before=before)
     instance = plan.instances["VI_1"]
     assert list(instance.devices) == devices
@@ -232,7 +231,7 @@ ETH0, VRRP51 = ("eth0", True, bytes(6), ""), ("vrrp.51", True, RFC4, "macvlan")
     ],
 )
 def test_what_a_master_has_lost_and_a_successor_may_resume_without(
-    lines: str, addresses: str, links: Links, missing: List[str]
+    lines: str, addresses: str, links: Links, missing: list[str]
 ) -> None:
     """An address on an interface that is not there is nobody's loss: a master is resumed without it."""
     router = VirtualRouter(planned(lines, addresses).instances["VI_1"], None, SimpleNamespace(announcer=None), float)  # type: ignore[arg-type]

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Dict, List, Tuple
 
 import pytest
 
@@ -17,7 +16,7 @@ ALONE = Settings("a", 3, 1, 100, 1.0, b"\n\0\0\1", ())
 SCRIPT = "script s"
 
 
-def told(members: Dict[str, Router], *events: Tuple[str, object]) -> Tuple[List[str], List[str]]:
+def told(members: dict[str, Router], *events: tuple[str, object]) -> tuple[list[str], list[str]]:
     """What members tell, and the states of the whole as it tells them."""
     found, states = [], []
     for name, event in events:
@@ -29,7 +28,7 @@ def told(members: Dict[str, Router], *events: Tuple[str, object]) -> Tuple[List[
     return found, states
 
 
-def start(*faults: str) -> Dict[str, Router]:
+def start(*faults: str) -> dict[str, Router]:
     """Members named a, b, ... with the fault that each has before it starts."""
     names = "abc"[: len(faults)]
     members = {name: create(replace(ALONE, name=name, sync=len(names) > 1)) for name in names}
@@ -62,7 +61,7 @@ BOTH = (("a", Startup()), ("b", Startup()))
         pytest.param(["", "link"], [*BOTH], (["a FAULT", "b FAULT"], ["FAULT"]), id="a group without a link"),
     ],
 )
-def test_first_faults(members: List[str], events: list, expected: Tuple[List[str], List[str]]) -> None:
+def test_first_faults(members: list[str], events: list, expected: tuple[list[str], list[str]]) -> None:
     assert told(start(*members), *events) == expected
 
 

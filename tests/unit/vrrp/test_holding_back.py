@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from types import SimpleNamespace
-from typing import Any, Callable, Hashable
+from typing import Any, Callable
 
 import pytest
 

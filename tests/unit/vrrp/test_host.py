@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import Dict, List, Optional, Tuple
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -57,7 +55,7 @@ def test_static_things_stand() -> None:
     assert plan.instances["VI_1"].tracked == (Tracked("interface", "eth1", 0),)
 
 
-PLACES: List[Tuple[str, str, str]] = [
+PLACES: list[tuple[str, str, str]] = [
     ("", "", ""),
     ("track_src_ip\nmcast_src_ip 10.0.0.9", "", "source address 10.0.0.9 is not there"),
     ("track_src_ip\nmcast_src_ip 10.0.0.1", "", ""),
@@ -82,7 +80,7 @@ def test_delays_and_settings() -> None:
 
 def test_a_short_change_does_not_count() -> None:
     delays = {"eth0": Delay(down=1.0, up=2.0)}
-    steadies: Dict[str, Steady] = {}
+    steadies: dict[str, Steady] = {}
     seen = []
     for now, up in [
         (0, True),
@@ -133,7 +131,7 @@ class Clock:
 
     def __init__(self) -> None:
         self.time = 0.0
-        self.due: Dict[object, tuple] = {}
+        self.due: dict[object, tuple] = {}
 
     def now(self) -> float:
         return self.time
@@ -154,7 +152,7 @@ class Sent:
     def __init__(self, clock: Clock) -> None:
         self.clock, self.frames = clock, []
 
-    def send(self, interface, _index, frames) -> Optional[int]:
+    def send(self, interface, _index, frames) -> int | None:
         frames = getattr(frames, "frames", frames)
         self.frames += [(round(self.clock.time, 3), interface, bytes(frame)[:1]) for frame in frames]
         return None
@@ -172,10 +170,10 @@ def test_announcements_keep_their_pace_and_what_is_no_longer_true_is_not_sent() 
     arp = [name + bytes(11) + b"\x08\x06" for name in (b"a", b"b", b"c")]
     clock = Clock()
     sent = Sent(clock)
-    counted: List[int] = []
+    counted: list[int] = []
     pacer = Pacer(clock, sent)  # type: ignore[arg-type]
 
-    def done(count: int, refused: Optional[int]) -> None:
+    def done(count: int, refused: int | None) -> None:
         assert refused is None
         counted.append(count)
 
@@ -393,7 +391,7 @@ def test_an_instance_without_an_interface_needs_devices_for_its_addresses() -> N
         ("10.0.0.2", "max_hops -1", (255, 0)),
     ],
 )
-def test_ttls_of_bfd(neighbour: str, lines: str, ttls: Tuple[int, int]) -> None:
+def test_ttls_of_bfd(neighbour: str, lines: str, ttls: tuple[int, int]) -> None:
     """What is sent, and the least that is heard: keepalived's own IPv6 packets leave with 64."""
     before = f"bfd_instance B {{\n neighbor_ip {neighbour}\n {lines}\n}}"
     (plan,) = planned("track_bfd {\n B\n}", before=before).tracking.bfd_sessions.values()

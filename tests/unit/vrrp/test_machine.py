@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import itertools
 from dataclasses import replace
-from typing import Dict, Optional, Tuple
 
 import pytest
 
@@ -46,11 +45,11 @@ V3 = Settings("v3", 3, 51, 100, 0.5, OURS, VIP)
 T = 1000.0
 
 
-def backup(settings: Settings = V2, priority: Optional[int] = None) -> Router:
+def backup(settings: Settings = V2, priority: int | None = None) -> Router:
     return machine.step(create(settings, priority), Startup(), T)[0]
 
 
-def master(settings: Settings = V2, priority: Optional[int] = None) -> Router:
+def master(settings: Settings = V2, priority: int | None = None) -> Router:
     return machine.step(backup(settings, priority), TakeOver(), T)[0]
 
 
@@ -70,7 +69,7 @@ def test_the_table_is_total() -> None:
     assert set(machine.TABLE) == set(itertools.product(State, EVENTS))
 
 
-SOME: Dict[type, Event] = {
+SOME: dict[type, Event] = {
     AdvertReceived: heard(50),
     FaultRaised: FaultRaised("script x"),
     FaultCleared: FaultCleared("link"),
@@ -79,7 +78,7 @@ SOME: Dict[type, Event] = {
 }
 
 # to which state each event leads, all 56
-LEADS: Dict[type, Tuple[State, State, State, State]] = {  # from INIT, BACKUP, MASTER, FAULT
+LEADS: dict[type, tuple[State, State, State, State]] = {  # from INIT, BACKUP, MASTER, FAULT
     Startup: (BACKUP, BACKUP, MASTER, FAULT),
     Resume: (MASTER, BACKUP, MASTER, FAULT),
     Shutdown: (INIT, INIT, INIT, INIT),
@@ -194,7 +193,7 @@ FULL = 3 + 156 / 256
         ("preempt_delay", replace(V2, preempt_delay=30.0), heard(99), FULL),
     ],
 )
-def test_backup_hears(row: str, settings: Settings, event: AdvertReceived, wait: Optional[float]) -> None:
+def test_backup_hears(row: str, settings: Settings, event: AdvertReceived, wait: float | None) -> None:
     before = backup(settings)
     after, effects = machine.step(before, event, T + 2)
     assert (after.state, effects) == (BACKUP, ()), row
@@ -334,11 +333,11 @@ def test_a_reload_of_a_backup_keeps_the_master_s_interval() -> None:
 A, B = replace(V2, name="a", sync=True), replace(V2, name="b", sync=True)
 
 
-def members(state: State) -> Dict[str, Router]:
+def members(state: State) -> dict[str, Router]:
     return {"a": in_state(state, A), "b": in_state(state, B)}
 
 
-def states(of: Dict[str, Router]) -> Tuple[State, State]:
+def states(of: dict[str, Router]) -> tuple[State, State]:
     return of["a"].state, of["b"].state
 
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import random
 from dataclasses import replace
-from typing import FrozenSet, Union
 
 import pytest
 
@@ -112,14 +111,14 @@ GOOD = {
 
 def heard(
     which: int,
-    payload: Union[bytes, None] = None,
+    payload: bytes | None = None,
     *,
     resum: bool = True,
-    source: Union[bytes, None] = None,
-    destination: Union[bytes, None] = None,
+    source: bytes | None = None,
+    destination: bytes | None = None,
     ttl: int = 255,
     **expect: object,
-) -> Union[Heard, Discard]:
+) -> Heard | Discard:
     message = bytearray(GOOD[which] if payload is None else payload)
     source = source or (OWN if which < 6 else ip(V6[0]))
     destination = destination or (packet.GROUP4 if which < 6 else packet.GROUP6)
@@ -215,7 +214,7 @@ def test_each_rule_discards_alone(row: str, which: int, change: dict, cause: Dis
         ),
     ],
 )
-def test_each_tolerated_oddity_is_heard(row: str, which: int, change: dict, notes: FrozenSet[Note]) -> None:
+def test_each_tolerated_oddity_is_heard(row: str, which: int, change: dict, notes: frozenset[Note]) -> None:
     result = heard(which, **change)
     assert isinstance(result, Heard), row
     assert result.notes == notes

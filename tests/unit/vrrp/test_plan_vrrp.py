@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-from typing import List, Tuple
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
@@ -274,7 +272,7 @@ def test_what_makes_it_another_virtual_router(lines: str, same: bool) -> None:
     assert (one(lines).identity == one().identity) is same
 
 
-def said(lines: str = "", addresses: str = "192.0.2.100", after: str = "", before: str = "") -> List[Tuple[str, str]]:
+def said(lines: str = "", addresses: str = "192.0.2.100", after: str = "", before: str = "") -> list[tuple[str, str]]:
     document = conf.read(BLOCK.format(lines=lines, addresses=addresses, after=after, before=before), "x.conf").document
     return [(f.level, f.message) for f in plan_vrrp.unsupported(document, "x.conf")]
 

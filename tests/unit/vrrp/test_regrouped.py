@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Dict
 
 import pytest
 
@@ -22,7 +21,7 @@ def router(name: str, state: State) -> Router:
     return running if change is None else machine.step(running, change, 0.0)[0]
 
 
-def regrouped(members: Dict[str, Router]) -> Dict[str, str]:
+def regrouped(members: dict[str, Router]) -> dict[str, str]:
     after, done = group.step(members, next(iter(members)), group.Regrouped(), 1.0)
     assert not done or any(each.state is State.FAULT for each in members.values())
     return {name: each.state.value for name, each in after.items()}

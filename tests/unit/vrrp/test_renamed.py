@@ -4,18 +4,16 @@
 
 from __future__ import annotations
 
-from typing import Dict, Tuple
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 from lvs_agent.plan import vrrp as plan_vrrp
 from lvs_agent.vrrp_process.carry_over import goes_on
 
-Lines = Tuple[Tuple[str, int, str], ...]
+Lines = tuple[tuple[str, int, str], ...]
 
 
-def planned(instances: Lines, more: str = "") -> Dict[str, plan_vrrp.Instance]:
+def planned(instances: Lines, more: str = "") -> dict[str, plan_vrrp.Instance]:
     text = "".join(
         f"vrrp_instance {name} {{\ninterface eth0\nvirtual_router_id {vrid}\n{lines}\n"
         f"virtual_ipaddress {{\n192.0.2.{vrid}\n}}\n}}\n"
@@ -39,7 +37,7 @@ TWO: Lines = (("V", 51, ""), ("W", 52, ""))
         pytest.param((("V", 51, "use_vmac"), TWO[1]), {"W": "W"}, id="another MAC address"),
     ],
 )
-def test_who_goes_on(after: Lines, expected: Dict[str, str]) -> None:
+def test_who_goes_on(after: Lines, expected: dict[str, str]) -> None:
     assert goes_on(planned(TWO), planned(after)) == expected
 
 

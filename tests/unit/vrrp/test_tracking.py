@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, List
+from typing import TYPE_CHECKING
 
 import pytest
 
@@ -21,7 +21,7 @@ def script(program: str) -> TrackScript:
     return TrackScript("S", (program,), None, None, 1.0, 30.0, 1, 1, False)
 
 
-def verdicts(tracking: Tracking, jobs: List[Job], *results: tuple) -> list:
+def verdicts(tracking: Tracking, jobs: list[Job], *results: tuple) -> list:
     """S's verdict after each result (number of the job, status)."""
     found = []
     for number, status in results:
@@ -43,7 +43,7 @@ def verdicts(tracking: Tracking, jobs: List[Job], *results: tuple) -> list:
     ],
 )
 def test_a_script_is_judged_by_its_own_runs(reloads: list, started: int, results: list, told: list) -> None:
-    jobs: List[Job] = []
+    jobs: list[Job] = []
     tracking = Tracking(Loop(), jobs.append, lambda: None, lambda _states: None)
     for plans in [{"S": script("a")}, *reloads]:
         tracking.configure(Tracks(plans), presumed=True)

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Optional
 
 import pytest
 
@@ -70,7 +69,7 @@ def verified(
     now: float = NOW,
     source: bytes = SOURCE4,
     version: int = 3,
-) -> Optional[Discard]:
+) -> Discard | None:
     return trailer.verify(keys, marks, message, behind, version=version, source=source, now=now, senders=4)[0]
 
 
@@ -111,7 +110,7 @@ def changed(data: bytes, at: int) -> bytes:
         ({"marks": ((SOURCE4, SEQUENCE + (60 << 32)),), "keys": replace(KEYS, window=None)}, Discard.HMAC_REPLAY),
     ],
 )  # fmt: skip
-def test_verdicts(what: dict, cause: Optional[Discard]) -> None:
+def test_verdicts(what: dict, cause: Discard | None) -> None:
     assert verified(**what) is cause
 
 
@@ -151,5 +150,5 @@ def test_keys_change_without_a_gap() -> None:  # X03: old and new are both known
         (SEQUENCE + (60 << 32), NOW, None, SEQUENCE + (60 << 32) + 1),  # monotonic: growth is all there is
     ],
 )
-def test_the_next_sequence(last: int, now: float, window: Optional[int], following: int) -> None:
+def test_the_next_sequence(last: int, now: float, window: int | None, following: int) -> None:
     assert trailer.following(last, now, window) == following

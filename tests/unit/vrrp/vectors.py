@@ -6,12 +6,11 @@ from __future__ import annotations
 
 import ipaddress
 import pathlib
-from typing import Dict
 
 FOLDER = pathlib.Path(__file__).parents[2] / "vectors" / "vrrp"
 
 
-def frames(name: str) -> Dict[str, bytes]:
+def frames(name: str) -> dict[str, bytes]:
     """name -> bytes; comment lines carry the provenance."""
     lines = (FOLDER / name).read_text().splitlines()
     pairs = (line.split("\t") for line in lines if not line.startswith("#"))

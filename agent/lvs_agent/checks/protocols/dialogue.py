@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import NamedTuple, Optional, Tuple
+from typing import NamedTuple
 
 from ..outcome import Conversation, Outcome, Step
 
@@ -24,7 +24,7 @@ class Turn(NamedTuple):
     say: bytes
     last: re.Pattern[bytes]
     good: re.Pattern[bytes]
-    enough: Optional[re.Pattern[bytes]] = None
+    enough: re.Pattern[bytes] | None = None
 
 
 ANY = re.compile(rb"")
@@ -35,7 +35,7 @@ class Dialogue(Conversation):
 
     __slots__ = ("_buffer", "_passed", "_place", "_turns", "_verdict")
 
-    def __init__(self, turns: Tuple[Turn, ...], verdict: str) -> None:
+    def __init__(self, turns: tuple[Turn, ...], verdict: str) -> None:
         self._turns, self._verdict = turns, verdict
         self._place = self._passed = 0
         self._buffer = b""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import struct
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ..outcome import Exchange, Outcome
 
@@ -63,7 +63,7 @@ class _Query(Exchange):
         """The query."""
         return question(self._number, self._kind, self._name)
 
-    def received(self, data: bytes) -> Optional[Outcome]:
+    def received(self, data: bytes) -> Outcome | None:
         """Evaluate a response with the query's ID; ignore others."""
         if len(data) < _HEADER.size:
             return None

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..tls_settings import Secured
@@ -30,8 +30,8 @@ class FtpCheck(Secured):
     endpoint: Endpoint
     login: str = "anonymous"
     passwd: str = "anonymous@"  # noqa: S105 - the usual one for anonymous
-    file: Optional[str] = None
-    tls: Optional[Tls] = None
+    file: str | None = None
+    tls: Tls | None = None
     name = "FTP_CHECK"
     steps = 1
 

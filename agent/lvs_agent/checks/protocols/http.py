@@ -13,7 +13,7 @@ import hashlib
 import re
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
-from typing import TYPE_CHECKING, Optional, Tuple
+from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
@@ -35,10 +35,10 @@ class Url:
     """One url block. digest: MD5 in hex, None for any body. status_codes: ranges, both ends included."""
 
     path: str
-    digest: Optional[str] = None
-    status_codes: Tuple[Tuple[int, int], ...] = ((200, 299),)
-    virtualhost: Optional[str] = None
-    match: Optional[Match] = None
+    digest: str | None = None
+    status_codes: tuple[tuple[int, int], ...] = ((200, 299),)
+    virtualhost: str | None = None
+    match: Match | None = None
 
 
 @dataclass(frozen=True)
@@ -46,10 +46,10 @@ class HttpCheck:
     """One HTTP_GET or (with tls) SSL_GET. http_protocol: 1.0, 1.0C (with Connection: close) or 1.1."""
 
     endpoint: Endpoint
-    urls: Tuple[Url, ...]
-    virtualhost: Optional[str] = None
+    urls: tuple[Url, ...]
+    virtualhost: str | None = None
     http_protocol: str = "1.0"
-    tls: Optional[Tls] = None
+    tls: Tls | None = None
 
     @property
     def name(self) -> str:
@@ -66,17 +66,17 @@ class HttpCheck:
         return HttpConversation(self.urls[step], self._requests[step])
 
     @cached_property
-    def _requests(self) -> Tuple[bytes, ...]:
+    def _requests(self) -> tuple[bytes, ...]:
         return tuple(request(self.endpoint, url, self.virtualhost, self.http_protocol) for url in self.urls)
 
-    def server_name(self, step: int) -> Optional[str]:
+    def server_name(self, step: int) -> str | None:
         """The TLS server name for the url number `step`; None for none."""
         if self.tls is None or not (self.tls.enable_sni or self.tls.verify):
             return None
         return self.tls.sni_name or self.urls[step].virtualhost or self.virtualhost
 
 
-def request(endpoint: Endpoint, url: Url, virtualhost: Optional[str], http_protocol: str) -> bytes:
+def request(endpoint: Endpoint, url: Url, virtualhost: str | None, http_protocol: str) -> bytes:
     """The request exactly as keepalived sends it. Host: the virtual host, else the address and port."""
     host = url.virtualhost or virtualhost
     if not host:
@@ -96,9 +96,9 @@ class HttpConversation(Conversation):
     def __init__(self, url: Url, asked: bytes) -> None:
         self._url = url
         self._request = asked
-        self._header: Optional[bytes] = b""
+        self._header: bytes | None = b""
         self._status = 0
-        self._left: Optional[int] = None
+        self._left: int | None = None
         self._digest = hashlib.md5(usedforsecurity=False) if url.digest else None
         self._body = b""
 
@@ -123,7 +123,7 @@ class HttpConversation(Conversation):
         """The MD5 of the body so far, '' if the check has no digest."""
         return self._digest.hexdigest() if self._digest is not None else ""
 
-    def _read_header(self, data: bytes) -> Optional[Outcome]:
+    def _read_header(self, data: bytes) -> Outcome | None:
         end = data.find(b"\r\n\r\n")
         if end < 0:
             self._header = data

@@ -7,8 +7,9 @@ The part of BER (X.690) that LDAP needs: definite lengths and one-byte tags.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Iterator, List, NamedTuple, Optional, Tuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
@@ -49,7 +50,7 @@ def ber_number(value: int, tag: int = INTEGER) -> bytes:
     return element(tag, value.to_bytes(value.bit_length() // 8 + 1, "big"))
 
 
-def take_element(data: bytes, most: int) -> Optional[Tuple[Element, bytes]]:
+def take_element(data: bytes, most: int) -> tuple[Element, bytes] | None:
     """Decode the first element; return it and the rest, None if incomplete. ValueError: longer than `most` bytes."""
     if len(data) < 2:
         return None
@@ -98,8 +99,8 @@ class LdapCheck(Secured):
     base: str = ""
     login: str = ""
     passwd: str = ""
-    receive: Optional[Expression] = None
-    tls: Optional[Tls] = None
+    receive: Expression | None = None
+    tls: Tls | None = None
     name = "LDAP_CHECK"
     steps = 1
 
@@ -143,7 +144,7 @@ class _Session(Conversation):
     def __init__(self, check: LdapCheck) -> None:
         self._check = check
         self._buffer = b""
-        self._entries: List[bytes] = []
+        self._entries: list[bytes] = []
 
     def opened(self) -> Step:
         """Bind."""

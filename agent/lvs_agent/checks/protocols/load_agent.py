@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple, Optional, Tuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ..outcome import Conversation, Outcome, Step
 
@@ -37,12 +37,12 @@ class Answer(NamedTuple):
     limit. out: why the server must not be used, "" if it may be. unknown: unknown words.
     """
 
-    share: Optional[int] = None
-    weight: Optional[int] = None
-    most: Optional[int] = None
+    share: int | None = None
+    weight: int | None = None
+    most: int | None = None
     drain: bool = False
     out: str = ""
-    unknown: Tuple[str, ...] = ()
+    unknown: tuple[str, ...] = ()
 
 
 def read(line: bytes) -> Answer:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..tls_settings import Secured
@@ -31,9 +31,9 @@ class ImapCheck(Secured):
     """One IMAP_CHECK. login, passwd: the credentials; None: do not log in."""
 
     endpoint: Endpoint
-    login: Optional[str] = None
-    passwd: Optional[str] = None
-    tls: Optional[Tls] = None
+    login: str | None = None
+    passwd: str | None = None
+    tls: Tls | None = None
     name = "IMAP_CHECK"
     steps = 1
 
@@ -54,9 +54,9 @@ class PopCheck(Secured):
     """One POP_CHECK. login, passwd: the credentials; None: do not log in."""
 
     endpoint: Endpoint
-    login: Optional[str] = None
-    passwd: Optional[str] = None
-    tls: Optional[Tls] = None
+    login: str | None = None
+    passwd: str | None = None
+    tls: Tls | None = None
     name = "POP_CHECK"
     steps = 1
 

@@ -10,7 +10,7 @@ count from its first byte.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Optional, Protocol
+from typing import Protocol
 
 MOST_BODY = 1 << 18
 """The number of bytes of the body that are searched, beyond the offsets."""
@@ -23,7 +23,7 @@ class Expression(Protocol):
     def pattern(self) -> str:
         """Its text."""
 
-    def search(self, text: bytes, start: int = 0) -> Optional[int]:
+    def search(self, text: bytes, start: int = 0) -> int | None:
         """The offset of the first match from `start` on, or None.
 
         Raises ValueError with the reason if the search is aborted.
@@ -37,7 +37,7 @@ class Match:
     expression: Expression
     no_match: bool = False
     min_offset: int = 0
-    max_offset: Optional[int] = None
+    max_offset: int | None = None
 
     @property
     def wanted(self) -> int:

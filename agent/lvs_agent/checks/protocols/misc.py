@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Optional, Tuple
 
 from ..outcome import Outcome
 
@@ -26,11 +25,11 @@ class MiscCheck:
     255 means success with weight n - 2. user, group: to run it as, None for the daemon's own.
     """
 
-    argv: Tuple[str, ...]
+    argv: tuple[str, ...]
     timeout: float
     dynamic: bool = False
-    user: Optional[str] = None
-    group: Optional[str] = None
+    user: str | None = None
+    group: str | None = None
     name = "MISC_CHECK"
     steps = 1
 

@@ -17,7 +17,7 @@ from __future__ import annotations
 import hashlib
 import struct
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Callable, Optional
+from typing import TYPE_CHECKING, Callable
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
@@ -44,10 +44,10 @@ class MysqlCheck:
     """One MYSQL_CHECK. login: None checks only the greeting; query: must return at least one row."""
 
     endpoint: Endpoint
-    login: Optional[str] = None
+    login: str | None = None
     passwd: str = ""
-    database: Optional[str] = None
-    query: Optional[str] = None
+    database: str | None = None
+    query: str | None = None
     name = "MYSQL_CHECK"
     steps = 1
 
@@ -86,7 +86,7 @@ class _Session(Conversation):
         self._check = check
         self._buffer = b""
         self._handle: Callable[[int, bytes], Step] = self._greeting
-        self._known_outcome: Optional[Outcome] = None
+        self._known_outcome: Outcome | None = None
         """The outcome, if it is known before the handshake is complete."""
         self._columns, self._rows = -1, False
 
@@ -120,7 +120,7 @@ class _Session(Conversation):
         """The server closed the connection too early."""
         return self._known_outcome or Outcome(False, "closed without an answer")
 
-    def late(self) -> Optional[Outcome]:
+    def late(self) -> Outcome | None:
         """A greeting counts even if the server delays its answer to the login (MySQL's connection_control)."""
         return self._known_outcome
 

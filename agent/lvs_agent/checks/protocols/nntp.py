@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..tls_settings import Secured
@@ -27,8 +27,8 @@ class NntpCheck(Secured):
     """One NNTP_CHECK. group: a newsgroup that must exist, or None."""
 
     endpoint: Endpoint
-    group: Optional[str] = None
-    tls: Optional[Tls] = None
+    group: str | None = None
+    tls: Tls | None = None
     name = "NNTP_CHECK"
     steps = 1
 

@@ -17,7 +17,7 @@ import hmac
 import secrets
 import struct
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Dict, Optional
+from typing import TYPE_CHECKING
 
 from ...system import md5
 from ...text import octets
@@ -85,7 +85,7 @@ def _hmac(key: bytes, text: bytes) -> bytes:
     return hmac.new(key, text, hashlib.sha256).digest()
 
 
-def _attributes(message: bytes) -> Dict[str, str]:
+def _attributes(message: bytes) -> dict[str, str]:
     parts = message.decode("utf-8", "replace").split(",")
     return {part[0]: part[2:] for part in parts if part[1:2] == "="}
 
@@ -104,10 +104,10 @@ class PgsqlCheck:
     """One PGSQL_CHECK. login: None checks only whether PostgreSQL answers; query: must return at least one row."""
 
     endpoint: Endpoint
-    login: Optional[str] = None
+    login: str | None = None
     passwd: str = ""
-    database: Optional[str] = None
-    query: Optional[str] = None
+    database: str | None = None
+    query: str | None = None
     name = "PGSQL_CHECK"
     steps = 1
 
@@ -142,7 +142,7 @@ class _Session(Conversation):
     def __init__(self, check: PgsqlCheck, login: str, nonce: str) -> None:
         self._check, self._login, self._nonce = check, login, nonce
         self._buffer = b""
-        self._scram: Optional[Scram] = None
+        self._scram: Scram | None = None
         self._in = False
         self._rows = 0
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import struct
 from dataclasses import dataclass
 from socket import AF_INET6, IPPROTO_ICMP, IPPROTO_ICMPV6
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ...system.checksum import checksum
 from ..outcome import Exchange, Outcome
@@ -56,7 +56,7 @@ class _Echo(Exchange):
         total = checksum(blank) if self._version == 4 else 0
         return _ECHO.pack(kind, 0, total, self._ident, self._sequence) + PAYLOAD
 
-    def received(self, data: bytes) -> Optional[Outcome]:
+    def received(self, data: bytes) -> Outcome | None:
         """Accept a reply with our sequence number. The identifier is not compared: a ping socket changes it."""
         if self._version == 4 and data[:1] and data[0] >> 4 == 4 and data[0] & 0xF >= 5:
             data = data[(data[0] & 0xF) * 4 :]

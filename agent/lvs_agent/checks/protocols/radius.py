@@ -12,7 +12,7 @@ import hmac
 import secrets
 import struct
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ...system import md5
 from ...text import octets
@@ -79,7 +79,7 @@ class _Asked(Exchange):
         """The Access-Request."""
         return request(self._check, self._number, self._authenticator)
 
-    def received(self, data: bytes) -> Optional[Outcome]:
+    def received(self, data: bytes) -> Outcome | None:
         """Accept an answer with the request's identifier, and verify its authenticators."""
         if len(data) < _HEADER.size:
             return None

@@ -8,7 +8,7 @@ It is ldirectord's simpletcp. It reads until the expression matches, the peer cl
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import Secured
@@ -29,7 +29,7 @@ class SimpletcpCheck(Secured):
     endpoint: Endpoint
     request: bytes
     receive: Expression
-    tls: Optional[Tls] = None
+    tls: Tls | None = None
     name = "SIMPLETCP_CHECK"
     steps = 1
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 import secrets
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..outcome import Conversation, Exchange, Outcome, Step
@@ -29,7 +29,7 @@ class SipCheck:
     """One SIP_CHECK over UDP. user: the user in the request, None for the server itself."""
 
     endpoint: Endpoint
-    user: Optional[str] = None
+    user: str | None = None
     name = "SIP_CHECK"
     steps = 1
     protocol = 0
@@ -44,8 +44,8 @@ class SipStreamCheck(Secured):
     """One SIP_CHECK over TCP, or over TLS."""
 
     endpoint: Endpoint
-    user: Optional[str] = None
-    tls: Optional[Tls] = None
+    user: str | None = None
+    tls: Tls | None = None
     name = "SIP_CHECK"
     steps = 1
 
@@ -54,7 +54,7 @@ class SipStreamCheck(Secured):
         return _StreamRequest(self.endpoint, self.user, "TLS" if self.tls else "TCP", secrets.token_hex(12))
 
 
-def options(end: Endpoint, user: Optional[str], transport: str, call: str) -> bytes:
+def options(end: Endpoint, user: str | None, transport: str, call: str) -> bytes:
     """The request. call: unique for every request. With rport the answer goes to the request's source (RFC 3581)."""
     host, ours = (f"[{end.address}]", "[::1]") if ":" in end.address else (end.address, "127.0.0.1")
     who = f"sip:{user}@{host}:{end.port}" if user else f"sip:{host}:{end.port}"
@@ -67,7 +67,7 @@ def options(end: Endpoint, user: Optional[str], transport: str, call: str) -> by
     )
 
 
-def judge(answer: bytes, call: str) -> Optional[Outcome]:
+def judge(answer: bytes, call: str) -> Outcome | None:
     """Evaluate the header of an answer; None for a provisional one, or one to another request."""
     status = _STATUS.match(answer)
     if status is None:
@@ -82,14 +82,14 @@ def judge(answer: bytes, call: str) -> Optional[Outcome]:
 class _Asked(Exchange):
     __slots__ = ("_call", "_end", "_user")
 
-    def __init__(self, end: Endpoint, user: Optional[str], call: str) -> None:
+    def __init__(self, end: Endpoint, user: str | None, call: str) -> None:
         self._end, self._user, self._call = end, user, call
 
     def request(self) -> bytes:
         """OPTIONS."""
         return options(self._end, self._user, "UDP", self._call)
 
-    def received(self, data: bytes) -> Optional[Outcome]:
+    def received(self, data: bytes) -> Outcome | None:
         """Evaluate a datagram, which is a complete answer."""
         return judge(data, self._call)
 
@@ -101,7 +101,7 @@ class _Asked(Exchange):
 class _StreamRequest(Conversation):
     __slots__ = ("_buffer", "_call", "_passed", "_request")
 
-    def __init__(self, end: Endpoint, user: Optional[str], transport: str, call: str) -> None:
+    def __init__(self, end: Endpoint, user: str | None, transport: str, call: str) -> None:
         self._request, self._call = options(end, user, transport, call), call
         self._buffer = b""
         self._passed = 0

@@ -8,7 +8,7 @@ Of multi-line replies the last line counts (4.2.1); keepalived does not support 
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Tuple
+from typing import TYPE_CHECKING
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 MOST_REPLY = 65536
 """The longest reply in bytes, all its lines together."""
 
-_SCRIPT: Tuple[Tuple[str, int], ...] = (("greeting", 220), ("HELO", 250), ("QUIT", 0))
+_SCRIPT: tuple[tuple[str, int], ...] = (("greeting", 220), ("HELO", 250), ("QUIT", 0))
 """The expected replies: name and code (0: any)."""
 
 

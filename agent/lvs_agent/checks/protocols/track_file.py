@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import Optional
 
 from ..outcome import Outcome
 
@@ -47,7 +46,7 @@ class FileCheck:
         return Outcome(True, f"{self.path}: {number}", delta=product)
 
 
-def parse(text: str) -> Optional[int]:
+def parse(text: str) -> int | None:
     """Parse the leading number as strtol(3) with base 0; 0 if there is none, None if it exceeds 32 bits."""
     found = _NUMBER.match(text)
     if found is None:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from ..outcome import Exchange, Outcome
 
@@ -24,7 +24,7 @@ class UdpCheck:
 
     endpoint: Endpoint
     payload: bytes = PAYLOAD
-    reply: Optional[str] = None
+    reply: str | None = None
     min_length: int = 0
     max_length: int = 255
     name = "UDP_CHECK"
@@ -54,7 +54,7 @@ class _Probe(Exchange):
         """The payload."""
         return self._check.payload
 
-    def received(self, data: bytes) -> Optional[Outcome]:
+    def received(self, data: bytes) -> Outcome | None:
         """A reply."""
         if self._check.fits(data):
             return Outcome(True, f"reply of {len(data)} bytes")

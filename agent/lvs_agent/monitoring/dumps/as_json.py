@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, Dict, List, Mapping
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -22,7 +23,7 @@ def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.C
     for running in vrrp.instances(document, status):
         block, one, _own = running
         garp = effective.garp(document, block)
-        values: Dict[str, Any] = {
+        values: dict[str, Any] = {
             "iname": block.name,
             "dont_track_primary": int(bool(block.dont_track_primary)),
             "skip_check_adv_addr": int(effective.skip_check_adv_addr(document, block)),
@@ -80,13 +81,13 @@ _SCRIPTS = {
 }
 
 
-def _scripts(block: model.VrrpInstance) -> Dict[str, str]:
+def _scripts(block: model.VrrpInstance) -> dict[str, str]:
     """The notify scripts by keepalived's names."""
     found = {name: script_command(getattr(block, word)) for name, word in _SCRIPTS.items()}
     return {name: text for name, text in found.items() if text}
 
 
-def _tracked(document: model.Document, block: model.VrrpInstance) -> Dict[str, List[str]]:
+def _tracked(document: model.Document, block: model.VrrpInstance) -> dict[str, list[str]]:
     """The tracked interfaces, and the commands of the tracked scripts."""
     commands = {script.name: script_command(script.script) or "" for script in document.vrrp_scripts}
     found = {

@@ -6,8 +6,9 @@ status. Pure.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, List, Mapping, Optional
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -31,7 +32,7 @@ def file_name(document: model.Document, name: str) -> str:
     return f"{first}.{parts}{dot}{last}"
 
 
-def general(document: model.Document, host: str) -> List[str]:
+def general(document: model.Document, host: str) -> list[str]:
     """The global definitions, with which every data file begins."""
     glob = effective.global_defs(document)
     lines = ["------< Global definitions >------"]
@@ -101,7 +102,7 @@ def _member(member: model.GroupMember) -> str:
     return f"   VIP{end}, VPORT = {member.port or 0}"
 
 
-def _virtual(document: model.Document, service: Service, now: Mapping[str, Any]) -> List[str]:
+def _virtual(document: model.Document, service: Service, now: Mapping[str, Any]) -> list[str]:
     block = service.block
     place = f"VIP = {block.address}, VPORT = {block.port or 0}"
     if block.group is not None:
@@ -141,7 +142,7 @@ def _virtual(document: model.Document, service: Service, now: Mapping[str, Any])
 
 def _real(
     document: model.Document, above: model.VirtualServer, block: model.RealServer, now: Mapping[str, Any]
-) -> List[str]:
+) -> list[str]:
     effective_weight = weight(now)
     port = effective.real_server_port(above, block)
     return [
@@ -162,7 +163,7 @@ def _real(
     ]
 
 
-def _own_or_inherited(own: Optional[Any], above: Optional[Any]) -> Any:
+def _own_or_inherited(own: Any | None, above: Any | None) -> Any:
     return above if own is None else own
 
 
@@ -183,5 +184,5 @@ def _microseconds(value: float) -> int:
     return round(value * 1000000)
 
 
-def _text(lines: List[str]) -> str:
+def _text(lines: list[str]) -> str:
     return "".join(f"{line}\n" for line in lines)

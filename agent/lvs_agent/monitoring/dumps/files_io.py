@@ -7,7 +7,8 @@ from __future__ import annotations
 import json
 import logging
 import os
-from typing import TYPE_CHECKING, Any, Callable, Dict, Mapping
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -35,7 +36,7 @@ class Dumps:
     ) -> None:
         """status: passes the status as JSON to a function. document, services: give what is served now."""
         self._status, self._document, self._services, self._status_file = status, document, services, status_file
-        self._cleared: Dict[str, Dict[str, int]] = {}
+        self._cleared: dict[str, dict[str, int]] = {}
 
     def signalled(self, name: str) -> Callable[[], None]:
         """The handler for the signal of that name."""
@@ -50,7 +51,7 @@ class Dumps:
 
         self._status(answered)
 
-    def _data(self, document: model.Document, status: Mapping[str, Any]) -> Dict[str, str]:
+    def _data(self, document: model.Document, status: Mapping[str, Any]) -> dict[str, str]:
         """The contents of the files for DATA by path: one for each running part and one for the parent."""
         host, glob = os.uname().nodename, effective.global_defs(document)
         found = {}

@@ -13,9 +13,10 @@ Exporters take the address from the first word and the interface from the third 
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator, Mapping
 from datetime import datetime
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Mapping, NamedTuple, Tuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -39,7 +40,7 @@ _WORDS = {
 }
 
 
-def address_lines(own: Own, block: model.VrrpInstance, *, there: bool, excluded: bool) -> List[str]:
+def address_lines(own: Own, block: model.VrrpInstance, *, there: bool, excluded: bool) -> list[str]:
     """The advertised or the excluded addresses of a virtual router; there: whether they are set now."""
     found = keepalived_text.addresses(own, block, excluded=excluded)
     return [" ".join([*_words(each), *(["set"] if there else [])]) for each in found]
@@ -68,7 +69,7 @@ def _words(item: keepalived_text.Shown) -> Iterator[str]:
 
 
 STATES = {"INIT": 0, "BACKUP": 1, "MASTER": 2, "FAULT": 3}
-ERRORS: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
+ERRORS: tuple[tuple[str, str, tuple[str, ...]], ...] = (
     ("Length", "packet_len_err", ("truncated", "trailing", "ip_header")),
     ("TTL", "ip_ttl_err", ("ttl",)),
     ("Invalid Type", "invalid_type_rcvd", ("type",)),
@@ -76,7 +77,7 @@ ERRORS: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
     ("Address List", "addr_list_err", ("count_zero", "addresses")),
 )
 """Label in keepalived.stats, name in keepalived.json, the agent's causes."""
-AUTHENTICATION: Tuple[Tuple[str, str, Tuple[str, ...]], ...] = (
+AUTHENTICATION: tuple[tuple[str, str, tuple[str, ...]], ...] = (
     ("Invalid Type", "invalid_authtype", ()),
     ("Type Mismatch", "authtype_mismatch", ("auth_type",)),
     ("Failure", "auth_failure", ("auth_data", "auth_replay")),
@@ -104,7 +105,7 @@ class Running(NamedTuple):
 
         return keepalived_text.interface(self.own, self.block)
 
-    def addresses(self, *, excluded: bool) -> List[str]:
+    def addresses(self, *, excluded: bool) -> list[str]:
         """Its addresses as keepalived prints them."""
         there = self.now["state"] == "MASTER"
         return address_lines(self.own, self.block, there=there, excluded=excluded)
@@ -115,7 +116,7 @@ def wanted_state(one: Mapping[str, Any]) -> str:
     return "MASTER" if one.get("wants_master") else str(one["state"])
 
 
-def instances(document: model.Document, status: Mapping[str, Any]) -> List[Running]:
+def instances(document: model.Document, status: Mapping[str, Any]) -> list[Running]:
     """The running virtual routers in the file's order."""
     running = (status.get("vrrp") or {}).get("instances") or {}
     if not running:
@@ -130,12 +131,12 @@ def instances(document: model.Document, status: Mapping[str, Any]) -> List[Runni
     ]
 
 
-def counts(status: Mapping[str, Any]) -> Dict[str, Dict[str, int]]:
+def counts(status: Mapping[str, Any]) -> dict[str, dict[str, int]]:
     """The counters of every instance by keepalived's names."""
     return {name: counted(one) for name, one in ((status.get("vrrp") or {}).get("instances") or {}).items()}
 
 
-def counted(one: Mapping[str, Any]) -> Dict[str, int]:
+def counted(one: Mapping[str, Any]) -> dict[str, int]:
     """An instance's counters by keepalived's names."""
     counter, discards = one.get("counters") or {}, one.get("discards") or {}
     found = {
@@ -151,7 +152,7 @@ def counted(one: Mapping[str, Any]) -> Dict[str, int]:
     return {name: int(number) for name, number in found.items()}
 
 
-def since(now: Mapping[str, int], cleared: Mapping[str, int]) -> Dict[str, int]:
+def since(now: Mapping[str, int], cleared: Mapping[str, int]) -> dict[str, int]:
     """The counts since the statistics were cleared, or since the instance restarted if that was later."""
     whole = any(now[name] < number for name, number in cleared.items())
     return {name: number - (0 if whole else cleared.get(name, 0)) for name, number in now.items()}
@@ -164,7 +165,7 @@ class Script(NamedTuple):
     runs: bool
 
 
-def scripts(document: model.Document, status: Mapping[str, Any]) -> Dict[str, Script]:
+def scripts(document: model.Document, status: Mapping[str, Any]) -> dict[str, Script]:
     """The tracked scripts by name, in the file's order. As in keepalived, those that nothing tracks are left out."""
     tracking = (status.get("vrrp") or {}).get("tracking") or {}
     found = {block.name: tracking.get(f"script {block.name}") for block in document.vrrp_scripts}
@@ -177,7 +178,7 @@ def scripts(document: model.Document, status: Mapping[str, Any]) -> Dict[str, Sc
 
 def stats(document: model.Document, status: Mapping[str, Any], cleared: Counts) -> str:
     """keepalived.stats."""
-    lines: List[str] = []
+    lines: list[str] = []
     for block, one, _own in instances(document, status):
         number = since(counted(one), cleared.get(block.name, {}))
         lines += [
@@ -218,7 +219,7 @@ def data(document: model.Document, status: Mapping[str, Any]) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def _instance(document: model.Document, running: Running, group: object) -> List[str]:
+def _instance(document: model.Document, running: Running, group: object) -> list[str]:
     block, one, _own = running
     garp, version = effective.garp(document, block), one["version"]
     moment = datetime.fromtimestamp(one["since"]).strftime("%a %b %d %H:%M:%S.%f %Y")  # noqa: DTZ006 - as keepalived
@@ -263,7 +264,7 @@ def _interface(running: Running) -> str:
     return f"{found}, {'vmac' if block.use_ipvlan is None else 'ipvlan'} on {running.base}{below}"
 
 
-def _script(script: model.VrrpScript, now: Script) -> List[str]:
+def _script(script: model.VrrpScript, now: Script) -> list[str]:
     return [
         f" VRRP Script = {script.name}",
         f"   Command = {script_command(script.script) or ''}",

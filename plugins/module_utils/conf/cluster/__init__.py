@@ -12,7 +12,8 @@ in the file of one director, and names the other director whose file differs.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Callable, Optional
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..findings import Finding
 from ..masking import without_secrets
@@ -21,8 +22,6 @@ from .context import Cluster, Director
 from .positions import locate
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from .context import Facts
 
 __all__ = ["Director", "check"]
@@ -30,7 +29,7 @@ __all__ = ["Director", "check"]
 RULES: tuple[Callable[[Cluster], None], ...] = (*vrrp.RULES, *lvs.RULES)
 
 
-def check(directors: Sequence[Director], facts: Optional[Facts] = None) -> tuple[Finding, ...]:
+def check(directors: Sequence[Director], facts: Facts | None = None) -> tuple[Finding, ...]:
     """The differences between the files of the directors of one cluster. Empty for a single director."""
     cluster = Cluster(directors, facts)
     for rule in RULES:

@@ -11,23 +11,21 @@ These are instances with the same name, or with the same VRID and at least one c
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple, Optional, Tuple, Union
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple, Union
 
 from ..findings import ERROR, WARNING
 from ..model import effective
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from ..model import Document
     from ..syntax.expand import Opener
 
     Facts = Mapping[str, Mapping[str, Sequence[str]]]
-    from collections.abc import Sequence
 
     from ..model import VrrpInstance
 
-Path = Tuple[Union[str, int], ...]
+Path = tuple[Union[str, int], ...]
 """The attributes and indexes that lead from a document to a keyword: ("vrrp_instances", 2, "virtual_ipaddress", 0)."""
 
 
@@ -41,9 +39,9 @@ class Director(NamedTuple):
     name: str
     document: Document
     file: str = ""
-    text: Optional[str] = None
-    opener: Optional[Opener] = None
-    config_id: Optional[str] = None
+    text: str | None = None
+    opener: Opener | None = None
+    config_id: str | None = None
 
 
 class Trouble(NamedTuple):
@@ -63,7 +61,7 @@ class Cluster:
     facts: for each director its interfaces, and for each interface its addresses with prefix length.
     """
 
-    def __init__(self, directors: Sequence[Director], facts: Optional[Facts]) -> None:
+    def __init__(self, directors: Sequence[Director], facts: Facts | None) -> None:
         self.directors = tuple(directors)
         self.facts = facts or {}
         self.troubles: list[Trouble] = []
@@ -89,12 +87,12 @@ class Member(NamedTuple):
         """The whole file."""
         return self.director.document
 
-    def path(self, *more: Union[str, int]) -> Path:
+    def path(self, *more: str | int) -> Path:
         """The path of the instance, or of a keyword in it."""
         return ("vrrp_instances", self.number, *more)
 
     @property
-    def source(self) -> Optional[str]:
+    def source(self) -> str | None:
         """The source address of its adverts, if it is in the file."""
         return self.instance.unicast_src_ip or self.instance.mcast_src_ip
 
@@ -113,7 +111,7 @@ def routers(cluster: Cluster) -> list[tuple[Member, ...]]:
     return [tuple(members) for members in found]
 
 
-def _home(found: Sequence[list[Member]], member: Member) -> Optional[list[Member]]:
+def _home(found: Sequence[list[Member]], member: Member) -> list[Member] | None:
     others = [members for members in found if all(one.director is not member.director for one in members)]
     for members in others:
         if members[0].instance.name == member.instance.name:
@@ -128,7 +126,7 @@ def _home(found: Sequence[list[Member]], member: Member) -> Optional[list[Member
     return None
 
 
-def segment(member: Member) -> tuple[Optional[int], int]:
+def segment(member: Member) -> tuple[int | None, int]:
     """The VRID and address family of an instance. Different routers on one segment must not have the same."""
     return member.instance.virtual_router_id, effective.family(member.instance)
 

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ipaddress import ip_address, ip_network
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any
 
 from ..model import effective
 
@@ -166,7 +166,7 @@ def nat_has_a_gateway(cluster: Cluster) -> None:
             cluster.warning("nat-without-gateway", director, ("virtual_servers", at), message, help_text)
 
 
-def _holder(director: Director, address: Optional[str]) -> Optional[VrrpInstance]:
+def _holder(director: Director, address: str | None) -> VrrpInstance | None:
     for instance in director.document.vrrp_instances:
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
             if address is not None and item.address == address:
@@ -174,7 +174,7 @@ def _holder(director: Director, address: Optional[str]) -> Optional[VrrpInstance
     return None
 
 
-def _gateway(director: Director, holder: VrrpInstance, services: set[Optional[str]], real: str) -> bool:
+def _gateway(director: Director, holder: VrrpInstance, services: set[str | None], real: str) -> bool:
     """Whether the real server can reach an address that moves together with the instance of the service."""
     together = {holder.name}
     for group in director.document.vrrp_sync_groups:
@@ -189,7 +189,7 @@ def _gateway(director: Director, holder: VrrpInstance, services: set[Optional[st
     return False
 
 
-def _reaches(address: str, length: Optional[int], real: str) -> bool:
+def _reaches(address: str, length: int | None, real: str) -> bool:
     """Whether the address is in the same subnet as the real server. True if the prefix length is not known."""
     if (":" in address) != (":" in real):
         return False

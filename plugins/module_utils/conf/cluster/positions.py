@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Tuple, Union
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
 
 from ..kinds.fields import Declared, head_names
 from ..model.spec import LISTED, NAMES
@@ -17,11 +18,9 @@ from ..syntax.tree import Builder
 from ..syntax.words import split
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from .context import Director, Path
 
-Position = Tuple[str, int, int, str]
+Position = tuple[str, int, int, str]
 
 
 def locate(director: Director, paths: Sequence[Path], *, served: bool = False) -> list[Position]:
@@ -84,7 +83,7 @@ def _position(positions: Positions, reader: Reader, document: Any, path: Path) -
     return file, line, positions.column(at[1], min(word, last), at[0]), source
 
 
-def _step(block: Any, rest: list[Union[str, int]]) -> tuple[Any, int]:
+def _step(block: Any, rest: list[str | int]) -> tuple[Any, int]:
     """The block at the next one or two steps of the path, and the number of these steps."""
     inner = getattr(block, str(rest[0]), None)
     if isinstance(inner, tuple) and len(rest) > 1 and isinstance(rest[1], int):

@@ -6,15 +6,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from ipaddress import ip_address, ip_interface
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any
 
 from ..model import effective
 from .context import Member, routers, segment
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from .context import Cluster
 
 # in seconds: if two backups become master within a shorter time, both send adverts
@@ -306,7 +305,7 @@ def addresses_are_in_a_subnet(cluster: Cluster) -> None:
                 cluster.warning("address-off-subnet", member.director, path, message, f"{device} has {shown}")
 
 
-def _address(text: str) -> Optional[Any]:
+def _address(text: str) -> Any | None:
     try:
         return ip_address(text.partition("%")[0])
     except ValueError:

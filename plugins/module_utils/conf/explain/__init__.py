@@ -11,7 +11,6 @@ The explanations are in the files of this package, as texts in this format: a li
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Optional
 
 
 @dataclass(frozen=True)
@@ -34,7 +33,7 @@ def codes() -> tuple[str, ...]:
     return tuple(sorted(_all()))
 
 
-def explain(code: str) -> Optional[Explanation]:
+def explain(code: str) -> Explanation | None:
     """The explanation of a code, or None if the code is unknown."""
     return _all().get(code)
 

@@ -6,16 +6,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import InvalidValue
 from ..syntax.words import quoted
 from .fields import head_names
 from .lines import read_address_port, write_address_port
 from .scalars import Kind, check_extra, integer, one
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 class Block(Kind):

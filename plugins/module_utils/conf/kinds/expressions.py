@@ -11,15 +11,13 @@ release with `regex`.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from ...text import octets
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import split_command
 from .scalars import Kind, one
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _ESCAPED = re.compile(r"\\(?:([0-7]{3}|x[0-9A-Fa-f]|[\\\"'nrtfa])|.)")  # in the group what both understand alike
 _SAFE = re.compile(r"[A-Za-z0-9_./:,+=^*?-]+\Z")

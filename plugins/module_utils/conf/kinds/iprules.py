@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import InvalidValue, SuspectValue
 from .items import Lines
@@ -14,9 +15,6 @@ from .options import Option, read_options, read_value, unknown_option, write_opt
 from .routes import network, realms, table_of, tracking, u32
 from .scalars import integer
 from .values import Rule
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _U32 = 0xFFFFFFFF
 _ACTIONS = ("blackhole", "unreachable", "prohibit", "nop", "goto")

@@ -10,16 +10,14 @@ The schedulers of the kernel: the known ones, and others that the kernel has as 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import NOTE, InvalidValue, SuspectValue
 from ..syntax.words import quoted
 from .lines import INTERFACE, name, read_numbers, write_numbers
 from .scalars import Choice, Kind, address, check_extra, integer, one
 from .values import LvsSyncDaemon, LvsTimeouts
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _MAX_TIMEOUT = 2678400
 

@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from ipaddress import ip_address, ip_network
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import quoted
@@ -15,9 +16,6 @@ from .lines import name, read_address_port, read_numbers, write_address_port, wr
 from .options import Option, read_options, write_options
 from .scalars import FOREVER, Kind, Seconds, address, check_extra, integer, one
 from .values import GroupMember, Linkbeat, Track, UnicastPeer, UpDownDelay, VirtualAddress
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _ANY = ("default", "any", "all", "default6")
 

@@ -9,15 +9,13 @@ Long because it contains all these kinds, with a few lines for each.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import command, quoted, split_command, split_script
 from .scalars import Kind, address, check_extra, integer, one
 from .values import AddressPort, Fifo, Forwarding, GarpExtraIf, HostPort, Script, TrackWeight, UserGroup
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 INTERFACE = 15
 _STATES = ("master", "backup", "fault", "stop", "notify", "up", "down", "start")
@@ -173,7 +171,7 @@ class AddressesLine(Kind):
         return " ".join(write_address_port(each, None) for each in value)
 
 
-def read_address_port(words: Sequence[str]) -> tuple[str, Optional[int]]:
+def read_address_port(words: Sequence[str]) -> tuple[str, int | None]:
     """(address, port) from one or two words. The port is None if it is missing or 0. Raises InvalidValue."""
     where = address(one(words, "an address"), with_port=True)
     if len(words) < 2:
@@ -181,7 +179,7 @@ def read_address_port(words: Sequence[str]) -> tuple[str, Optional[int]]:
     return where, _port(words[1], 0) or None
 
 
-def write_address_port(where: str, port: Optional[int]) -> str:
+def write_address_port(where: str, port: int | None) -> str:
     """The two words of an address and a port. Raises ValueError."""
     try:
         address(where)
@@ -339,5 +337,5 @@ class WeightLine(Kind):
         return f"{value.weight} reverse" if value.reverse else str(value.weight)
 
 
-def _joined(*words: Optional[str]) -> str:
+def _joined(*words: str | None) -> str:
     return " ".join(quoted(word) for word in words if word is not None)

@@ -6,13 +6,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Callable, Optional
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Callable
 
 from ..findings import InvalidValue
 from ..syntax.words import quoted
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
 
 
 class Option:
@@ -29,7 +27,7 @@ class Option:
         flag: bool = False,
         longest: int = 0,
         lockable: bool = False,
-        read: Optional[Callable[[str], Any]] = None,
+        read: Callable[[str], Any] | None = None,
         write: Callable[[Any], str] = quoted,
     ) -> None:
         self.word, self.attribute, self.words = word, attribute, (word, *also)

@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import NOTE, InvalidValue, SuspectValue
 from ..syntax.words import quoted
@@ -14,9 +15,6 @@ from .items import Lines, read_network
 from .options import Option, read_value, unknown_option, write_options
 from .scalars import address, integer
 from .values import Encap, Metric, Nexthop, Route
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _U32 = 0xFFFFFFFF
 _TYPES = (
@@ -159,7 +157,7 @@ class RouteLines(Lines):
 
     def read(self, words: Sequence[str]) -> Any:
         found: dict[str, Any] = {}
-        old: Optional[SuspectValue] = None
+        old: SuspectValue | None = None
         at = 0
         while at < len(words):
             word = words[at]
@@ -265,7 +263,7 @@ def _read_encap(words: Sequence[str], at: int) -> tuple[Encap, int]:
     return Encap(kind, **found), at
 
 
-def _written_encap(encap: Optional[Encap]) -> list[str]:
+def _written_encap(encap: Encap | None) -> list[str]:
     if encap is None:
         return []
     if encap.labels is not None:

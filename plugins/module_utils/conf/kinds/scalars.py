@@ -12,15 +12,13 @@ lines with several parts. Long because it contains all kinds of single values, w
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address
-from typing import TYPE_CHECKING, Any, Optional
+from typing import Any
 
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import quoted
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _INTEGER = re.compile(r"[+-]?[0-9]+\Z")
 _DECIMAL = re.compile(r"\+?(?:[0-9]+\.?[0-9]*|\.[0-9]+)\Z")
@@ -43,7 +41,7 @@ class Kind:
     names = False
     first = False
     before_secret = 0
-    block: Optional[type] = None
+    block: type | None = None
     made: Any = None
     shape = ""
 
@@ -159,7 +157,7 @@ class OnOff(Kind):
 class Int(Kind):
     """A whole number in a range. bare: the value if the keyword has no number."""
 
-    def __init__(self, low: int, high: int, *, bare: Optional[int] = None) -> None:
+    def __init__(self, low: int, high: int, *, bare: int | None = None) -> None:
         self.low, self.high, self.bare = low, high, bare
         self.shape = f"{low}..{high}"
 
@@ -317,7 +315,7 @@ class Choice(Kind):
         self,
         choices: tuple[str, ...],
         *,
-        bare: Optional[str] = None,
+        bare: str | None = None,
         fold: bool = False,
         other: tuple[tuple[str, str], ...] = (),
     ) -> None:

@@ -13,15 +13,13 @@ A key too short turns keepalived's authentication off, so its length is checked 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import InvalidValue
 from ..syntax.words import quoted
 from .scalars import Kind, address, check_extra, integer, one
 from .values import HmacKey, UseIpvlan, UseVmac
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _INTERFACE = 15
 
@@ -66,7 +64,7 @@ class VmacLine(Kind):
         return " ".join(parts)
 
 
-def _named(name: Optional[str], words: tuple[str, ...]) -> list[str]:
+def _named(name: str | None, words: tuple[str, ...]) -> list[str]:
     """The name of the interface. The word 'name' comes before it only if the name would otherwise be ambiguous, because
     keepalived 2.2.7 does not know that word and would use it as the name."""
     if name is None:
@@ -183,7 +181,7 @@ class PeerKeyLine(Kind):
         return quoted(value)
 
 
-def _key_length(value: str) -> Optional[int]:
+def _key_length(value: str) -> int | None:
     """Bytes of a key as written; None when it is in a file; 0 when its hexadecimal digits are wrong."""
     if value.startswith("file:"):
         return None

@@ -15,7 +15,7 @@ virtual_servers[2].real_servers[0].weight.
 from __future__ import annotations
 
 import json
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple
 
 from .. import model
 from ..findings import ERROR
@@ -48,7 +48,7 @@ __all__ = [
 ]
 
 
-def from_mapping(mapping: Any, path: str = "") -> tuple[Optional[model.Document], tuple[PathFinding, ...]]:
+def from_mapping(mapping: Any, path: str = "") -> tuple[model.Document | None, tuple[PathFinding, ...]]:
     """The document, or None if there are errors, and all findings. path: a prefix for the paths in findings.
 
     The document can always be written as a file, because all its values are possible in keepalived.conf.
@@ -61,7 +61,7 @@ def from_mapping(mapping: Any, path: str = "") -> tuple[Optional[model.Document]
 class Described(NamedTuple):
     """The file for a mapping: its text (None if there are errors), the origin of each line, and all findings."""
 
-    text: Optional[str]
+    text: str | None
     origins: Origins
     findings: tuple[PathFinding, ...]
 
@@ -94,7 +94,7 @@ def to_json(document: model.Document, *, mask: bool = False) -> str:
     return json.dumps(to_mapping(document, mask=mask), indent=2) + "\n"
 
 
-def from_json(text: str) -> tuple[Optional[model.Document], tuple[PathFinding, ...]]:
+def from_json(text: str) -> tuple[model.Document | None, tuple[PathFinding, ...]]:
     """Like from_mapping, for a JSON text. If it is not valid JSON, that is the only finding."""
     try:
         mapping = json.loads(text)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
-from typing import Any, Optional
+from typing import Any
 
 from ...text import octets, printable, printable_lines
 from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
@@ -49,7 +49,7 @@ class _Keys:
 
     def __init__(self, block: type) -> None:
         self.heads = {key_of(name): name for name in head_names(block)}
-        self.known: dict[str, tuple[Keyword, Optional[Entry], bool]] = {}
+        self.known: dict[str, tuple[Keyword, Entry | None, bool]] = {}
         of = spec(block)
         by_attribute = {keyword.attribute: keyword for keyword in of.keywords}
         for word, entry in of.words.items():
@@ -121,7 +121,7 @@ class MappingReader:
             self.paths[id(made)], self.keys[id(made)] = path, said
         return made
 
-    def _head(self, kind: Block, heads: dict[str, Any], path: str) -> Optional[dict[str, Any]]:
+    def _head(self, kind: Block, heads: dict[str, Any], path: str) -> dict[str, Any] | None:
         """The attributes of the first line of the block."""
         if kind.head == ("address", "port") and isinstance(heads.get("port"), int):  # most blocks of a long file
             with suppress(InvalidValue):
@@ -170,7 +170,7 @@ class MappingReader:
 
     def _keyword(
         self,
-        known: tuple[Keyword, Optional[Entry], bool],
+        known: tuple[Keyword, Entry | None, bool],
         name: str,
         item: Any,
         path: str,

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..model import effective
@@ -14,8 +15,6 @@ from . import to_mapping
 from .blocks import join
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
     from ..model import Document
 
 DERIVED = ("priority", "state", "router_id", "unicast_src_ip", "unicast_peer")

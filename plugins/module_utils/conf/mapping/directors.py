@@ -11,14 +11,12 @@ named, and null leaves the keyword or item out.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from ..findings import ERROR, WARNING
 from .blocks import PathFinding, join
 from .habits import truth
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 BY_DIRECTOR, OTHERS = "by_director", "others"
 HIGHEST_PRIORITY, PRIORITY_STEP = 200, 10

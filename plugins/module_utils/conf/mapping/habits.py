@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import re
 from functools import cache
-from typing import Any, Optional
+from typing import Any
 
 from ..findings import ERROR, WARNING, InvalidValue
 from ..kinds import scalars
@@ -29,7 +29,7 @@ _SEPARATOR = re.compile(r"\s*[,\n]\s*")
 _ENDPOINT = re.compile(r"(?:\[([0-9A-Fa-f:.]+)\]|([^\s:\[\]]+))(?::([0-9]+))?|(\S+)\s+([0-9]+)")
 
 
-def truth(item: object) -> Optional[bool]:
+def truth(item: object) -> bool | None:
     """The truth value of true, "yes", "Off" and the like. None for anything else."""
     if isinstance(item, str):
         word = item.strip().lower()
@@ -49,7 +49,7 @@ def stands_alone(kind: scalars.Kind) -> bool:
     return True
 
 
-def switch(kind: scalars.Kind, item: object) -> Optional[bool]:
+def switch(kind: scalars.Kind, item: object) -> bool | None:
     """Whether the item switches the keyword on or off. None if the item is a value of the keyword."""
     if stands_alone(kind):
         if not isinstance(kind, (scalars.Int, scalars.HexBytes)) and not isinstance(item, float) and item in _DIGITS:
@@ -69,7 +69,7 @@ def is_blank(item: object) -> bool:
     return isinstance(item, str) and not item.strip()
 
 
-def empty_value(kind: Optional[scalars.Kind], *, guard: bool = False) -> InvalidValue:
+def empty_value(kind: scalars.Kind | None, *, guard: bool = False) -> InvalidValue:
     """The finding for a key without a value. It is an error if the keyword protects something."""
     wanted = "true or false" if kind is not None and stands_alone(kind) else "its value"
     found = InvalidValue("it has no value, so it is left out", f"write {wanted}, or remove the key", code="empty-value")
@@ -92,7 +92,7 @@ def false_default(word: str, opposite: str) -> InvalidValue:
     return _warning(f"false only leaves {word} out, which does not switch it off", f"write {opposite}: true")
 
 
-def misleading(kind: scalars.Kind, item: object) -> Optional[InvalidValue]:
+def misleading(kind: scalars.Kind, item: object) -> InvalidValue | None:
     """The warning for a text that does not mean what it seems to say, or None."""
     if not isinstance(item, str):
         return None
@@ -139,7 +139,7 @@ def number_for_text() -> InvalidValue:
     return _warning(message, "put it in quotes", "read-as-number")
 
 
-def split_endpoint(text: str) -> tuple[str, Optional[str]]:
+def split_endpoint(text: str) -> tuple[str, str | None]:
     """(host, port or None) of HOST, HOST:PORT, [IPV6]:PORT or HOST PORT. Any other text is returned as the host."""
     found = _ENDPOINT.fullmatch(text.strip())
     return (found[1] or found[2] or found[4], found[3] or found[5]) if found else (text, None)

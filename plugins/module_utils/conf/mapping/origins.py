@@ -13,7 +13,7 @@ those in messages and help texts, are replaced by paths with the keys of the map
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..kinds.fields import head_names
 from ..model.spec import BLOCK, LISTED, MEMBERS, NAMES, Entry, spec
@@ -119,7 +119,7 @@ class _Walk:
         else:
             self._line(node, f"{path}[{number}]" if entry.many else path)
 
-    def _line(self, node: Node, path: str, words: Optional[tuple[str, ...]] = None) -> None:
+    def _line(self, node: Node, path: str, words: tuple[str, ...] | None = None) -> None:
         self.lines[self.places.line(node[1])[1]] = Origin(path, words or ())
 
 

@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar, Optional
+from typing import ClassVar
 
 from ..kinds.blocks import Blocks
 from ..kinds.expressions import ExpressionWord
@@ -27,26 +27,26 @@ class Check(Declared):
     keyword: ClassVar[str] = ""
     agent: ClassVar[bool] = False  # whether it is lvs-agent's own, unknown to keepalived
 
-    retry: Optional[int] = key(Int(0, _U32), "retries after a failure before the server is down", default=1)
-    delay_before_retry: Optional[float] = key(Seconds(0), "seconds before a failed check is tried again")
-    warmup: Optional[float] = key(Seconds(0), "largest random delay of the first check (default: delay_loop)")
-    delay_loop: Optional[float] = key(Seconds(0.000001), "seconds between checks")
-    alpha: Optional[bool] = key(OnOff(), "down until the first check succeeds")
-    log_all_failures: Optional[bool] = key(OnOff(), "log every failure")
+    retry: int | None = key(Int(0, _U32), "retries after a failure before the server is down", default=1)
+    delay_before_retry: float | None = key(Seconds(0), "seconds before a failed check is tried again")
+    warmup: float | None = key(Seconds(0), "largest random delay of the first check (default: delay_loop)")
+    delay_loop: float | None = key(Seconds(0.000001), "seconds between checks")
+    alpha: bool | None = key(OnOff(), "down until the first check succeeds")
+    log_all_failures: bool | None = key(OnOff(), "log every failure")
 
 
 @declared
 class ConnectOptions(Declared):
     """Where and how a network check connects."""
 
-    connect_ip: Optional[str] = key(Address(), "address to check (default: the real server's)")
-    connect_port: Optional[int] = key(Int(1, 65535), "port to check (default: the real server's)")
-    bindto: Optional[str] = key(Address(), "source address")
-    bind_port: Optional[int] = key(Int(1, 65535), "source port")
-    bind_if: Optional[str] = key(Word(15), "outgoing interface")
-    connect_timeout: Optional[float] = key(Seconds(0.000001, 4294), "seconds until a connection counts as failed")
-    fwmark: Optional[int] = key(Int(0, _U32), "firewall mark of the packets")
-    data_path: Optional[bool] = key(
+    connect_ip: str | None = key(Address(), "address to check (default: the real server's)")
+    connect_port: int | None = key(Int(1, 65535), "port to check (default: the real server's)")
+    bindto: str | None = key(Address(), "source address")
+    bind_port: int | None = key(Int(1, 65535), "source port")
+    bind_if: str | None = key(Word(15), "outgoing interface")
+    connect_timeout: float | None = key(Seconds(0.000001, 4294), "seconds until a connection counts as failed")
+    fwmark: int | None = key(Int(0, _U32), "firewall mark of the packets")
+    data_path: bool | None = key(
         Flag(), "connect to the virtual server's address, by the same path as its packets to this server", agent=True
     )
 
@@ -76,12 +76,12 @@ class UdpCheck(NetworkCheck):
 
     keyword: ClassVar[str] = "UDP_CHECK"
 
-    payload: Optional[str] = key(HexBytes(), "bytes to send, hexadecimal digits")
-    require_reply: Optional[str] = key(
+    payload: str | None = key(HexBytes(), "bytes to send, hexadecimal digits")
+    require_reply: str | None = key(
         HexBytes(bare=True, wild=True), "require a reply; its first bytes in hexadecimal, x matches any digit"
     )
-    min_reply_length: Optional[int] = key(Int(0, 65535), "least length of the reply", default=0)
-    max_reply_length: Optional[int] = key(Int(0, 65535), "largest length of the reply", default=255)
+    min_reply_length: int | None = key(Int(0, 65535), "least length of the reply", default=0)
+    max_reply_length: int | None = key(Int(0, 65535), "largest length of the reply", default=255)
 
 
 @declared
@@ -90,12 +90,12 @@ class DnsCheck(NetworkCheck):
 
     keyword: ClassVar[str] = "DNS_CHECK"
 
-    type: Optional[str] = key(
+    type: str | None = key(
         Choice(("A", "NS", "CNAME", "SOA", "MX", "TXT", "AAAA", "RRSIG", "DNSKEY"), fold=True),
         "record type",
         default="SOA",
     )
-    name: Optional[str] = key(Word(), "name to ask for", default=".", first=True)
+    name: str | None = key(Word(), "name to ask for", default=".", first=True)
 
 
 @declared
@@ -109,7 +109,7 @@ class SmtpCheck(NetworkCheck):
 
     keyword: ClassVar[str] = "SMTP_CHECK"
 
-    helo_name: Optional[str] = key(Word(), "name given in HELO", default="smtpchecker.keepalived.org")
+    helo_name: str | None = key(Word(), "name given in HELO", default="smtpchecker.keepalived.org")
     hosts: tuple[SmtpHost, ...] = key(Blocks(SmtpHost), "places to check", word="host", many=True)
 
 
@@ -119,28 +119,26 @@ class MiscCheck(Check):
 
     keyword: ClassVar[str] = "MISC_CHECK"
 
-    misc_path: Optional[Script] = key(ScriptLine(owner=False), "the script with its arguments", required=True)
-    misc_timeout: Optional[float] = key(Seconds(0), "seconds until the script is stopped (default: delay_loop)")
-    misc_dynamic: Optional[bool] = key(Flag(), "an exit status from 2 to 255 sets the weight to that number minus 2")
-    user: Optional[UserGroup] = key(UserLine(), "user and group that the script runs as")
+    misc_path: Script | None = key(ScriptLine(owner=False), "the script with its arguments", required=True)
+    misc_timeout: float | None = key(Seconds(0), "seconds until the script is stopped (default: delay_loop)")
+    misc_dynamic: bool | None = key(Flag(), "an exit status from 2 to 255 sets the weight to that number minus 2")
+    user: UserGroup | None = key(UserLine(), "user and group that the script runs as")
 
 
 @declared
 class HttpUrl(Declared):
     """url { ... } in HTTP_GET."""
 
-    path: Optional[str] = key(Word(), "path to request, with its query", default="/", required=True)
-    digest: Optional[str] = key(Word(), "MD5 checksum of the body in hexadecimal, as genhash prints it", first=True)
-    status_code: Optional[tuple[tuple[int, int], ...]] = key(
-        StatusCodes(), "accepted codes or ranges (default: 200-299)"
-    )
-    virtualhost: Optional[str] = key(Word(), "Host header")
-    regex: Optional[str] = key(ExpressionWord(), "regular expression of PCRE2 that the body must match")
-    regex_no_match: Optional[bool] = key(Flag(), "the body must not match")
-    regex_options: Optional[tuple[str, ...]] = key(Words(1, 32), "options of PCRE2")
-    regex_min_offset: Optional[int] = key(Int(0, _U31), "first byte at which a match can start")
-    regex_max_offset: Optional[int] = key(Int(0, _U31), "last byte at which a match can start")
-    regex_stack: Optional[tuple[int, ...]] = key(
+    path: str | None = key(Word(), "path to request, with its query", default="/", required=True)
+    digest: str | None = key(Word(), "MD5 checksum of the body in hexadecimal, as genhash prints it", first=True)
+    status_code: tuple[tuple[int, int], ...] | None = key(StatusCodes(), "accepted codes or ranges (default: 200-299)")
+    virtualhost: str | None = key(Word(), "Host header")
+    regex: str | None = key(ExpressionWord(), "regular expression of PCRE2 that the body must match")
+    regex_no_match: bool | None = key(Flag(), "the body must not match")
+    regex_options: tuple[str, ...] | None = key(Words(1, 32), "options of PCRE2")
+    regex_min_offset: int | None = key(Int(0, _U31), "first byte at which a match can start")
+    regex_max_offset: int | None = key(Int(0, _U31), "last byte at which a match can start")
+    regex_stack: tuple[int, ...] | None = key(
         Numbers(1, _U32, 2, 2),
         "initial and largest size of the match stack",
         ignored="PCRE2 gets as much memory as it needs",
@@ -151,9 +149,7 @@ class HttpUrl(Declared):
 class SslUrl(HttpUrl):
     """url { ... } in SSL_GET."""
 
-    tls_compliant: Optional[bool] = key(
-        OnOff(), "the server closes TLS connections according to the RFC", since="2.2.8"
-    )
+    tls_compliant: bool | None = key(OnOff(), "the server closes TLS connections according to the RFC", since="2.2.8")
 
 
 @declared
@@ -162,16 +158,16 @@ class HttpGet(NetworkCheck):
 
     keyword: ClassVar[str] = "HTTP_GET"
 
-    retry: Optional[int] = key(
+    retry: int | None = key(
         Int(0, _U32), "retries after a failure before the server is down", default=1, legacy=("nb_get_retry",)
     )
-    virtualhost: Optional[str] = key(Word(), "Host header of urls without one")
-    http_protocol: Optional[str] = key(
+    virtualhost: str | None = key(Word(), "Host header of urls without one")
+    http_protocol: str | None = key(
         Choice(("1.0", "1.0C", "1.1", "1.0K", "1.1K", "1.0c", "1.0k", "1.1k")), "HTTP version", default="1.0"
     )
-    enable_sni: Optional[bool] = key(Flag(), "send the host name in TLS")
-    sni_name: Optional[str] = key(Word(), "name to send in TLS (default: virtualhost)", since="2.4.4")
-    fast_recovery: Optional[bool] = key(Flag(), "after a failure, one successful url is enough")
+    enable_sni: bool | None = key(Flag(), "send the host name in TLS")
+    sni_name: str | None = key(Word(), "name to send in TLS (default: virtualhost)", since="2.4.4")
+    fast_recovery: bool | None = key(Flag(), "after a failure, one successful url is enough")
     urls: tuple[HttpUrl, ...] = key(Blocks(HttpUrl), "pages to ask for", word="url", many=True, required=True)
 
 
@@ -182,15 +178,13 @@ class SslGet(HttpGet):
     keyword: ClassVar[str] = "SSL_GET"
 
     urls: tuple[SslUrl, ...] = key(Blocks(SslUrl), "pages to ask for", word="url", many=True, required=True)
-    tls_compliant: Optional[bool] = key(
-        OnOff(), "the server closes TLS connections according to the RFC", since="2.2.8"
-    )
-    tls_verify: Optional[bool] = key(
+    tls_compliant: bool | None = key(OnOff(), "the server closes TLS connections according to the RFC", since="2.2.8")
+    tls_verify: bool | None = key(
         OnOff(),
         "the certificate must be trusted (by SSL ca or the system), and valid for the name sent or the address",
         agent=True,
     )
-    tls_expiry: Optional[int] = key(
+    tls_expiry: int | None = key(
         Int(0, 3650),
         "days before a verified certificate expires from which a warning is logged",
         default=14,
@@ -205,8 +199,8 @@ class FileCheck(Declared):
     keyword: ClassVar[str] = "FILE_CHECK"
     agent: ClassVar[bool] = False
 
-    track_file: Optional[str] = key(Word(), "name of the track_file", required=True)
-    weight: Optional[TrackWeight] = key(WeightLine(_U31), "factor of the number in the file", default=1)
+    track_file: str | None = key(Word(), "name of the track_file", required=True)
+    weight: TrackWeight | None = key(WeightLine(_U31), "factor of the number in the file", default=1)
 
 
 @declared
@@ -216,8 +210,8 @@ class BfdCheck(Declared):
     keyword: ClassVar[str] = "BFD_CHECK"
     agent: ClassVar[bool] = False
 
-    name: Optional[str] = key(Word(), "name of the bfd_instance", required=True, first=True)
-    alpha: Optional[bool] = key(OnOff(), "down until the session is up")
+    name: str | None = key(Word(), "name of the bfd_instance", required=True, first=True)
+    alpha: bool | None = key(OnOff(), "down until the session is up")
 
 
 KEEPALIVED_CHECKS = (

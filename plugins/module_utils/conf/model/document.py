@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..kinds.blocks import Block, Blocks, GroupBlocks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.iprules import RuleLines
@@ -26,31 +24,31 @@ from .vrrp import VrrpInstance, VrrpSyncGroup
 class Document(Declared):
     """Everything one keepalived.conf says. Several blocks of one kind keep their order."""
 
-    linkbeat_use_polling: Optional[bool] = key(
+    linkbeat_use_polling: bool | None = key(
         Flag(), "ask the driver for the link state of all interfaces", ignored="the kernel's link state is used"
     )
-    net_namespace: Optional[str] = key(
+    net_namespace: str | None = key(
         Word(),
         "network namespace to run in",
         first=True,
     )
-    net_namespace_ipvs: Optional[str] = key(
+    net_namespace_ipvs: str | None = key(
         OptionalWord(),
         "network namespace of IPVS (bare: the default one)",
         first=True,
     )
-    namespace_with_ipsets: Optional[bool] = key(
+    namespace_with_ipsets: bool | None = key(
         Flag(), "use ipsets even in a network namespace", ignored="nftables is used, which works in every namespace"
     )
-    use_pid_dir: Optional[bool] = key(Flag(), "process ID files in /run/keepalived")
-    instance: Optional[str] = key(Word(), "name of this keepalived, if several run on the host", first=True)
-    child_wait_time: Optional[int] = key(
+    use_pid_dir: bool | None = key(Flag(), "process ID files in /run/keepalived")
+    instance: str | None = key(Word(), "name of this keepalived, if several run on the host", first=True)
+    child_wait_time: int | None = key(
         Int(0, 0xFFFFFFFF),
         "seconds to wait for children at stop",
         default=5,
     )
-    global_defs: Optional[GlobalDefs] = key(Block(GlobalDefs), "global settings")
-    ssl: Optional[Ssl] = key(Block(Ssl), "client certificate of SSL_GET", word="SSL")
+    global_defs: GlobalDefs | None = key(Block(GlobalDefs), "global settings")
+    ssl: Ssl | None = key(Block(Ssl), "client certificate of SSL_GET", word="SSL")
     track_groups: tuple[TrackGroup, ...] = key(
         Blocks(TrackGroup),
         "instances that depend on the interfaces of static addresses, routes and rules",

@@ -11,15 +11,16 @@ values that keepalived would use.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, fields, replace
-from typing import Iterable, Optional, TypeVar, Union
+from typing import TypeVar
 
 from .. import model
 
 _T = TypeVar("_T")
 _NO_GLOBALS = model.GlobalDefs()
 _CHECK_RETRY = {"DNS_CHECK": 3, "MISC_CHECK": 0}
-_CHECK_DELAY_BEFORE_RETRY: dict[str, Optional[float]] = {"HTTP_GET": 3.0, "SSL_GET": 3.0, "DNS_CHECK": None}
+_CHECK_DELAY_BEFORE_RETRY: dict[str, float | None] = {"HTTP_GET": 3.0, "SSL_GET": 3.0, "DNS_CHECK": None}
 
 
 @dataclass(frozen=True)
@@ -203,7 +204,7 @@ def multicast_group(document: model.Document, instance: model.VrrpInstance) -> s
     return (glob.vrrp_mcast_group6 or "ff02::12") if family(instance) == 6 else (glob.vrrp_mcast_group4 or "224.0.0.18")
 
 
-def vrrp_smtp_alert(document: model.Document, block: Union[model.VrrpInstance, model.VrrpSyncGroup]) -> bool:
+def vrrp_smtp_alert(document: model.Document, block: model.VrrpInstance | model.VrrpSyncGroup) -> bool:
     """Whether mail is sent when an instance or sync group changes its state."""
     glob = global_defs(document)
     return _first(block.smtp_alert, glob.smtp_alert_vrrp, glob.smtp_alert, otherwise=False)
@@ -215,7 +216,7 @@ def script_timeout(script: model.VrrpScript) -> float:
     return interval if script.timeout is None else script.timeout
 
 
-def protocol(virtual_server: model.VirtualServer) -> Optional[str]:
+def protocol(virtual_server: model.VirtualServer) -> str | None:
     """The protocol, TCP, UDP or SCTP. The default is UDP, as in keepalived. None for a firewall mark."""
     if virtual_server.fwmark is not None:
         return None
@@ -235,7 +236,7 @@ def persistence_timeout(virtual_server: model.VirtualServer, groups: Iterable[mo
     return 360 if any_port or virtual_server.persistence_granularity else 0
 
 
-def forwarding(virtual_server: model.VirtualServer, real_server: Optional[model.RealServer] = None) -> model.Forwarding:
+def forwarding(virtual_server: model.VirtualServer, real_server: model.RealServer | None = None) -> model.Forwarding:
     """The forwarding method of a real server: its own, or else that of the virtual server, or else NAT."""
     own = real_server.lvs_method if real_server else None
     return own or virtual_server.lvs_method or model.Forwarding("NAT")
@@ -360,7 +361,7 @@ def check_target(
 
 def tls_expiry(check: object) -> int:
     """The number of days before a verified certificate expires from which a warning is logged."""
-    given: Optional[int] = getattr(check, "tls_expiry", None)
+    given: int | None = getattr(check, "tls_expiry", None)
     return 14 if given is None else given
 
 
@@ -376,12 +377,12 @@ def status_codes(url: model.HttpUrl) -> tuple[tuple[int, int], ...]:
 
 def virtualhost(
     virtual_server: model.VirtualServer, real_server: model.RealServer, check: model.HttpGet, url: model.HttpUrl
-) -> Optional[str]:
+) -> str | None:
     """The Host header for a URL, from the URL, the check, the real server or the virtual server."""
     return url.virtualhost or check.virtualhost or real_server.virtualhost or virtual_server.virtualhost
 
 
-def _port(virtual_server: model.VirtualServer, port: Optional[int], method: model.Forwarding) -> int:
+def _port(virtual_server: model.VirtualServer, port: int | None, method: model.Forwarding) -> int:
     if virtual_server.fwmark is not None:
         return (port or 0) if method.method == "NAT" else 0
     if virtual_server.group is not None:
@@ -389,7 +390,7 @@ def _port(virtual_server: model.VirtualServer, port: Optional[int], method: mode
     return port if method.method == "NAT" and port else virtual_server.port or 0
 
 
-def _first(*values: Optional[_T], otherwise: _T) -> _T:
+def _first(*values: _T | None, otherwise: _T) -> _T:
     """The first value that is not None."""
     for value in values:
         if value is not None:

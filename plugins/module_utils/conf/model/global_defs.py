@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import LvsTimeoutsLine, SyncDaemonLine
 from ..kinds.items import NameList
@@ -31,42 +29,42 @@ _COUNT = Int(0, _U32)
 class GlobalDefs(Declared):
     """Settings for the whole director."""
 
-    process_names: Optional[bool] = key(
+    process_names: bool | None = key(
         Flag(),
         "name the child processes keepalived_vrrp, keepalived_ipvs and so on",
         ignored="the processes are named after their functions",
     )
-    process_name: Optional[str] = key(Word(), "name of the parent process")
-    vrrp_process_name: Optional[str] = key(Word(), "name of the VRRP process")
-    checker_process_name: Optional[str] = key(Word(), "name of the checker process", legacy=("lvs_process_name",))
-    bfd_process_name: Optional[str] = key(Word(), "name of the BFD process")
-    use_symlink_paths: Optional[bool] = key(
+    process_name: str | None = key(Word(), "name of the parent process")
+    vrrp_process_name: str | None = key(Word(), "name of the VRRP process")
+    checker_process_name: str | None = key(Word(), "name of the checker process", legacy=("lvs_process_name",))
+    bfd_process_name: str | None = key(Word(), "name of the BFD process")
+    use_symlink_paths: bool | None = key(
         OnOff(),
         "run scripts by their configured path, without resolving symbolic links",
         since="2.3.0",
         ignored="scripts are always run by their configured path",
     )
-    set_supplementary_groups: Optional[bool] = key(
+    set_supplementary_groups: bool | None = key(
         OnOff(), "give scripts their user's supplementary groups", since="2.4.4"
     )
-    router_id: Optional[str] = key(Word(), "name of this machine in mails (default: the host name)")
-    notification_email_from: Optional[str] = key(Word(), "sender of the mails")
-    smtp_server: Optional[HostPort] = key(HostPortLine(), "mail server: host name or address, optional port")
-    smtp_helo_name: Optional[str] = key(Word(), "name given in HELO (default: the host name)")
-    smtp_connect_timeout: Optional[int] = key(Int(0, 4294), "seconds to wait for the mail server", default=30)
-    cluster: Optional[str] = key(Word(), "name of the cluster: the label `cluster` of every metric", agent=True)
-    metrics: Optional[AddressPort] = key(
+    router_id: str | None = key(Word(), "name of this machine in mails (default: the host name)")
+    notification_email_from: str | None = key(Word(), "sender of the mails")
+    smtp_server: HostPort | None = key(HostPortLine(), "mail server: host name or address, optional port")
+    smtp_helo_name: str | None = key(Word(), "name given in HELO (default: the host name)")
+    smtp_connect_timeout: int | None = key(Int(0, 4294), "seconds to wait for the mail server", default=30)
+    cluster: str | None = key(Word(), "name of the cluster: the label `cluster` of every metric", agent=True)
+    metrics: AddressPort | None = key(
         AddressPortLine(), "address and port (9650) of the listener for Prometheus: GET /metrics", agent=True
     )
-    segment_watch: Optional[float] = key(
+    segment_watch: float | None = key(
         Seconds(10, 86400),
         "interval in seconds for checking which other hosts have the addresses or send adverts",
         agent=True,
     )
-    ipvs_optional: Optional[bool] = key(
+    ipvs_optional: bool | None = key(
         Flag(), "keep the VRRP priorities without IPVS, where virtual servers only run checks and scripts", agent=True
     )
-    socket_group: Optional[str] = key(
+    socket_group: str | None = key(
         Word(), "group whose members may use the control socket (default: only root)", agent=True
     )
     peers: tuple[AddressPort, ...] = key(
@@ -76,7 +74,7 @@ class GlobalDefs(Declared):
         many=True,
         agent=True,
     )
-    peer_key: Optional[str] = key(
+    peer_key: str | None = key(
         PeerKeyLine(),
         "key that all directors of the link have (32 to 64 bytes)",
         secret=True,
@@ -84,7 +82,7 @@ class GlobalDefs(Declared):
         guard=True,
         joint=True,
     )
-    peer_wait: Optional[float] = key(
+    peer_wait: float | None = key(
         Seconds(1, 3600),
         "longest time in seconds that a returning director waits for the connections of its peer",
         default=60.0,
@@ -98,293 +96,289 @@ class GlobalDefs(Declared):
         many=True,
         agent=True,
     )
-    announce_table: Optional[int] = key(
+    announce_table: int | None = key(
         Int(1, _U32),
         "routing table for the virtual addresses that this director can serve: a routing daemon announces them",
         agent=True,
     )
-    announce_delay: Optional[float] = key(
+    announce_delay: float | None = key(
         Seconds(0, 15),
         "longest time in seconds for which a stopping agent serves on after it has withdrawn its addresses",
         default=10.0,
         agent=True,
     )
-    maintenance_dir: Optional[str] = key(
+    maintenance_dir: str | None = key(
         Word(),
         "directory in which a file with the address or name of a real server (also with :PORT) drains that server",
         agent=True,
     )
-    smtp_starttls: Optional[bool] = key(
+    smtp_starttls: bool | None = key(
         Flag(), "send mail only over TLS (STARTTLS), with a verified certificate", agent=True
     )
-    smtp_ca_file: Optional[str] = key(
+    smtp_ca_file: str | None = key(
         Word(), "file with certificates to verify the mail server (default: the system's)", agent=True
     )
-    smtp_auth_user: Optional[str] = key(Word(), "user name for AUTH at the mail server", agent=True)
-    smtp_auth_pass: Optional[str] = key(Word(), "password for AUTH at the mail server", secret=True, agent=True)
-    notification_email: Optional[tuple[str, ...]] = key(NameList(), "addresses that get the mails")
-    smtp_alert: Optional[bool] = key(OnOff(), "default of every smtp_alert")
-    startup_script: Optional[Script] = key(
+    smtp_auth_user: str | None = key(Word(), "user name for AUTH at the mail server", agent=True)
+    smtp_auth_pass: str | None = key(Word(), "password for AUTH at the mail server", secret=True, agent=True)
+    notification_email: tuple[str, ...] | None = key(NameList(), "addresses that get the mails")
+    smtp_alert: bool | None = key(OnOff(), "default of every smtp_alert")
+    startup_script: Script | None = key(
         ScriptLine(),
         "script run before the children start",
     )
-    startup_script_timeout: Optional[int] = key(Int(1, 1000), "seconds startup_script may take", default=10)
-    shutdown_script: Optional[Script] = key(
+    startup_script_timeout: int | None = key(Int(1, 1000), "seconds startup_script may take", default=10)
+    shutdown_script: Script | None = key(
         ScriptLine(),
         "script run after the children have stopped",
     )
-    shutdown_script_timeout: Optional[int] = key(Int(1, 1000), "seconds shutdown_script may take", default=10)
-    max_auto_priority: Optional[int] = key(
+    shutdown_script_timeout: int | None = key(Int(1, 1000), "seconds shutdown_script may take", default=10)
+    max_auto_priority: int | None = key(
         Int(-1, 99, bare=99),
         "highest real-time priority that a delayed process can set for itself (-1: never)",
         default=-1,
         ignored="the VRRP process has real-time priority from the start",
     )
-    min_auto_priority_delay: Optional[int] = key(
+    min_auto_priority_delay: int | None = key(
         Int(1, 10000000),
         "delay in microseconds before the priority is raised",
         default=1000000,
         ignored="the VRRP process has real-time priority from the start",
     )
-    smtp_alert_vrrp: Optional[bool] = key(OnOff(), "default of smtp_alert of instances and sync groups")
-    smtp_alert_checker: Optional[bool] = key(OnOff(), "default of smtp_alert of virtual and real servers")
-    checker_log_all_failures: Optional[bool] = key(OnOff(), "log every failed check, not only changes")
-    dynamic_interfaces: Optional[str] = key(
+    smtp_alert_vrrp: bool | None = key(OnOff(), "default of smtp_alert of instances and sync groups")
+    smtp_alert_checker: bool | None = key(OnOff(), "default of smtp_alert of virtual and real servers")
+    checker_log_all_failures: bool | None = key(OnOff(), "log every failed check, not only changes")
+    dynamic_interfaces: str | None = key(
         Choice(("allow_if_changes",), bare="allow_new"),
         "interfaces may appear later, and with the word change type",
         ignored="interfaces may always appear later",
     )
-    no_email_faults: Optional[bool] = key(Flag(), "no mail when an instance enters FAULT")
-    default_interface: Optional[str] = key(Word(15), "interface of static addresses without dev", default="eth0")
-    disable_local_igmp: Optional[bool] = key(
+    no_email_faults: bool | None = key(Flag(), "no mail when an instance enters FAULT")
+    default_interface: str | None = key(Word(15), "interface of static addresses without dev", default="eth0")
+    disable_local_igmp: bool | None = key(
         Flag(),
         "no IGMP reports for link-local groups",
         ignored="the kernel reports its groups as for any other program",
     )
-    v3_checksum_as_v2: Optional[bool] = key(Flag(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8")
-    lvs_timeouts: Optional[LvsTimeouts] = key(LvsTimeoutsLine(), "IPVS timeouts: tcp, tcpfin, udp seconds")
-    lvs_flush: Optional[bool] = key(Flag(), "at start, remove the IPVS services that the file does not name")
-    lvs_flush_on_stop: Optional[str] = key(
+    v3_checksum_as_v2: bool | None = key(Flag(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8")
+    lvs_timeouts: LvsTimeouts | None = key(LvsTimeoutsLine(), "IPVS timeouts: tcp, tcpfin, udp seconds")
+    lvs_flush: bool | None = key(Flag(), "at start, remove the IPVS services that the file does not name")
+    lvs_flush_on_stop: str | None = key(
         Choice(("VS",), bare="ALL"),
         "empty the IPVS table at stop; VS: only the configured services",
         legacy=("lvs_flush_onstop",),
     )
-    lvs_sync_daemon: Optional[LvsSyncDaemon] = key(SyncDaemonLine(), "IPVS connection synchronisation")
-    vrrp_mcast_group4: Optional[str] = key(Address(4, multicast=True), "IPv4 VRRP group", default="224.0.0.18")
-    vrrp_mcast_group6: Optional[str] = key(Address(6, multicast=True), "IPv6 VRRP group", default="ff02::12")
-    vrrp_garp_master_delay: Optional[int] = key(
+    lvs_sync_daemon: LvsSyncDaemon | None = key(SyncDaemonLine(), "IPVS connection synchronisation")
+    vrrp_mcast_group4: str | None = key(Address(4, multicast=True), "IPv4 VRRP group", default="224.0.0.18")
+    vrrp_mcast_group6: str | None = key(Address(6, multicast=True), "IPv6 VRRP group", default="ff02::12")
+    vrrp_garp_master_delay: int | None = key(
         _GARP_SECONDS, "seconds after becoming MASTER until the second set of gratuitous ARPs", default=5
     )
-    vrrp_garp_master_repeat: Optional[int] = key(_COUNT, "gratuitous ARPs in a set", default=5)
-    vrrp_garp_master_refresh: Optional[int] = key(
+    vrrp_garp_master_repeat: int | None = key(_COUNT, "gratuitous ARPs in a set", default=5)
+    vrrp_garp_master_refresh: int | None = key(
         _COUNT, "seconds between refreshing gratuitous ARPs while MASTER (0: none)", default=0
     )
-    vrrp_garp_master_refresh_repeat: Optional[int] = key(_COUNT, "gratuitous ARPs in a refresh", default=1)
-    vrrp_garp_lower_prio_delay: Optional[int] = key(
+    vrrp_garp_master_refresh_repeat: int | None = key(_COUNT, "gratuitous ARPs in a refresh", default=1)
+    vrrp_garp_lower_prio_delay: int | None = key(
         _GARP_SECONDS, "seconds until the second set after a lower-priority advert (default: garp_master_delay)"
     )
-    vrrp_garp_lower_prio_repeat: Optional[int] = key(
+    vrrp_garp_lower_prio_repeat: int | None = key(
         Int(0, 0x7FFFFFFF), "gratuitous ARPs after a lower-priority advert (default: garp_master_repeat)"
     )
-    vrrp_down_timer_adverts: Optional[int] = key(Int(1, 100), "missed adverts before a takeover", default=3)
-    vrrp_garp_interval: Optional[float] = key(
+    vrrp_down_timer_adverts: int | None = key(Int(1, 100), "missed adverts before a takeover", default=3)
+    vrrp_garp_interval: float | None = key(
         Seconds(0.000001, zero_is_default=True), "delay between gratuitous ARPs on an interface", default=0.0
     )
-    vrrp_gna_interval: Optional[float] = key(
+    vrrp_gna_interval: float | None = key(
         Seconds(0.000001, zero_is_default=True),
         "delay between unsolicited neighbour advertisements on an interface",
         default=0.0,
     )
-    vrrp_min_garp: Optional[bool] = key(OnOff(), "one gratuitous ARP, no second set, no refresh")
-    vrrp_garp_extra_if: Optional[GarpExtraIf] = key(
+    vrrp_min_garp: bool | None = key(OnOff(), "one gratuitous ARP, no second set, no refresh")
+    vrrp_garp_extra_if: GarpExtraIf | None = key(
         GarpExtraLine(1),
         "also send gratuitous ARPs of VMACs on other interfaces, with this interval in seconds",
         legacy=("vrrp_vmac_garp_intvl",),
     )
-    vrrp_lower_prio_no_advert: Optional[bool] = key(
+    vrrp_lower_prio_no_advert: bool | None = key(
         OnOff(), "a MASTER sends no advert in answer to one with a lower priority"
     )
-    vrrp_higher_prio_send_advert: Optional[bool] = key(OnOff(), "a MASTER sends one more advert before it steps down")
-    vrrp_version: Optional[int] = key(Int(2, 3), "VRRP version of IPv4 instances", default=2)
-    vrrp_iptables: Optional[tuple[str, ...]] = key(
+    vrrp_higher_prio_send_advert: bool | None = key(OnOff(), "a MASTER sends one more advert before it steps down")
+    vrrp_version: int | None = key(Int(2, 3), "VRRP version of IPv4 instances", default=2)
+    vrrp_iptables: tuple[str, ...] | None = key(
         Words(0, 2, 28),
         "iptables chains (in, out) for no_accept",
         ignored="nftables is used, in a table of its own",
         first=True,
     )
-    vrrp_ipsets: Optional[tuple[str, ...]] = key(
+    vrrp_ipsets: tuple[str, ...] | None = key(
         Words(0, 6, 31), "names of the ipsets used with iptables", ignored="nftables is used, in a table of its own"
     )
-    nftables: Optional[str] = key(
+    nftables: str | None = key(
         OptionalWord(31), "nftables table for VMACs and no_accept", default="keepalived", first=True
     )
-    nftables_priority: Optional[int] = key(Int(-0x80000000, 0x7FFFFFFF), "priority of the nftables chains", default=-1)
-    nftables_ifindex: Optional[bool] = key(
+    nftables_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "priority of the nftables chains", default=-1)
+    nftables_ifindex: bool | None = key(
         Flag(), "use interface indexes, not names, in nftables", ignored="the rules name interfaces"
     )
-    vrrp_check_unicast_src: Optional[bool] = key(Flag(), "adverts must come from a configured unicast peer", guard=True)
-    vrrp_skip_check_adv_addr: Optional[bool] = key(OnOff(), "check the addresses in adverts only once for each master")
-    vrrp_strict: Optional[bool] = key(OnOff(), "refuse what the RFCs do not define")
-    vrrp_priority: Optional[int] = key(_NICE, "nice value of the VRRP process", default=0)
-    vrrp_no_swap: Optional[bool] = key(
+    vrrp_check_unicast_src: bool | None = key(Flag(), "adverts must come from a configured unicast peer", guard=True)
+    vrrp_skip_check_adv_addr: bool | None = key(OnOff(), "check the addresses in adverts only once for each master")
+    vrrp_strict: bool | None = key(OnOff(), "refuse what the RFCs do not define")
+    vrrp_priority: int | None = key(_NICE, "nice value of the VRRP process", default=0)
+    vrrp_no_swap: bool | None = key(
         Flag(), "lock the VRRP process in memory", ignored="the VRRP process is always locked in memory"
     )
-    vrrp_rt_priority: Optional[int] = key(_REAL_TIME, "real-time priority of the VRRP process")
-    vrrp_cpu_affinity: Optional[tuple[int, ...]] = key(Numbers(0, 8191), "processors of the VRRP process")
-    vrrp_rlimit_rttime: Optional[int] = key(
+    vrrp_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the VRRP process")
+    vrrp_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "processors of the VRRP process")
+    vrrp_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", default=10000, legacy=("vrrp_rlimit_rtime",)
     )
-    nftables_ipvs: Optional[str] = key(
+    nftables_ipvs: str | None = key(
         OptionalWord(31),
         "nftables table that marks packets of virtual server groups",
         default="keepalived_ipvs",
         ignored=_NO_MARKS,
         first=True,
     )
-    nftables_ipvs_priority: Optional[int] = key(Int(-0x80000000, 0x7FFFFFFF), "its priority", ignored=_NO_MARKS)
-    nftables_ipvs_start_fwmark: Optional[int] = key(
+    nftables_ipvs_priority: int | None = key(Int(-0x80000000, 0x7FFFFFFF), "its priority", ignored=_NO_MARKS)
+    nftables_ipvs_start_fwmark: int | None = key(
         Int(1, _U32), "first firewall mark it uses", default=1000, ignored=_NO_MARKS
     )
-    nftables_counters: Optional[bool] = key(Flag(), "counters in the nftables rules")
-    notify_fifo: Optional[Fifo] = key(FifoLine(), "named pipe that gets all state changes")
-    notify_fifo_script: Optional[Script] = key(ScriptLine(), "script that reads the pipe, which is its last argument")
-    vrrp_notify_fifo: Optional[Fifo] = key(FifoLine(), "named pipe that gets VRRP state changes")
-    vrrp_notify_fifo_script: Optional[Script] = key(ScriptLine(), "script that reads it")
-    vrrp_notify_priority_changes: Optional[bool] = key(OnOff(), "also write priority changes to the pipes")
-    fifo_write_vrrp_states_on_reload: Optional[bool] = key(Flag(), "write all VRRP states to the pipes on reload")
-    lvs_notify_fifo: Optional[Fifo] = key(FifoLine(), "named pipe that gets virtual and real server changes")
-    lvs_notify_fifo_script: Optional[Script] = key(ScriptLine(), "script that reads it")
-    checker_priority: Optional[int] = key(_NICE, "nice value of the checker process", default=0)
-    checker_no_swap: Optional[bool] = key(Flag(), "lock the checker process in memory")
-    checker_rt_priority: Optional[int] = key(_REAL_TIME, "real-time priority of the checker process")
-    checker_cpu_affinity: Optional[tuple[int, ...]] = key(Numbers(0, 8191), "processors of the checker process")
-    checker_rlimit_rttime: Optional[int] = key(
+    nftables_counters: bool | None = key(Flag(), "counters in the nftables rules")
+    notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets all state changes")
+    notify_fifo_script: Script | None = key(ScriptLine(), "script that reads the pipe, which is its last argument")
+    vrrp_notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets VRRP state changes")
+    vrrp_notify_fifo_script: Script | None = key(ScriptLine(), "script that reads it")
+    vrrp_notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
+    fifo_write_vrrp_states_on_reload: bool | None = key(Flag(), "write all VRRP states to the pipes on reload")
+    lvs_notify_fifo: Fifo | None = key(FifoLine(), "named pipe that gets virtual and real server changes")
+    lvs_notify_fifo_script: Script | None = key(ScriptLine(), "script that reads it")
+    checker_priority: int | None = key(_NICE, "nice value of the checker process", default=0)
+    checker_no_swap: bool | None = key(Flag(), "lock the checker process in memory")
+    checker_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the checker process")
+    checker_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "processors of the checker process")
+    checker_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("checker_rlimit_rtime",)
     )
-    bfd_priority: Optional[int] = key(_NICE, "nice value of the BFD process", default=0)
-    bfd_no_swap: Optional[bool] = key(
+    bfd_priority: int | None = key(_NICE, "nice value of the BFD process", default=0)
+    bfd_no_swap: bool | None = key(
         Flag(), "lock the BFD process in memory", ignored="BFD runs where VRRP runs, which is locked in memory"
     )
-    bfd_rt_priority: Optional[int] = key(_REAL_TIME, "real-time priority of the BFD process")
-    bfd_cpu_affinity: Optional[tuple[int, ...]] = key(Numbers(0, 8191), "processors of the BFD process")
-    bfd_rlimit_rttime: Optional[int] = key(
+    bfd_rt_priority: int | None = key(_REAL_TIME, "real-time priority of the BFD process")
+    bfd_cpu_affinity: tuple[int, ...] | None = key(Numbers(0, 8191), "processors of the BFD process")
+    bfd_rlimit_rttime: int | None = key(
         Int(1, _U32), "microseconds of real-time CPU between two waits", legacy=("bfd_rlimit_rtime",)
     )
-    snmp_socket: Optional[str] = key(OptionalWord(4095), "socket of the SNMP master agent", first=True)
-    enable_traps: Optional[bool] = key(Flag(), "send SNMP traps")
-    enable_snmp_vrrp: Optional[bool] = key(
-        Flag(), "VRRP part of the KEEPALIVED-MIB", legacy=("enable_snmp_keepalived",)
-    )
-    enable_snmp_rfc: Optional[bool] = key(Flag(), "both RFC 2787 and RFC 6527 MIBs")
-    enable_snmp_rfcv2: Optional[bool] = key(Flag(), "RFC 2787 MIB")
-    enable_snmp_rfcv3: Optional[bool] = key(Flag(), "RFC 6527 MIB")
-    enable_snmp_checker: Optional[bool] = key(Flag(), "checker part of the KEEPALIVED-MIB")
-    snmp_vs_stats_update_interval: Optional[float] = key(
+    snmp_socket: str | None = key(OptionalWord(4095), "socket of the SNMP master agent", first=True)
+    enable_traps: bool | None = key(Flag(), "send SNMP traps")
+    enable_snmp_vrrp: bool | None = key(Flag(), "VRRP part of the KEEPALIVED-MIB", legacy=("enable_snmp_keepalived",))
+    enable_snmp_rfc: bool | None = key(Flag(), "both RFC 2787 and RFC 6527 MIBs")
+    enable_snmp_rfcv2: bool | None = key(Flag(), "RFC 2787 MIB")
+    enable_snmp_rfcv3: bool | None = key(Flag(), "RFC 6527 MIB")
+    enable_snmp_checker: bool | None = key(Flag(), "checker part of the KEEPALIVED-MIB")
+    snmp_vs_stats_update_interval: float | None = key(
         Seconds(0.001, 30),
         "oldest virtual server statistics given to SNMP",
         default=5.0,
         since="2.3.0",
     )
-    snmp_rs_stats_update_interval: Optional[float] = key(
+    snmp_rs_stats_update_interval: float | None = key(
         Seconds(0.001, 30), "oldest real server statistics given to SNMP", default=5.0, since="2.3.0"
     )
-    enable_dbus: Optional[bool] = key(Flag(), "DBus interface")
-    dbus_service_name: Optional[str] = key(Word(), "its name", default="org.keepalived.Vrrp1")
-    dbus_no_interface_name: Optional[str] = key(
+    enable_dbus: bool | None = key(Flag(), "DBus interface")
+    dbus_service_name: str | None = key(Word(), "its name", default="org.keepalived.Vrrp1")
+    dbus_no_interface_name: str | None = key(
         Word(),
         "name to use if an instance has no interface",
         default="none",
         since="2.3.0",
     )
-    script_user: Optional[UserGroup] = key(UserLine(), "user and group that scripts run as")
-    enable_script_security: Optional[bool] = key(
+    script_user: UserGroup | None = key(UserLine(), "user and group that scripts run as")
+    enable_script_security: bool | None = key(
         Flag(), "do not run a script as root if other users can write to any part of its path", guard=True
     )
-    vrrp_netlink_cmd_rcv_bufs: Optional[int] = key(
+    vrrp_netlink_cmd_rcv_bufs: int | None = key(
         _BYTES, "receive buffer of the VRRP command socket, bytes", ignored=_READS_AGAIN
     )
-    vrrp_netlink_cmd_rcv_bufs_force: Optional[bool] = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
-    vrrp_netlink_monitor_rcv_bufs: Optional[int] = key(
+    vrrp_netlink_cmd_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    vrrp_netlink_monitor_rcv_bufs: int | None = key(
         _BYTES, "receive buffer of the VRRP monitor socket, bytes", ignored=_READS_AGAIN
     )
-    vrrp_netlink_monitor_rcv_bufs_force: Optional[bool] = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
-    process_monitor_rcv_bufs: Optional[int] = key(
+    vrrp_netlink_monitor_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    process_monitor_rcv_bufs: int | None = key(
         _BYTES, "receive buffer of the process monitor socket, bytes", ignored=_READS_AGAIN
     )
-    process_monitor_rcv_bufs_force: Optional[bool] = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
-    lvs_netlink_cmd_rcv_bufs: Optional[int] = key(
+    process_monitor_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    lvs_netlink_cmd_rcv_bufs: int | None = key(
         _BYTES, "receive buffer of the checker command socket, bytes", ignored=_READS_AGAIN
     )
-    lvs_netlink_cmd_rcv_bufs_force: Optional[bool] = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
-    lvs_netlink_monitor_rcv_bufs: Optional[int] = key(
+    lvs_netlink_cmd_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    lvs_netlink_monitor_rcv_bufs: int | None = key(
         _BYTES, "receive buffer of the checker monitor socket, bytes", ignored=_READS_AGAIN
     )
-    lvs_netlink_monitor_rcv_bufs_force: Optional[bool] = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
-    rs_init_notifies: Optional[bool] = key(OnOff(), "run notify_up for real servers that start up")
-    no_checker_emails: Optional[bool] = key(OnOff(), "no mails about checkers, only about quorum and servers")
-    vrrp_rx_bufs_policy: Optional[tuple[str, ...]] = key(
+    lvs_netlink_monitor_rcv_bufs_force: bool | None = key(OnOff(), "even above rmem_max", ignored=_READS_AGAIN)
+    rs_init_notifies: bool | None = key(OnOff(), "run notify_up for real servers that start up")
+    no_checker_emails: bool | None = key(OnOff(), "no mails about checkers, only about quorum and servers")
+    vrrp_rx_bufs_policy: tuple[str, ...] | None = key(
         Words(1, 3),
         "size of the receive buffers: MTU, ADVERT, or a number of bytes",
         ignored="the kernel's own size of receive buffers is used",
     )
-    vrrp_rx_bufs_multiplier: Optional[int] = key(
+    vrrp_rx_bufs_multiplier: int | None = key(
         Int(1, _U32),
         "number of adverts that the receive buffers can hold",
         default=3,
         ignored="the kernel's own size of receive buffers is used",
     )
-    vrrp_startup_delay: Optional[float] = key(Seconds(0.001, 4294), "wait before VRRP starts")
-    vrrp_delay_after_boot: Optional[float] = key(
+    vrrp_startup_delay: float | None = key(Seconds(0.001, 4294), "wait before VRRP starts")
+    vrrp_delay_after_boot: float | None = key(
         Seconds(0.001, 4294), "smallest time in seconds after boot before VRRP starts", since="2.4.0"
     )
-    log_unknown_vrids: Optional[bool] = key(Flag(), "log adverts of virtual routers not configured here")
-    vrrp_owner_ignore_adverts: Optional[bool] = key(
+    log_unknown_vrids: bool | None = key(Flag(), "log adverts of virtual routers not configured here")
+    vrrp_owner_ignore_adverts: bool | None = key(
         OnOff(), "an address owner ignores adverts, as in the RFC", since="2.3.3"
     )
-    vmac_prefix: Optional[str] = key(Word(), "start of the names of VMAC interfaces", default="vrrp", first=True)
-    vmac_addr_prefix: Optional[str] = key(
-        Word(), "start of the names of VMAC interfaces of single addresses", first=True
-    )
-    umask: Optional[tuple[str, ...]] = key(Words(1, 16), "umask of new files: octal, or S_IRUSR | S_IWUSR ...")
-    random_seed: Optional[int] = key(
+    vmac_prefix: str | None = key(Word(), "start of the names of VMAC interfaces", default="vrrp", first=True)
+    vmac_addr_prefix: str | None = key(Word(), "start of the names of VMAC interfaces of single addresses", first=True)
+    umask: tuple[str, ...] | None = key(Words(1, 16), "umask of new files: octal, or S_IRUSR | S_IWUSR ...")
+    random_seed: int | None = key(
         _COUNT, "seed of ${_RANDOM}", ignored="${_RANDOM} gives the same numbers at each reading"
     )
-    reload_check_config: Optional[str] = key(
+    reload_check_config: str | None = key(
         OptionalWord(),
         "check the file before a reload; log file of the check",
     )
-    reload_time_file: Optional[str] = key(Word(), "file that holds the time of the next reload")
-    reload_repeat: Optional[bool] = key(Flag(), "keep the file that holds the reload time")
-    reload_file: Optional[str] = key(
+    reload_time_file: str | None = key(Word(), "file that holds the time of the next reload")
+    reload_repeat: bool | None = key(Flag(), "keep the file that holds the reload time")
+    reload_file: str | None = key(
         OptionalWord(), "file that exists while the configuration is read (bare: keepalived.reload in /run)"
     )
-    include_check: Optional[tuple[str, ...]] = key(
+    include_check: tuple[str, ...] | None = key(
         Words(0, 8), "how strictly include is checked", ignored="a missing file is reported and skipped"
     )
-    config_save_dir: Optional[str] = key(
+    config_save_dir: str | None = key(
         Word(),
         "directory that gets a copy of every configuration loaded",
         ignored="`lvs-agent dump` shows the content of a file",
     )
-    tmp_config_directory: Optional[str] = key(
+    tmp_config_directory: str | None = key(
         Word(),
         "directory of the copy the children read",
         ignored="the processes get the configuration from their parent",
     )
-    data_use_instance: Optional[bool] = key(OnOff(), "instance name in the names of the data files")
-    json_version: Optional[int] = key(Int(1, 2), "layout of the JSON dump", default=1, since="2.2.8")
-    iproute_usr_dir: Optional[str] = key(
+    data_use_instance: bool | None = key(OnOff(), "instance name in the names of the data files")
+    json_version: int | None = key(Int(1, 2), "layout of the JSON dump", default=1, since="2.2.8")
+    iproute_usr_dir: str | None = key(
         Word(),
         "where iproute2 ships its tables",
         since="2.3.2",
         ignored="names are looked up in /etc/iproute2 and where distributions have them",
     )
-    iproute_etc_dir: Optional[str] = key(
+    iproute_etc_dir: str | None = key(
         Word(),
         "where iproute2's tables are changed",
         since="2.3.2",
         ignored="names are looked up in /etc/iproute2 and where distributions have them",
     )
-    state_dump_file: Optional[str] = key(Word(), "file of the state dump", since="2.3.3")
-    stats_dump_file: Optional[str] = key(Word(), "file of the statistics dump", since="2.3.3")
-    json_dump_file: Optional[str] = key(Word(), "file of the JSON dump", since="2.3.3")
+    state_dump_file: str | None = key(Word(), "file of the state dump", since="2.3.3")
+    stats_dump_file: str | None = key(Word(), "file of the statistics dump", since="2.3.3")
+    json_dump_file: str | None = key(Word(), "file of the JSON dump", since="2.3.3")

@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..kinds.blocks import Blocks, Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import Scheduler
@@ -29,24 +27,24 @@ class RealServer(Declared):
     """real_server ADDRESS PORT { ... }; port 0 or absent: the virtual server's."""
 
     address: str
-    port: Optional[int]
-    weight: Optional[int] = key(Int(0, _U31), "weight in the IPVS table", default=1)
-    lvs_method: Optional[Forwarding] = key(ForwardingLine(), "NAT, DR or TUN", legacy=("lb_kind",))
-    uthreshold: Optional[int] = key(Int(0, _U32), "largest number of connections (0: no limit)", default=0)
-    lthreshold: Optional[int] = key(Int(0, _U32), "connections below which it gets new ones again", default=0)
-    inhibit_on_failure: Optional[bool] = key(OnOff(), "weight 0 instead of removal when down")
-    notify_up: Optional[Script] = key(ScriptLine(), "script run when the server comes up")
-    notify_down: Optional[Script] = key(ScriptLine(), "script run when the server goes down")
-    alpha: Optional[bool] = key(OnOff(), "down until the checks succeed")
-    retry: Optional[int] = key(Int(1, _U32), "default of its checks")
-    delay_before_retry: Optional[float] = key(Seconds(0), "default of its checks")
-    warmup: Optional[float] = key(Seconds(0), "default of its checks")
-    connect_timeout: Optional[float] = key(Seconds(0.000001, 4294), "default of its checks")
-    delay_loop: Optional[float] = key(Seconds(0.000001), "default of its checks")
-    smtp_alert: Optional[bool] = key(OnOff(), "mail when it goes up or down")
-    virtualhost: Optional[str] = key(Word(), "Host header of its HTTP checks")
-    snmp_name: Optional[str] = key(Word(), "its name in SNMP")
-    agent_check: Optional[int] = key(
+    port: int | None
+    weight: int | None = key(Int(0, _U31), "weight in the IPVS table", default=1)
+    lvs_method: Forwarding | None = key(ForwardingLine(), "NAT, DR or TUN", legacy=("lb_kind",))
+    uthreshold: int | None = key(Int(0, _U32), "largest number of connections (0: no limit)", default=0)
+    lthreshold: int | None = key(Int(0, _U32), "connections below which it gets new ones again", default=0)
+    inhibit_on_failure: bool | None = key(OnOff(), "weight 0 instead of removal when down")
+    notify_up: Script | None = key(ScriptLine(), "script run when the server comes up")
+    notify_down: Script | None = key(ScriptLine(), "script run when the server goes down")
+    alpha: bool | None = key(OnOff(), "down until the checks succeed")
+    retry: int | None = key(Int(1, _U32), "default of its checks")
+    delay_before_retry: float | None = key(Seconds(0), "default of its checks")
+    warmup: float | None = key(Seconds(0), "default of its checks")
+    connect_timeout: float | None = key(Seconds(0.000001, 4294), "default of its checks")
+    delay_loop: float | None = key(Seconds(0.000001), "default of its checks")
+    smtp_alert: bool | None = key(OnOff(), "mail when it goes up or down")
+    virtualhost: str | None = key(Word(), "Host header of its HTTP checks")
+    snmp_name: str | None = key(Word(), "its name in SNMP")
+    agent_check: int | None = key(
         Int(1, 65535), "port of the agent that reports its load, in the format of HAProxy", agent=True
     )
     checks: tuple[object, ...] = key(Checks(), "health checks, which must all succeed", many=True)
@@ -63,85 +61,79 @@ class RealServer(Declared):
 class VirtualServer(Declared):
     """virtual_server ADDRESS [PORT] | fwmark MARK | group NAME { ... }: exactly one of the three is set."""
 
-    address: Optional[str] = None
-    port: Optional[int] = None
-    fwmark: Optional[int] = None
-    group: Optional[str] = None
-    ip_family: Optional[str] = key(Choice(("inet", "inet6")), "family of a firewall mark service")
-    retry: Optional[int] = key(Int(1, _U32), "default of the checks")
-    delay_before_retry: Optional[float] = key(Seconds(0), "default of the checks")
-    warmup: Optional[float] = key(Seconds(0), "default of the checks")
-    connect_timeout: Optional[float] = key(Seconds(0.000001, 4294), "default of the checks", default=5.0)
-    delay_loop: Optional[float] = key(Seconds(0.000001), "default of the checks", default=60.0)
-    inhibit_on_failure: Optional[bool] = key(Flag(), "default of its real servers")
-    lvs_sched: Optional[str] = key(Scheduler(SCHEDULERS), "scheduler", default="wlc", legacy=("lb_algo",))
-    hashed: Optional[bool] = key(Flag(), "obsolete, without effect", ignored="it has no effect in keepalived either")
-    ops: Optional[bool] = key(Flag(), "one packet scheduling (UDP)")
-    flag_1: Optional[bool] = key(Flag(), "first flag of the scheduler", word="flag-1")
-    flag_2: Optional[bool] = key(Flag(), "second flag of the scheduler", word="flag-2")
-    flag_3: Optional[bool] = key(Flag(), "third flag of the scheduler", word="flag-3")
-    sh_port: Optional[bool] = key(Flag(), "sh: the source port counts too", word="sh-port")
-    sh_fallback: Optional[bool] = key(Flag(), "sh: another server when the chosen one is down", word="sh-fallback")
-    mh_port: Optional[bool] = key(Flag(), "mh: the source port counts too", word="mh-port")
-    mh_fallback: Optional[bool] = key(Flag(), "mh: another server when the chosen one is down", word="mh-fallback")
-    lvs_method: Optional[Forwarding] = key(
+    address: str | None = None
+    port: int | None = None
+    fwmark: int | None = None
+    group: str | None = None
+    ip_family: str | None = key(Choice(("inet", "inet6")), "family of a firewall mark service")
+    retry: int | None = key(Int(1, _U32), "default of the checks")
+    delay_before_retry: float | None = key(Seconds(0), "default of the checks")
+    warmup: float | None = key(Seconds(0), "default of the checks")
+    connect_timeout: float | None = key(Seconds(0.000001, 4294), "default of the checks", default=5.0)
+    delay_loop: float | None = key(Seconds(0.000001), "default of the checks", default=60.0)
+    inhibit_on_failure: bool | None = key(Flag(), "default of its real servers")
+    lvs_sched: str | None = key(Scheduler(SCHEDULERS), "scheduler", default="wlc", legacy=("lb_algo",))
+    hashed: bool | None = key(Flag(), "obsolete, without effect", ignored="it has no effect in keepalived either")
+    ops: bool | None = key(Flag(), "one packet scheduling (UDP)")
+    flag_1: bool | None = key(Flag(), "first flag of the scheduler", word="flag-1")
+    flag_2: bool | None = key(Flag(), "second flag of the scheduler", word="flag-2")
+    flag_3: bool | None = key(Flag(), "third flag of the scheduler", word="flag-3")
+    sh_port: bool | None = key(Flag(), "sh: the source port counts too", word="sh-port")
+    sh_fallback: bool | None = key(Flag(), "sh: another server when the chosen one is down", word="sh-fallback")
+    mh_port: bool | None = key(Flag(), "mh: the source port counts too", word="mh-port")
+    mh_fallback: bool | None = key(Flag(), "mh: another server when the chosen one is down", word="mh-fallback")
+    lvs_method: Forwarding | None = key(
         ForwardingLine(), "NAT, DR or TUN, default of its real servers", legacy=("lb_kind",)
     )
-    persistence_engine: Optional[str] = key(Word(15), "persistence engine (sip)")
-    persistence_timeout: Optional[int] = key(Int(1, 2678400, bare=360), "seconds a client stays on its server")
-    persistence_granularity: Optional[str] = key(
-        GranularityLine(), "netmask (IPv4) or prefix length (IPv6) of a client"
-    )
-    protocol: Optional[str] = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol; UDP if not set", default="UDP")
-    ha_suspend: Optional[bool] = key(Flag(), "no checks while the host does not have the address")
-    smtp_alert: Optional[bool] = key(OnOff(), "mail when servers go up or down or the quorum changes")
-    virtualhost: Optional[str] = key(Word(), "Host header of HTTP checks")
-    snmp_name: Optional[str] = key(Word(), "its name in SNMP")
-    alpha: Optional[bool] = key(Flag(), "all servers down until their checks succeed")
-    omega: Optional[bool] = key(Flag(), "also run the down and quorum scripts when stopping")
-    quorum_up: Optional[Script] = key(ScriptLine(), "script run when the quorum is gained")
-    quorum_down: Optional[Script] = key(ScriptLine(), "script run when the quorum is lost")
-    quorum: Optional[int] = key(Int(1, _U32), "smallest sum of the weights of servers that are up", default=1)
-    hysteresis: Optional[int] = key(
-        Int(0, _U32), "quorum is lost below quorum - this, gained at quorum + this", default=0
-    )
-    weight: Optional[int] = key(Int(0, _U31), "default of its real servers", default=1)
-    sorry_server: Optional[AddressPort] = key(AddressPortLine(), "server to use when the quorum is lost")
-    sorry_server_inhibit: Optional[bool] = key(Flag(), "weight 0 instead of removal when it is not needed")
-    sorry_server_lvs_method: Optional[Forwarding] = key(ForwardingLine(), "NAT, DR or TUN for the sorry server")
-    slow_start: Optional[float] = key(
+    persistence_engine: str | None = key(Word(15), "persistence engine (sip)")
+    persistence_timeout: int | None = key(Int(1, 2678400, bare=360), "seconds a client stays on its server")
+    persistence_granularity: str | None = key(GranularityLine(), "netmask (IPv4) or prefix length (IPv6) of a client")
+    protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol; UDP if not set", default="UDP")
+    ha_suspend: bool | None = key(Flag(), "no checks while the host does not have the address")
+    smtp_alert: bool | None = key(OnOff(), "mail when servers go up or down or the quorum changes")
+    virtualhost: str | None = key(Word(), "Host header of HTTP checks")
+    snmp_name: str | None = key(Word(), "its name in SNMP")
+    alpha: bool | None = key(Flag(), "all servers down until their checks succeed")
+    omega: bool | None = key(Flag(), "also run the down and quorum scripts when stopping")
+    quorum_up: Script | None = key(ScriptLine(), "script run when the quorum is gained")
+    quorum_down: Script | None = key(ScriptLine(), "script run when the quorum is lost")
+    quorum: int | None = key(Int(1, _U32), "smallest sum of the weights of servers that are up", default=1)
+    hysteresis: int | None = key(Int(0, _U32), "quorum is lost below quorum - this, gained at quorum + this", default=0)
+    weight: int | None = key(Int(0, _U31), "default of its real servers", default=1)
+    sorry_server: AddressPort | None = key(AddressPortLine(), "server to use when the quorum is lost")
+    sorry_server_inhibit: bool | None = key(Flag(), "weight 0 instead of removal when it is not needed")
+    sorry_server_lvs_method: Forwarding | None = key(ForwardingLine(), "NAT, DR or TUN for the sorry server")
+    slow_start: float | None = key(
         Seconds(0, 86400),
         "time in seconds in which a returning server reaches its full weight",
         default=0.0,
         agent=True,
     )
-    floor: Optional[int] = key(
+    floor: int | None = key(
         Int(0, _U32),
         "number of servers that checks never remove; these are the last ones that fail",
         default=0,
         agent=True,
     )
-    agent_check: Optional[int] = key(
+    agent_check: int | None = key(
         Int(1, 65535), "port of the load agents on the real servers, whose reports change the weights", agent=True
     )
-    agent_interval: Optional[float] = key(Seconds(0.1, 3600), "time between two requests", default=2.0, agent=True)
-    agent_send: Optional[str] = key(Word(), r"text to send to an agent first; \n ends a line", agent=True)
-    agent_damping: Optional[int] = key(
+    agent_interval: float | None = key(Seconds(0.1, 3600), "time between two requests", default=2.0, agent=True)
+    agent_send: str | None = key(Word(), r"text to send to an agent first; \n ends a line", agent=True)
+    agent_damping: int | None = key(
         Int(0, 95),
         "damping: percentage of the difference to the reported weight that remains after one report",
         default=90,
         agent=True,
     )
-    agent_step: Optional[int] = key(
+    agent_step: int | None = key(
         Int(1, 100), "largest change of a weight by one report, in percent of the full weight", default=10, agent=True
     )
-    agent_floor: Optional[int] = key(
-        Int(1, 100), "smallest weight, in percent of the full weight", default=20, agent=True
-    )
-    agent_threshold: Optional[int] = key(
+    agent_floor: int | None = key(Int(1, 100), "smallest weight, in percent of the full weight", default=20, agent=True)
+    agent_threshold: int | None = key(
         Int(1, 100), "smallest change to apply, in percent of the full weight", default=2, agent=True
     )
-    agent_dry_run: Optional[bool] = key(Flag(), "only log what the agents would change", agent=True)
+    agent_dry_run: bool | None = key(Flag(), "only log what the agents would change", agent=True)
     real_servers: tuple[RealServer, ...] = key(Blocks(RealServer), "servers", word="real_server", many=True)
 
 

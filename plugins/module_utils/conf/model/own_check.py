@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar, Optional
+from typing import ClassVar
 
 from ..kinds.fields import declared, key
 from ..kinds.scalars import Choice, Flag, Int, OnOff, Word
@@ -27,22 +27,20 @@ class OwnCheck(NetworkCheck):
 class StreamCheck(OwnCheck):
     """What those over TCP have."""
 
-    connects: Optional[int] = key(
-        Int(0, 1000), "number of checks that only connect between two complete ones", default=0
-    )
+    connects: int | None = key(Int(0, 1000), "number of checks that only connect between two complete ones", default=0)
 
 
 @declared
 class TlsCheck(StreamCheck):
     """What those have that may be inside TLS."""
 
-    tls: Optional[bool] = key(Flag(), "TLS from the first byte")
-    tls_name: Optional[str] = key(Word(_LONGEST), "server name to send, which must be in the certificate")
-    tls_verify: Optional[bool] = key(
+    tls: bool | None = key(Flag(), "TLS from the first byte")
+    tls_name: str | None = key(Word(_LONGEST), "server name to send, which must be in the certificate")
+    tls_verify: bool | None = key(
         OnOff(), "the certificate must be trusted, and valid for tls_name or else the address"
     )
-    tls_ca: Optional[str] = key(Word(), "file with trusted certificates (default: the system's)")
-    tls_expiry: Optional[int] = key(
+    tls_ca: str | None = key(Word(), "file with trusted certificates (default: the system's)")
+    tls_expiry: int | None = key(
         Int(0, 3650), "days before a certificate expires from which a warning is logged", default=14
     )
 
@@ -53,8 +51,8 @@ class SimpletcpCheck(TlsCheck):
 
     keyword: ClassVar[str] = "SIMPLETCP_CHECK"
 
-    request: Optional[str] = key(Word(), "text to send after connecting; can contain \\r, \\n and \\xNN")
-    receive: Optional[str] = key(Word(), "regular expression that the answer must match", required=True)
+    request: str | None = key(Word(), "text to send after connecting; can contain \\r, \\n and \\xNN")
+    receive: str | None = key(Word(), "regular expression that the answer must match", required=True)
 
 
 @declared
@@ -63,9 +61,9 @@ class FtpCheck(TlsCheck):
 
     keyword: ClassVar[str] = "FTP_CHECK"
 
-    login: Optional[str] = key(Word(_LONGEST), "user", default="anonymous")
-    passwd: Optional[str] = key(Word(_LONGEST), "password", secret=True)
-    request: Optional[str] = key(Word(), "file that must be there")
+    login: str | None = key(Word(_LONGEST), "user", default="anonymous")
+    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
+    request: str | None = key(Word(), "file that must be there")
 
 
 @declared
@@ -74,8 +72,8 @@ class ImapCheck(TlsCheck):
 
     keyword: ClassVar[str] = "IMAP_CHECK"
 
-    login: Optional[str] = key(Word(_LONGEST), "user (default: no login)")
-    passwd: Optional[str] = key(Word(_LONGEST), "password", secret=True)
+    login: str | None = key(Word(_LONGEST), "user (default: no login)")
+    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
 
 
 @declared
@@ -84,8 +82,8 @@ class PopCheck(TlsCheck):
 
     keyword: ClassVar[str] = "POP_CHECK"
 
-    login: Optional[str] = key(Word(_LONGEST), "user (default: no login)")
-    passwd: Optional[str] = key(Word(_LONGEST), "password", secret=True)
+    login: str | None = key(Word(_LONGEST), "user (default: no login)")
+    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
 
 
 @declared
@@ -94,10 +92,10 @@ class LdapCheck(TlsCheck):
 
     keyword: ClassVar[str] = "LDAP_CHECK"
 
-    login: Optional[str] = key(Word(), "name to bind as (default: anonymous)")
-    passwd: Optional[str] = key(Word(), "password", secret=True)
-    request: Optional[str] = key(Word(), "object to find (default: the root DSE)")
-    receive: Optional[str] = key(Word(), "regular expression that the entry must match")
+    login: str | None = key(Word(), "name to bind as (default: anonymous)")
+    passwd: str | None = key(Word(), "password", secret=True)
+    request: str | None = key(Word(), "object to find (default: the root DSE)")
+    receive: str | None = key(Word(), "regular expression that the entry must match")
 
 
 @declared
@@ -106,17 +104,17 @@ class NntpCheck(TlsCheck):
 
     keyword: ClassVar[str] = "NNTP_CHECK"
 
-    request: Optional[str] = key(Word(_LONGEST), "newsgroup that must exist")
+    request: str | None = key(Word(_LONGEST), "newsgroup that must exist")
 
 
 @declared
 class SqlCheck(StreamCheck):
     """What the checkers of databases have."""
 
-    login: Optional[str] = key(Word(_LONGEST), "user (default: no login)")
-    passwd: Optional[str] = key(Word(_LONGEST), "password", secret=True)
-    database: Optional[str] = key(Word(_LONGEST), "database to use")
-    request: Optional[str] = key(Word(), "query that must return at least one row")
+    login: str | None = key(Word(_LONGEST), "user (default: no login)")
+    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
+    database: str | None = key(Word(_LONGEST), "database to use")
+    request: str | None = key(Word(), "query that must return at least one row")
 
 
 @declared
@@ -139,9 +137,9 @@ class RadiusCheck(OwnCheck):
 
     keyword: ClassVar[str] = "RADIUS_CHECK"
 
-    login: Optional[str] = key(Word(_LONGEST), "user", required=True)
-    passwd: Optional[str] = key(Word(128), "password", required=True, secret=True)
-    secret: Optional[str] = key(Word(_LONGEST), "secret shared with the server", required=True, secret=True)
+    login: str | None = key(Word(_LONGEST), "user", required=True)
+    passwd: str | None = key(Word(128), "password", required=True, secret=True)
+    secret: str | None = key(Word(_LONGEST), "secret shared with the server", required=True, secret=True)
 
 
 @declared
@@ -150,10 +148,10 @@ class SipCheck(TlsCheck):
 
     keyword: ClassVar[str] = "SIP_CHECK"
 
-    transport: Optional[str] = key(
+    transport: str | None = key(
         Choice(("UDP", "TCP"), fold=True), "transport protocol (default: the virtual server's; TCP with tls)"
     )
-    login: Optional[str] = key(Word(_LONGEST), "user in the request (default: the server itself)")
+    login: str | None = key(Word(_LONGEST), "user in the request (default: the server itself)")
 
 
 OWN_CHECKS = (

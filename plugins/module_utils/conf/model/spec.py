@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from functools import cache, lru_cache
-from typing import Any, Optional
+from typing import Any
 
 from .. import model
 from ..kinds.blocks import Block, Blocks, Checks, GroupBlocks
@@ -41,7 +41,7 @@ class Entry:
         self.word, self.attribute, self.kind = word, keyword.attribute, kind
         self.many, self.agent, self.guard = keyword.many, agent, keyword.guard
         self.first = keyword.first
-        self.legacy: Optional[str] = keyword.word if word != keyword.word and not isinstance(kind, Block) else None
+        self.legacy: str | None = keyword.word if word != keyword.word and not isinstance(kind, Block) else None
         if isinstance(kind, GroupBlocks):
             self.mode = MEMBERS
         elif isinstance(kind, Block):

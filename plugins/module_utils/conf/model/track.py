@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..kinds.blocks import Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.fields import key as keyword
@@ -23,16 +21,16 @@ class VrrpScript(Declared):
     """vrrp_script NAME { ... }: a script whose result instances follow."""
 
     name: str
-    script: Optional[Script] = key(ScriptLine(owner=False), "the script with its arguments", required=True)
-    interval: Optional[float] = key(Seconds(0.001, 4294), "seconds between runs", default=1.0)
-    timeout: Optional[float] = key(Seconds(0.001, 4294), "seconds until it counts as failed (default: interval)")
-    weight: Optional[TrackWeight] = key(
+    script: Script | None = key(ScriptLine(owner=False), "the script with its arguments", required=True)
+    interval: float | None = key(Seconds(0.001, 4294), "seconds between runs", default=1.0)
+    timeout: float | None = key(Seconds(0.001, 4294), "seconds until it counts as failed (default: interval)")
+    weight: TrackWeight | None = key(
         WeightLine(253), "added to the priority when it succeeds (or when it fails, if negative)"
     )
-    rise: Optional[int] = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
-    fall: Optional[int] = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
-    user: Optional[UserGroup] = key(UserLine(), "user and group that it runs as")
-    init_fail: Optional[bool] = key(Flag(), "failed until it has succeeded once")
+    rise: int | None = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
+    fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
+    user: UserGroup | None = key(UserLine(), "user and group that it runs as")
+    init_fail: bool | None = key(Flag(), "failed until it has succeeded once")
 
 
 @declared
@@ -40,20 +38,20 @@ class VrrpTrackCheck(Declared):
     """vrrp_track_check NAME { ... }: conditions that lvs-agent tests without a script. All of them must hold."""
 
     name: str
-    unit: Optional[str] = key(Word(255), "systemd unit that must be active")
-    quorum_of: Optional[tuple[str, ...]] = key(
+    unit: str | None = key(Word(255), "systemd unit that must be active")
+    quorum_of: tuple[str, ...] | None = key(
         Words(1, 2), "virtual server that must have its quorum: ADDRESS PORT, fwmark MARK or group NAME"
     )
-    interval: Optional[float] = key(Seconds(0.05, 4294), "seconds between runs", default=1.0)
-    timeout: Optional[float] = key(
+    interval: float | None = key(Seconds(0.05, 4294), "seconds between runs", default=1.0)
+    timeout: float | None = key(
         Seconds(0.001, 4294), "seconds until a check counts as failed (default: interval, but at least 1)"
     )
-    weight: Optional[TrackWeight] = key(
+    weight: TrackWeight | None = key(
         WeightLine(253), "added to the priority when it succeeds (or when it fails, if negative)"
     )
-    rise: Optional[int] = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
-    fall: Optional[int] = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
-    init_fail: Optional[bool] = key(Flag(), "failed until it has succeeded `rise` times")
+    rise: int | None = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
+    fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
+    init_fail: bool | None = key(Flag(), "failed until it has succeeded `rise` times")
     checks: tuple[object, ...] = key(Checks(), "health checks, by default of 127.0.0.1", many=True)
 
 
@@ -62,9 +60,9 @@ class TrackFile(Declared):
     """track_file NAME { ... }: a file with a number that is added to the priority."""
 
     name: str
-    file: Optional[str] = key(Word(), "path of the file", required=True, first=True)
-    weight: Optional[TrackWeight] = key(WeightLine(254), "factor of the number", default=1, first=True)
-    init_file: Optional[tuple[str, ...]] = key(InitFileLine(), "create the file at start: [VALUE] [overwrite]")
+    file: str | None = key(Word(), "path of the file", required=True, first=True)
+    weight: TrackWeight | None = key(WeightLine(254), "factor of the number", default=1, first=True)
+    init_file: tuple[str, ...] | None = key(InitFileLine(), "create the file at start: [VALUE] [overwrite]")
 
 
 @declared
@@ -72,17 +70,15 @@ class VrrpTrackProcess(Declared):
     """vrrp_track_process NAME { ... }: a process that must run."""
 
     name: str
-    process: Optional[tuple[str, ...]] = key(
-        Words(1, 64), "program and arguments to look for", required=True, first=True
-    )
-    param_match: Optional[str] = key(Choice(("initial", "partial"), bare="exact"), "how the arguments must match")
-    weight: Optional[TrackWeight] = key(WeightLine(254), "added to the priority while it runs", first=True)
-    quorum: Optional[int] = key(Int(1, 65535), "least number of processes", default=1)
-    quorum_max: Optional[int] = key(Int(0, 65535), "greatest number of processes")
-    delay: Optional[float] = key(Seconds(0.000001, 3600), "seconds before a change counts")
-    terminate_delay: Optional[float] = key(Seconds(0.000001, 3600), "seconds before the end of a process counts")
-    fork_delay: Optional[float] = key(Seconds(0.000001, 3600), "seconds before the start of a process counts")
-    full_command: Optional[bool] = key(Flag(), "match the whole command line")
+    process: tuple[str, ...] | None = key(Words(1, 64), "program and arguments to look for", required=True, first=True)
+    param_match: str | None = key(Choice(("initial", "partial"), bare="exact"), "how the arguments must match")
+    weight: TrackWeight | None = key(WeightLine(254), "added to the priority while it runs", first=True)
+    quorum: int | None = key(Int(1, 65535), "least number of processes", default=1)
+    quorum_max: int | None = key(Int(0, 65535), "greatest number of processes")
+    delay: float | None = key(Seconds(0.000001, 3600), "seconds before a change counts")
+    terminate_delay: float | None = key(Seconds(0.000001, 3600), "seconds before the end of a process counts")
+    fork_delay: float | None = key(Seconds(0.000001, 3600), "seconds before the start of a process counts")
+    full_command: bool | None = key(Flag(), "match the whole command line")
 
 
 @declared
@@ -90,19 +86,19 @@ class BfdInstance(Declared):
     """bfd_instance NAME { ... }: a BFD session (RFC 5880). Intervals are written in milliseconds."""
 
     name: str
-    source_ip: Optional[str] = key(Address(), "own address")
-    neighbor_ip: Optional[str] = key(Address(), "address of the other side", required=True, legacy=("neighbour_ip",))
-    min_rx: Optional[float] = key(Milliseconds(1, 4294967), "least seconds between packets received", default=0.01)
-    min_tx: Optional[float] = key(Milliseconds(1, 4294967), "least seconds between packets sent", default=0.01)
-    idle_tx: Optional[float] = key(Milliseconds(1000, 4294967), "seconds between packets while down", default=1.0)
-    multiplier: Optional[int] = key(Int(1, 255), "missed packets before down", default=5)
-    passive: Optional[bool] = key(Flag(), "wait for the other side")
-    ttl: Optional[int] = key(Int(1, 255), "TTL of the packets", default=255, legacy=("hoplimit",))
-    max_hops: Optional[int] = key(Int(-1, 255), "largest number of routers in between (-1: do not check)", default=0)
-    multihop: Optional[bool] = key(OnOff(), "multihop session (RFC 5883)", since="2.2.8")
-    weight: Optional[TrackWeight] = key(WeightLine(253), "added to the priority of instances that track it")
-    vrrp: Optional[bool] = key(Flag(), "only for VRRP")
-    checker: Optional[bool] = key(Flag(), "only for checkers")
+    source_ip: str | None = key(Address(), "own address")
+    neighbor_ip: str | None = key(Address(), "address of the other side", required=True, legacy=("neighbour_ip",))
+    min_rx: float | None = key(Milliseconds(1, 4294967), "least seconds between packets received", default=0.01)
+    min_tx: float | None = key(Milliseconds(1, 4294967), "least seconds between packets sent", default=0.01)
+    idle_tx: float | None = key(Milliseconds(1000, 4294967), "seconds between packets while down", default=1.0)
+    multiplier: int | None = key(Int(1, 255), "missed packets before down", default=5)
+    passive: bool | None = key(Flag(), "wait for the other side")
+    ttl: int | None = key(Int(1, 255), "TTL of the packets", default=255, legacy=("hoplimit",))
+    max_hops: int | None = key(Int(-1, 255), "largest number of routers in between (-1: do not check)", default=0)
+    multihop: bool | None = key(OnOff(), "multihop session (RFC 5883)", since="2.2.8")
+    weight: TrackWeight | None = key(WeightLine(253), "added to the priority of instances that track it")
+    vrrp: bool | None = key(Flag(), "only for VRRP")
+    checker: bool | None = key(Flag(), "only for checkers")
 
 
 @declared
@@ -110,24 +106,24 @@ class TrackGroup(Declared):
     """track_group NAME { ... }: instances that depend on the interfaces of its static addresses, routes, rules."""
 
     name: str
-    group: Optional[tuple[str, ...]] = key(NameList(), "names of the instances", required=True)
+    group: tuple[str, ...] | None = key(NameList(), "names of the instances", required=True)
 
 
 @declared
 class GarpGroup(Declared):
     """garp_group { ... }: pace of gratuitous ARPs on some interfaces together."""
 
-    garp_interval: Optional[float] = key(Seconds(0), "delay between gratuitous ARPs")
-    gna_interval: Optional[float] = key(Seconds(0), "delay between unsolicited neighbour advertisements")
-    interface: Optional[str] = key(Word(15), "one interface")
-    interfaces: Optional[tuple[str, ...]] = key(NameList(), "several interfaces")
+    garp_interval: float | None = key(Seconds(0), "delay between gratuitous ARPs")
+    gna_interval: float | None = key(Seconds(0), "delay between unsolicited neighbour advertisements")
+    interface: str | None = key(Word(15), "one interface")
+    interfaces: tuple[str, ...] | None = key(NameList(), "several interfaces")
 
 
 @declared
 class Ssl(Declared):
     """SSL { ... }: client certificate of SSL_GET."""
 
-    password: Optional[str] = key(Word(), "password of the key", secret=True)
-    ca: Optional[str] = key(Word(), "file with the certificate authority")
-    certificate: Optional[str] = key(Word(), "file with the certificate")
-    key: Optional[str] = keyword(Word(), "file with the key")
+    password: str | None = key(Word(), "password of the key", secret=True)
+    ca: str | None = key(Word(), "file with the certificate authority")
+    certificate: str | None = key(Word(), "file with the certificate")
+    key: str | None = keyword(Word(), "file with the key")

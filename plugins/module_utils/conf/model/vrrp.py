@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-from typing import Optional
-
 from ..kinds.blocks import Block
 from ..kinds.fields import Declared, declared, key
 from ..kinds.iprules import RuleLines
@@ -39,10 +37,10 @@ _COUNT = Int(0, _U32)
 class Authentication(Declared):
     """authentication { ... }: PASS (clear text) or AH, VRRPv2 only."""
 
-    auth_type: Optional[str] = key(
+    auth_type: str | None = key(
         Choice(("PASS", "AH"), other=(("SIMPLE", "PASS"), ("PASSWORD", "PASS"))), "PASS or AH", required=True
     )
-    auth_pass: Optional[str] = key(
+    auth_pass: str | None = key(
         Word(), "password, of which only the first 8 characters are used", required=True, secret=True
     )
 
@@ -61,12 +59,12 @@ class AuthHmac(Declared):
         secret=True,
         guard=True,
     )
-    active_key: Optional[int] = key(Int(1, 255), "id of the key that signs", since="2.4.0", guard=True)
-    time_window: Optional[int] = key(Int(1, 300), "seconds clocks may differ", since="2.4.0", guard=True)
-    anti_replay: Optional[str] = key(
+    active_key: int | None = key(Int(1, 255), "id of the key that signs", since="2.4.0", guard=True)
+    time_window: int | None = key(Int(1, 300), "seconds clocks may differ", since="2.4.0", guard=True)
+    anti_replay: str | None = key(
         Choice(("time", "monotonic")), "how replays are found", default="time", since="2.4.0", guard=True
     )
-    mode: Optional[str] = key(
+    mode: str | None = key(
         Choice(("enforce", "permissive", "receive-only")),
         "how to treat unsigned adverts",
         default="enforce",
@@ -80,23 +78,23 @@ class VrrpSyncGroup(Declared):
     """vrrp_sync_group NAME { ... }: instances that change state together."""
 
     name: str
-    group: Optional[tuple[str, ...]] = key(NameList(), "names of the instances", required=True)
+    group: tuple[str, ...] | None = key(NameList(), "names of the instances", required=True)
     track_interface: tuple[Track, ...] = key(TrackLines("interface"), "interfaces that must be up")
     track_script: tuple[Track, ...] = key(TrackLines("script"), "vrrp_scripts that affect all members")
     track_file: tuple[Track, ...] = key(TrackLines("file"), "track_files that affect all members")
     track_process: tuple[Track, ...] = key(TrackLines("process"), "processes that affect all members")
     track_bfd: tuple[Track, ...] = key(TrackLines("bfd"), "BFD instances that affect all members")
     track_check: tuple[Track, ...] = key(TrackLines("check"), "vrrp_track_checks that affect all members", agent=True)
-    notify_backup: Optional[Script] = key(ScriptLine(), "script run when the group becomes BACKUP")
-    notify_master: Optional[Script] = key(ScriptLine(), "script run when the group becomes MASTER")
-    notify_fault: Optional[Script] = key(ScriptLine(), "script run when the group enters FAULT")
-    notify_stop: Optional[Script] = key(ScriptLine(), "script run when VRRP stops")
-    notify: Optional[Script] = key(ScriptLine(), "script run at every change, with GROUP NAME STATE PRIORITY")
-    smtp_alert: Optional[bool] = key(OnOff(), "mail at every change")
-    sync_group_tracking_weight: Optional[bool] = key(
+    notify_backup: Script | None = key(ScriptLine(), "script run when the group becomes BACKUP")
+    notify_master: Script | None = key(ScriptLine(), "script run when the group becomes MASTER")
+    notify_fault: Script | None = key(ScriptLine(), "script run when the group enters FAULT")
+    notify_stop: Script | None = key(ScriptLine(), "script run when VRRP stops")
+    notify: Script | None = key(ScriptLine(), "script run at every change, with GROUP NAME STATE PRIORITY")
+    smtp_alert: bool | None = key(OnOff(), "mail at every change")
+    sync_group_tracking_weight: bool | None = key(
         Flag(), "weights of tracked objects also apply in this group", legacy=("global_tracking",)
     )
-    notify_priority_changes: Optional[bool] = key(OnOff(), "also write priority changes to the pipes")
+    notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
 
 
 @declared
@@ -104,27 +102,25 @@ class VrrpInstance(Declared):
     """vrrp_instance NAME { ... }: one virtual router."""
 
     name: str
-    use_vmac: Optional[UseVmac] = key(
+    use_vmac: UseVmac | None = key(
         VmacLine(), "virtual MAC on a macvlan: name, MAC, netlink_notify_msg, group", joint=True
     )
-    use_vmac_addr: Optional[bool] = key(Flag(), "virtual MAC also for addresses on other interfaces", joint=True)
-    vmac_xmit_base: Optional[bool] = key(Flag(), "send adverts from the interface below the VMAC")
-    use_ipvlan: Optional[UseIpvlan] = key(IpvlanLine(), "ipvlan: name, address, bridge|private|vepa, group", joint=True)
+    use_vmac_addr: bool | None = key(Flag(), "virtual MAC also for addresses on other interfaces", joint=True)
+    vmac_xmit_base: bool | None = key(Flag(), "send adverts from the interface below the VMAC")
+    use_ipvlan: UseIpvlan | None = key(IpvlanLine(), "ipvlan: name, address, bridge|private|vepa, group", joint=True)
     unicast_peer: tuple[UnicastPeer, ...] = key(PeerLines(), "peers that get the adverts by unicast", joint=True)
-    unicast_fault_no_peer: Optional[bool] = key(
-        Flag(), "without a unicast peer, enter FAULT instead of using multicast"
-    )
-    check_unicast_src: Optional[bool] = key(Flag(), "adverts must come from a configured peer", guard=True)
-    old_unicast_checksum: Optional[str] = key(
+    unicast_fault_no_peer: bool | None = key(Flag(), "without a unicast peer, enter FAULT instead of using multicast")
+    check_unicast_src: bool | None = key(Flag(), "adverts must come from a configured peer", guard=True)
+    old_unicast_checksum: str | None = key(
         Choice(("never",), bare="always"), "checksum of unicast adverts as in very old releases", joint=True
     )
-    native_ipv6: Optional[bool] = key(Flag(), "IPv6 instance (also clear from the addresses)", joint=True)
-    state: Optional[str] = key(
+    native_ipv6: bool | None = key(Flag(), "IPv6 instance (also clear from the addresses)", joint=True)
+    state: str | None = key(
         Choice(("MASTER", "BACKUP"), other=(("SLAVE", "BACKUP"),)), "state wanted at start", default="BACKUP"
     )
-    interface: Optional[str] = key(Word(15), "interface for VRRP", joint=True)
-    vrf: Optional[str] = key(Word(15), "VRF instead of an interface (unicast only)", first=True, joint=True)
-    dont_track_primary: Optional[bool] = key(Flag(), "no FAULT when the interface is down")
+    interface: str | None = key(Word(15), "interface for VRRP", joint=True)
+    vrf: str | None = key(Word(15), "VRF instead of an interface (unicast only)", first=True, joint=True)
+    dont_track_primary: bool | None = key(Flag(), "no FAULT when the interface is down")
     track_interface: tuple[Track, ...] = key(
         TrackLines("interface"), "interfaces that must be up, or that change the priority"
     )
@@ -139,88 +135,88 @@ class VrrpInstance(Declared):
     track_check: tuple[Track, ...] = key(
         TrackLines("check"), "vrrp_track_checks that must succeed, or that change the priority", agent=True
     )
-    mcast_src_ip: Optional[str] = key(Address(), "source address of the adverts", joint=True)
-    unicast_src_ip: Optional[str] = key(Address(), "source address of the adverts, unicast", joint=True)
-    mcast_dst_ip: Optional[str] = key(Address(multicast=True), "group the adverts go to", joint=True)
-    track_src_ip: Optional[bool] = key(Flag(), "enter FAULT if the source address is missing")
-    virtual_router_id: Optional[int] = key(Int(1, 255), "VRID", required=True, joint=True)
-    unicast_ttl: Optional[int] = key(Int(0, 255), "TTL of unicast adverts", default=255, joint=True)
-    version: Optional[int] = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)", first=True, joint=True)
-    priority: Optional[int] = key(Int(1, 255), "priority; 255 is the owner of the addresses", default=100)
-    advert_int: Optional[float] = key(Seconds(0.01, 255), "seconds between adverts", default=1.0, joint=True)
+    mcast_src_ip: str | None = key(Address(), "source address of the adverts", joint=True)
+    unicast_src_ip: str | None = key(Address(), "source address of the adverts, unicast", joint=True)
+    mcast_dst_ip: str | None = key(Address(multicast=True), "group the adverts go to", joint=True)
+    track_src_ip: bool | None = key(Flag(), "enter FAULT if the source address is missing")
+    virtual_router_id: int | None = key(Int(1, 255), "VRID", required=True, joint=True)
+    unicast_ttl: int | None = key(Int(0, 255), "TTL of unicast adverts", default=255, joint=True)
+    version: int | None = key(Int(2, 3), "VRRP version (default: vrrp_version; IPv6: 3)", first=True, joint=True)
+    priority: int | None = key(Int(1, 255), "priority; 255 is the owner of the addresses", default=100)
+    advert_int: float | None = key(Seconds(0.01, 255), "seconds between adverts", default=1.0, joint=True)
     virtual_ipaddress: tuple[VirtualAddress, ...] = key(
         AddressLines("virtual"), "virtual addresses in the adverts", joint=True
     )
     virtual_ipaddress_excluded: tuple[VirtualAddress, ...] = key(
         AddressLines("virtual"), "virtual addresses that are not in the adverts"
     )
-    no_virtual_ipaddress: Optional[bool] = key(Flag(), "the instance intentionally has no addresses", since="2.2.8")
-    promote_secondaries: Optional[bool] = key(Flag(), "keep secondary addresses when the primary one is removed")
-    linkbeat_use_polling: Optional[bool] = key(
+    no_virtual_ipaddress: bool | None = key(Flag(), "the instance intentionally has no addresses", since="2.2.8")
+    promote_secondaries: bool | None = key(Flag(), "keep secondary addresses when the primary one is removed")
+    linkbeat_use_polling: bool | None = key(
         Flag(), "ask the driver for the link state", ignored="the kernel's link state is used"
     )
-    v3_checksum_as_v2: Optional[bool] = key(
+    v3_checksum_as_v2: bool | None = key(
         OnOff(), "IPv4 VRRPv3 checksum without the pseudo header", since="2.2.8", joint=True
     )
     virtual_routes: tuple[Route, ...] = key(RouteLines("virtual"), "routes added while MASTER")
     virtual_rules: tuple[Rule, ...] = key(RuleLines("virtual"), "routing rules added while MASTER")
-    accept: Optional[bool] = key(Flag(), "accept packets to the addresses without being their owner")
-    no_accept: Optional[bool] = key(Flag(), "drop packets to the addresses without being their owner", guard=True)
-    skip_check_adv_addr: Optional[bool] = key(OnOff(), "check the addresses in adverts only once for each master")
-    strict_mode: Optional[bool] = key(OnOff(), "refuse what the RFCs do not define (default: vrrp_strict)")
-    active_active: Optional[int] = key(
+    accept: bool | None = key(Flag(), "accept packets to the addresses without being their owner")
+    no_accept: bool | None = key(Flag(), "drop packets to the addresses without being their owner", guard=True)
+    skip_check_adv_addr: bool | None = key(OnOff(), "check the addresses in adverts only once for each master")
+    strict_mode: bool | None = key(OnOff(), "refuse what the RFCs do not define (default: vrrp_strict)")
+    active_active: int | None = key(
         Int(1, 10, bare=1),
         "all directors serve the addresses at the same time, each a part of the clients by this weight",
         agent=True,
     )
-    preempt: Optional[bool] = key(Flag(), "take over from a lower priority (the default)")
-    nopreempt: Optional[bool] = key(Flag(), "do not take over from a lower priority")
-    preempt_delay: Optional[float] = key(Seconds(0, 1000), "seconds to wait before taking over", default=0.0)
-    debug: Optional[int] = key(Int(0, 4), "debug level, not used")
-    notify_backup: Optional[Script] = key(ScriptLine(), "script run when becoming BACKUP")
-    notify_master: Optional[Script] = key(ScriptLine(), "script run when becoming MASTER")
-    notify_fault: Optional[Script] = key(ScriptLine(), "script run when entering FAULT")
-    notify_stop: Optional[Script] = key(ScriptLine(), "script run when VRRP stops")
-    notify_deleted: Optional[Script] = key(
+    preempt: bool | None = key(Flag(), "take over from a lower priority (the default)")
+    nopreempt: bool | None = key(Flag(), "do not take over from a lower priority")
+    preempt_delay: float | None = key(Seconds(0, 1000), "seconds to wait before taking over", default=0.0)
+    debug: int | None = key(Int(0, 4), "debug level, not used")
+    notify_backup: Script | None = key(ScriptLine(), "script run when becoming BACKUP")
+    notify_master: Script | None = key(ScriptLine(), "script run when becoming MASTER")
+    notify_fault: Script | None = key(ScriptLine(), "script run when entering FAULT")
+    notify_stop: Script | None = key(ScriptLine(), "script run when VRRP stops")
+    notify_deleted: Script | None = key(
         ScriptLine(bare=True), "script run when a reload removes the instance; bare: the notify script gets DELETED"
     )
-    notify: Optional[Script] = key(ScriptLine(), "script run at every change, with INSTANCE NAME STATE PRIORITY")
-    notify_master_rx_lower_pri: Optional[Script] = key(
+    notify: Script | None = key(ScriptLine(), "script run at every change, with INSTANCE NAME STATE PRIORITY")
+    notify_master_rx_lower_pri: Script | None = key(
         ScriptLine(), "script run when a MASTER gets an advert of lower priority"
     )
-    smtp_alert: Optional[bool] = key(OnOff(), "mail at every change")
-    notify_priority_changes: Optional[bool] = key(OnOff(), "also write priority changes to the pipes")
-    lvs_sync_daemon_interface: Optional[str] = key(
+    smtp_alert: bool | None = key(OnOff(), "mail at every change")
+    notify_priority_changes: bool | None = key(OnOff(), "also write priority changes to the pipes")
+    lvs_sync_daemon_interface: str | None = key(
         Word(15),
         "old form of the global lvs_sync_daemon",
         ignored="no sync daemon is started: write lvs_sync_daemon in global_defs",
         first=True,
     )
-    garp_master_delay: Optional[int] = key(
+    garp_master_delay: int | None = key(
         _GARP_SECONDS, "seconds after becoming MASTER until the second set of gratuitous ARPs"
     )
-    garp_master_refresh: Optional[int] = key(_COUNT, "seconds between refreshing gratuitous ARPs (0: none)")
-    garp_master_repeat: Optional[int] = key(_COUNT, "gratuitous ARPs in a set")
-    garp_master_refresh_repeat: Optional[int] = key(_COUNT, "gratuitous ARPs in a refresh")
-    garp_lower_prio_delay: Optional[int] = key(_GARP_SECONDS, "seconds until the second set after a lower advert")
-    garp_lower_prio_repeat: Optional[int] = key(Int(0, 0x7FFFFFFF), "gratuitous ARPs after a lower advert")
-    down_timer_adverts: Optional[int] = key(Int(1, 100), "missed adverts before a takeover")
-    timer_expired_backup: Optional[int] = key(
+    garp_master_refresh: int | None = key(_COUNT, "seconds between refreshing gratuitous ARPs (0: none)")
+    garp_master_repeat: int | None = key(_COUNT, "gratuitous ARPs in a set")
+    garp_master_refresh_repeat: int | None = key(_COUNT, "gratuitous ARPs in a refresh")
+    garp_lower_prio_delay: int | None = key(_GARP_SECONDS, "seconds until the second set after a lower advert")
+    garp_lower_prio_repeat: int | None = key(Int(0, 0x7FFFFFFF), "gratuitous ARPs after a lower advert")
+    down_timer_adverts: int | None = key(Int(1, 100), "missed adverts before a takeover")
+    timer_expired_backup: int | None = key(
         Int(1, 254, bare=0),
         "a late MASTER with nopreempt steps down (bare, or below this priority)",
         since="2.2.8",
         legacy=("thread_timer_expired",),
     )
-    garp_extra_if: Optional[GarpExtraIf] = key(
+    garp_extra_if: GarpExtraIf | None = key(
         GarpExtraLine(0),
         "also send gratuitous ARPs on other interfaces, with this interval in seconds",
         legacy=("vmac_garp_intvl",),
     )
-    lower_prio_no_advert: Optional[bool] = key(OnOff(), "do not send an advert in answer to one with a lower priority")
-    higher_prio_send_advert: Optional[bool] = key(OnOff(), "send one more advert before stepping down")
-    owner_ignore_adverts: Optional[bool] = key(OnOff(), "an address owner ignores adverts", since="2.3.3")
-    kernel_rx_buf_size: Optional[int] = key(_COUNT, "receive buffer of the socket, bytes")
-    authentication: Optional[Authentication] = key(Block(Authentication), "password of VRRPv2", joint=True)
-    auth_hmac: Optional[AuthHmac] = key(
+    lower_prio_no_advert: bool | None = key(OnOff(), "do not send an advert in answer to one with a lower priority")
+    higher_prio_send_advert: bool | None = key(OnOff(), "send one more advert before stepping down")
+    owner_ignore_adverts: bool | None = key(OnOff(), "an address owner ignores adverts", since="2.3.3")
+    kernel_rx_buf_size: int | None = key(_COUNT, "receive buffer of the socket, bytes")
+    authentication: Authentication | None = key(Block(Authentication), "password of VRRPv2", joint=True)
+    auth_hmac: AuthHmac | None = key(
         Block(AuthHmac), "signature of every advert", since="2.4.0", guard=True, joint=True
     )

@@ -11,7 +11,7 @@ attributes and only what the file says needs storing.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any
 
 from .. import model
 from ..findings import ERROR, NOTE, TOLERATED, WARNING, InvalidValue, SuspectValue
@@ -36,7 +36,7 @@ class Reader:
     belongs to them, so that what they lack is missing.
     """
 
-    def __init__(self, places: Positions, known: Optional[Known] = None, *, whole: bool = True) -> None:
+    def __init__(self, places: Positions, known: Known | None = None, *, whole: bool = True) -> None:
         self.places, self.whole = places, whole
         self.written: dict[int, tuple[Node, Spec]] = {}
         # all blocks made, also those that are in no document: while they are there, no other has the id of one
@@ -87,7 +87,7 @@ class Reader:
             if attribute in values:
                 values[attribute] = tuple(values[attribute])
 
-    def _line(self, of: Spec, node: Node, known: dict[str, _Hit]) -> Optional[_Hit]:
+    def _line(self, of: Spec, node: Node, known: dict[str, _Hit]) -> _Hit | None:
         """The attribute and value of one line; None when it says nothing that can be used."""
         text = node[0]
         words = split(text)
@@ -255,7 +255,7 @@ class Reader:
             values["group"] = None  # it is missing, and that is said
         return [one for one in children if one not in bare]
 
-    def _head(self, entry: Entry, node: Node, words: list[str]) -> Optional[dict[str, Any]]:
+    def _head(self, entry: Entry, node: Node, words: list[str]) -> dict[str, Any] | None:
         try:
             return dict(entry.kind.read(words[1:]))
         except SuspectValue as odd:
@@ -351,13 +351,13 @@ class Reader:
         level = self._unknown_level(of, node, of.words.get(plain if plain in of.words else meant or ""))
         self._find(level, "unknown-keyword", f"keepalived knows no '{word}'", node, 0, help_text)
 
-    def _level(self, node: Node, entry: Optional[Entry]) -> str:
+    def _level(self, node: Node, entry: Entry | None) -> str:
         """How bad a mistake is: keepalived leaves out what it does not understand and serves the rest, and so does the
         agent, unless it guards something or is lvs-agent's own."""
         own = self._unseen or node[1] in self.places.agent
         return ERROR if own or (entry is not None and (entry.guard or entry.agent)) else TOLERATED
 
-    def _unknown_level(self, of: Spec, node: Node, meant: Optional[Entry]) -> str:
+    def _unknown_level(self, of: Spec, node: Node, meant: Entry | None) -> str:
         """As _level, of a word that does not belong where it stands. meant: the keyword that it may be.
 
         Of an unknown block inside another keepalived takes the closing brace for that of the block around it.

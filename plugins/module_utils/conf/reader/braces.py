@@ -10,7 +10,7 @@ After such a mistake, each closing brace closes a different block than intended.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING
 
 from .. import model
 from ..findings import TOLERATED
@@ -95,7 +95,7 @@ def extra(builder: Builder, places: Positions) -> None:
     places.find("error", "extra-brace", "this '}' closes nothing", place, help_text="take it away")
 
 
-def _too_far_right(places: Positions) -> Optional[int]:
+def _too_far_right(places: Positions) -> int | None:
     """The place of the first closing brace that is indented more than its block, or that closes no block."""
     open_blocks: list[int] = []
     for file, (_name, lines) in enumerate(places.files):
@@ -112,7 +112,7 @@ def _too_far_right(places: Positions) -> Optional[int]:
     return None
 
 
-def _by_indentation(places: Positions, start: int) -> Optional[tuple[int, str]]:
+def _by_indentation(places: Positions, start: int) -> tuple[int, str] | None:
     """(place, text) of the first block whose closing brace is indented less than the block itself.
 
     start: the place of the outermost open block. All blocks before it are closed, however they are indented.

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..findings import ERROR, WARNING, InvalidValue, SuspectValue
@@ -14,8 +15,6 @@ from ..model.spec import GONE, LINE, Spec, spec
 from ..syntax.words import split
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
     from ..kinds.scalars import Kind
     from ..syntax.tree import Node
 

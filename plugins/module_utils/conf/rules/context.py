@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
 
@@ -16,8 +17,6 @@ from ..reader.recovery import any_line_sets
 from ..syntax.words import split
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from ..model import Document, VirtualServer
     from ..model.spec import Spec
     from ..syntax.positions import Positions
@@ -52,15 +51,15 @@ class RuleContext:
         self,
         document: Document,
         written: Callable[[int], Sequence[Part]],
-        exists: Optional[Callable[[str], bool]] = None,
-        seen: Optional[Callable[[int], bool]] = None,
+        exists: Callable[[str], bool] | None = None,
+        seen: Callable[[int], bool] | None = None,
     ) -> None:
         self.document, self.exists = document, exists
         self.findings: list[Finding] = []
         # the parts that are not used: the id of a block, and for a part of it an attribute and the index of an item
         self.left_out: set[Left] = set()
         self._written, self._seen = written, seen
-        self._named: Optional[list[Any]] = None
+        self._named: list[Any] | None = None
 
     def error(self, code: str, message: str, block: Any, attribute: str = "", **at: Any) -> None:
         """Report an error at a keyword of a block, or at the first line of the block if no keyword is given."""
@@ -95,7 +94,7 @@ class RuleContext:
             self.leave_out(block, attribute, at.get("item"))
         self._find(TOLERATED, code, message, block, attribute, **at)
 
-    def leave_out(self, block: Any, attribute: str = "", item: Optional[int] = None) -> None:
+    def leave_out(self, block: Any, attribute: str = "", item: int | None = None) -> None:
         """Leave out a block, one of its keywords, or one item in the list of a keyword."""
         self.left_out.add((id(block), attribute, item))
 
@@ -107,8 +106,8 @@ class RuleContext:
         block: Any,
         attribute: str,
         help_text: str = "",
-        item: Optional[int] = None,
-        word: Optional[int] = None,
+        item: int | None = None,
+        word: int | None = None,
     ) -> None:
         if len(self.findings) >= _MOST:
             return
@@ -163,7 +162,7 @@ class RuleContext:
         """Whether there is nothing between the braces of a block."""
         return not any(part.node[2] for part in self._written(id(block)))
 
-    def _node(self, block: Any, attribute: str, item: Optional[int]) -> tuple[Part, Node, int]:
+    def _node(self, block: Any, attribute: str, item: int | None) -> tuple[Part, Node, int]:
         """The part and node of a keyword or of one item in its list, and the word that a finding should point to."""
         parts = self._written(id(block))
         if not attribute:

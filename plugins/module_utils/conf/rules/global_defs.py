@@ -6,14 +6,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any
 
 from .. import model
 from ..model import effective
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from .context import RuleContext
 
 _SCRIPT_WORDS = (
@@ -61,7 +60,7 @@ def peers_have_a_key(context: RuleContext) -> None:
         )
 
 
-def scripts(document: model.Document) -> Iterator[tuple[Any, str, Optional[model.Script]]]:
+def scripts(document: model.Document) -> Iterator[tuple[Any, str, model.Script | None]]:
     """(block, attribute, script) of every script in a file."""
     glob = document.global_defs
     if glob is not None:

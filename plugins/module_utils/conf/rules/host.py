@@ -7,14 +7,13 @@ path."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any
 
 from ..model import effective
 from .global_defs import scripts
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from .. import model
     from .context import RuleContext
 
@@ -52,7 +51,7 @@ def _interfaces(instance: model.VrrpInstance) -> Iterator[tuple[str, str, Any]]:
                 yield item.dev, attribute, position
 
 
-def _settings(document: model.Document) -> Iterator[tuple[Any, str, str, Optional[int]]]:
+def _settings(document: model.Document) -> Iterator[tuple[Any, str, str, int | None]]:
     """(block, interface, attribute, position) of the interfaces that have settings of their own."""
     for attribute in ("interface_up_down_delays", "linkbeat_interfaces"):
         for position, line in enumerate(getattr(document, attribute)):

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
@@ -15,8 +16,6 @@ from ..kinds.fields import Keyword, head_names
 from ..model.spec import BLOCK, spec
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from ..model import Document
 
 

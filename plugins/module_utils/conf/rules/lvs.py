@@ -9,6 +9,7 @@ The rules for health checks are in rules_checks.py.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
 from .. import model
@@ -17,8 +18,6 @@ from .checks import REAL_RULES as CHECK_RULES
 from .context import first_of_name
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from .context import RuleContext
 
 _TCP_CHECKS = (

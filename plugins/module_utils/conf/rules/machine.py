@@ -20,7 +20,7 @@ import re
 import stat
 from dataclasses import replace
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, NamedTuple, Optional, Union
+from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
     from ..kinds.values import Script, UserGroup
@@ -57,7 +57,7 @@ class Machine:
 
         return shutil.which(program) is not None or shutil.which(program, path="/usr/sbin:/sbin") is not None
 
-    def lacks(self, owner: Optional[UserGroup]) -> str:
+    def lacks(self, owner: UserGroup | None) -> str:
         """The user or group that does not exist on this host. '' if both exist."""
         try:
             if owner is not None:
@@ -66,7 +66,7 @@ class Machine:
             return str(error.args[0])
         return ""
 
-    def runs(self, script: Script, owner: Optional[UserGroup], *, secure: bool) -> Union[Script, Refusal]:
+    def runs(self, script: Script, owner: UserGroup | None, *, secure: bool) -> Script | Refusal:
         """The script with the full path of its program, or the reason why it is not run.
 
         owner: the user for scripts without one (None: the default user). secure: enable_script_security.
@@ -87,7 +87,7 @@ class Machine:
         return script if found == program else replace(script, argv=(found, *script.argv[1:]))
 
 
-def insecure(path: str) -> Optional[str]:
+def insecure(path: str) -> str | None:
     """Why root must not run `path` with enable_script_security. None if only root can write to every part of the path.
 
     Symbolic links are followed, and the directories that contain the links are checked too.
@@ -112,7 +112,7 @@ def insecure(path: str) -> Optional[str]:
     return None
 
 
-def _owner(owner: Optional[UserGroup], *, secure: bool) -> _User:
+def _owner(owner: UserGroup | None, *, secure: bool) -> _User:
     """The user for a script without one. Raises KeyError with the reason if there is none."""
     if owner is not None:
         return _user(owner.user, owner.group)
@@ -125,7 +125,7 @@ def _owner(owner: Optional[UserGroup], *, secure: bool) -> _User:
         return _User("root", 0, 0)
 
 
-def _user(name: str, group: Optional[str]) -> _User:
+def _user(name: str, group: str | None) -> _User:
     """The user with this name and group. Raises KeyError with the reason if one of them does not exist."""
     try:
         entry = pwd.getpwuid(int(name)) if name.isdigit() else pwd.getpwnam(name)
@@ -139,7 +139,7 @@ def _user(name: str, group: Optional[str]) -> _User:
     return _User(name, entry.pw_uid, gid)
 
 
-def _on_path(program: str, user: _User) -> Union[str, Refusal]:
+def _on_path(program: str, user: _User) -> str | Refusal:
     """The path of a command without a slash, for this user."""
     there = ""
     for folder in (os.environ.get("PATH") or os.confstr("CS_PATH") or "").split(":"):
@@ -153,7 +153,7 @@ def _on_path(program: str, user: _User) -> Union[str, Refusal]:
     return Refusal(f"{program} is not on PATH", missing=True)
 
 
-def _refusal(path: str, user: _User, *, secure: bool) -> Optional[Refusal]:
+def _refusal(path: str, user: _User, *, secure: bool) -> Refusal | None:
     try:
         found = os.stat(path)
     except FileNotFoundError:
@@ -197,7 +197,7 @@ def _has_acl(path: str) -> bool:
         return False
 
 
-def _no_program(path: str) -> Optional[Refusal]:
+def _no_program(path: str) -> Refusal | None:
     """Why the kernel cannot start the file: it is a text without a #! line, or its #! line names a missing program."""
     try:
         with open(path, "rb") as file:
@@ -221,19 +221,19 @@ class OwnHost(Machine):
     def __init__(self, proc: str = "/proc") -> None:
         self._proc = proc
 
-    def _text(self, name: str) -> Optional[str]:
+    def _text(self, name: str) -> str | None:
         try:
             with open(f"{self._proc}/{name}", encoding="ascii", errors="replace") as file:
                 return file.read()
         except OSError:
             return None
 
-    def has_interface(self, name: str) -> Optional[bool]:
+    def has_interface(self, name: str) -> bool | None:
         """Whether the host has this interface. None if that is not known."""
         text = self._text("net/dev")
         return None if text is None else any(line.split(":")[0].strip() == name for line in text.splitlines()[2:])
 
-    def has_address(self, address: str) -> Optional[bool]:
+    def has_address(self, address: str) -> bool | None:
         """Whether an interface has this address. None if that is not known."""
         where = ip_address(address.partition("%")[0])
         text = self._text("net/fib_trie" if where.version == 4 else "net/if_inet6")
@@ -241,12 +241,12 @@ class OwnHost(Machine):
             return None
         return str(where) in _LOCAL.findall(text) if where.version == 4 else f"{int(where):032x}" in text
 
-    def setting(self, name: str) -> Optional[str]:
+    def setting(self, name: str) -> str | None:
         """The value of a sysctl such as net/ipv4/ip_forward. None if it does not exist."""
         text = self._text(f"sys/{name}")
         return None if text is None else text.strip()
 
-    def behind_link(self, path: str) -> Optional[str]:
+    def behind_link(self, path: str) -> str | None:
         """The real path of a program if its directory path contains a symbolic link, otherwise None."""
         folder = os.path.dirname(path)
         real = os.path.realpath(folder)

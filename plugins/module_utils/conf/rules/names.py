@@ -6,14 +6,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional, Union
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
 
 from .. import model
 from ..suggest import nearest
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from .context import RuleContext
 
 # attribute of Document, keyword
@@ -55,7 +54,7 @@ def names_are_defined_once(context: RuleContext) -> None:
 
 
 def unknown(
-    context: RuleContext, what: str, name: str, known: Sequence[str], block: Any, attribute: str, item: Optional[int]
+    context: RuleContext, what: str, name: str, known: Sequence[str], block: Any, attribute: str, item: int | None
 ) -> None:
     """Report an unknown name, unless a block of this kind could not be parsed, which has its own finding."""
     if context.dropped(next(home for home, keyword in _NAMED if keyword == what)):
@@ -124,7 +123,7 @@ def groups_have_their_instances(context: RuleContext) -> None:
     document = context.document
     known = [instance.name for instance in document.vrrp_instances]
     taken: dict[str, str] = {}
-    groups: tuple[Union[model.VrrpSyncGroup, model.TrackGroup], ...] = document.vrrp_sync_groups + document.track_groups
+    groups: tuple[model.VrrpSyncGroup | model.TrackGroup, ...] = document.vrrp_sync_groups + document.track_groups
     for group in groups:
         sync = isinstance(group, model.VrrpSyncGroup)
         mine: set[str] = set()

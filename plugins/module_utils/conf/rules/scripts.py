@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Optional
+from typing import TYPE_CHECKING, Any
 
 from .. import model
 from ..model import effective
@@ -49,7 +49,7 @@ def packets_can_be_dropped(context: RuleContext) -> None:
         context.warning("no-packet-filter", message, block, help_text="install nftables, or write accept")
 
 
-def owner(glob: model.GlobalDefs, block: Any) -> Optional[model.UserGroup]:
+def owner(glob: model.GlobalDefs, block: Any) -> model.UserGroup | None:
     """The user for a script of this block without a user of its own."""
     if isinstance(block, (model.VrrpScript, model.MiscCheck)) and block.user is not None:
         return block.user

@@ -6,14 +6,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from .. import model
 from ..model import effective
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from .context import RuleContext
 
 _HASHING = ("sh", "mh")

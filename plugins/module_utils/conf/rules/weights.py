@@ -6,13 +6,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from ..model import effective
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from .. import model
     from .context import RuleContext
 

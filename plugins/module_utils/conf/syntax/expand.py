@@ -13,20 +13,19 @@ Long because every rule acts on the same state: the line, the conditions and the
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..findings import WARNING
 from .tree import LONGEST_LINE, Builder
 from .variables import RecursiveVariable, Sequences, Variables, WrongSequence
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
     from .positions import Positions
 
 # Arguments: pattern, name of the including file, and letter of the include variant ('' for plain). Returns (name, text)
 # of each file. The text is None if the file does not exist.
-Opener = Callable[[str, str, str], "Sequence[tuple[str, Optional[str]]]"]
+Opener = Callable[[str, str, str], "Sequence[tuple[str, str | None]]"]
 
 AGENT = "lvs_agent"
 _MOST_LINES = 500_000
@@ -47,7 +46,7 @@ class Line(NamedTuple):
     columns: Sequence[int]
     place: int
 
-    def part(self, start: int, end: Optional[int] = None) -> Line:
+    def part(self, start: int, end: int | None = None) -> Line:
         """The characters from start to end."""
         return Line(self.text[start:end], self.columns[start:end], self.place)
 
@@ -71,14 +70,14 @@ class Expander:
         self,
         builder: Builder,
         places: Positions,
-        opener: Optional[Opener],
-        config_id: Optional[str],
-        environ: Optional[Mapping[str, str]],
+        opener: Opener | None,
+        config_id: str | None,
+        environ: Mapping[str, str] | None,
     ) -> None:
         self.builder, self.places, self.opener, self.config_id = builder, places, opener, config_id
         self.variables = Variables(environ or {}, config_id or "")
         self.defining = self.agent = False
-        self._definition: Optional[tuple[str, list[Line]]] = None
+        self._definition: tuple[str, list[Line]] | None = None
         self._files: list[str] = []
         self._read = 0
         self._size = 0

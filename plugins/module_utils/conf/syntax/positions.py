@@ -11,13 +11,10 @@ has the column of each character.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Optional
+from collections.abc import Sequence
 
 from ..findings import ERROR, TOLERATED, WARNING, Finding
 from .words import offsets
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 FILE = 1 << 40
 _MOST = 1000
@@ -103,7 +100,7 @@ class Positions:
             name, number, source = self.line(place)
             self.findings.append(Finding(WARNING, code, message, help_text, name, number, column, source, True))
 
-    def error(self, place: int, code: str, message: str, help_text: str = "", column: Optional[int] = None) -> None:
+    def error(self, place: int, code: str, message: str, help_text: str = "", column: int | None = None) -> None:
         """Record an error at a column of a line (its first character by default)."""
         name, number, source = self.line(place)
         if column is None:

@@ -56,7 +56,7 @@ class Builder:
         self.top: list[Node] = []
         self.level = self.top
         self.open: list[tuple[list[Node], int]] = []
-        self.broken: Optional[int] = None
+        self.broken: int | None = None
         # number of open blocks beyond the maximum depth; their lines are added to the last block within it
         self.deeper = 0
 

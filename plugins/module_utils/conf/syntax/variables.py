@@ -13,10 +13,8 @@ Repeats a text with ~SEQ(VAR, START, STEP, END), ~SEQx(...), ~LST(VAR, A, B) and
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple, Optional
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
 
 _USE = re.compile(
     r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)((?:[ \t]+[A-Za-z0-9_]+)*)\}|([A-Za-z_][A-Za-z0-9_]*)(?=[ \t,)]|\Z))"
@@ -89,13 +87,13 @@ class Variables:
             rounds += 1
         raise RecursiveVariable("a variable holds itself")
 
-    def undefined(self, text: str) -> Optional[tuple[str, int, bool]]:
+    def undefined(self, text: str) -> tuple[str, int, bool] | None:
         """(name, position, whether in quotes) of an undefined ${NAME}. One outside quotes comes first, as its braces
         open a block."""
         found = [(one.group(1), one.start(), text.count('"', 0, one.start()) % 2 == 1) for one in _OPEN.finditer(text)]
         return min(found, key=lambda one: one[2], default=None)
 
-    def _value(self, found: Any, length: int) -> Optional[tuple[Any, list[Any]]]:
+    def _value(self, found: Any, length: int) -> tuple[Any, list[Any]] | None:
         name = found.group(1) or found.group(3)
         held = self._values.get(name)
         if held is not None:
@@ -106,7 +104,7 @@ class Variables:
         built = self._builtin(name, (found.group(2) or "").split())
         return None if built is None else (_Text(built), [])
 
-    def _builtin(self, name: str, arguments: list[str]) -> Optional[str]:
+    def _builtin(self, name: str, arguments: list[str]) -> str | None:
         if name == "_ENV" and len(arguments) == 1:
             return self.environ.get(arguments[0], "")
         if name == "_RANDOM" and len(arguments) <= 2 and all(word.isdigit() for word in arguments):
