@@ -12,6 +12,7 @@ import os
 import shutil
 import signal
 import socket
+import subprocess
 import sys
 from pathlib import Path
 
@@ -141,6 +142,17 @@ class Segment:
         made.up()
         return made
 
+    def restore(self, *names: str) -> None:
+        """These directors run and get all frames, whatever an earlier test has left."""
+        for name in names:
+            if name not in self.directors:
+                self.boot(name)
+            self.flood(name, "on")
+
+    def flood(self, name: str, word: str) -> None:
+        """Whether the switch sends frames for unknown MAC addresses to this director: on or off."""
+        subprocess.run(["bridge", "link", "set", "dev", f"{name}-eth0", "flood", word], check=True)
+
     def cut(self, name: str) -> None:
         self.directors.pop(name).cut()
 
@@ -162,6 +174,22 @@ class Segment:
         """Who answers each of so many clients: always the same addresses."""
         with self.client:
             return [_ask(f"10.64.{number // 250}.{number % 250 + 1}", port, timeout) for number in range(count)]
+
+    def await_answers(self, count: int, *names: str) -> list[str | None]:
+        """Wait until exactly these directors answer so many clients, twice alike; who answers each.
+
+        The client learns the shared MAC address a moment after the directors report their shares.
+        """
+        rounds: list[list[str | None]] = [[]]
+
+        def right() -> bool:
+            if None in self.ask(min(count, 12), timeout=0.3):
+                return False
+            rounds.append(self.ask(count))
+            return set(rounds[-1]) == set(names) and rounds[-1] == rounds[-2]
+
+        assert wait(right, 20, 0.1) is not None, f"{set(rounds[-1])} answer, not {names}"
+        return rounds[-1]
 
     def close(self) -> None:
         for host in (self.client, *self.directors.values()):

@@ -7,6 +7,7 @@ The directors answer the clients themselves here, because this machine's kernel 
 
 from __future__ import annotations
 
+import contextlib
 import subprocess
 from collections import Counter
 from collections.abc import Iterator
@@ -27,44 +28,53 @@ MANY = 600
 
 
 @pytest.fixture(scope="module")
-def segment() -> Iterator[Segment]:
-    made = Segment()
-    try:
-        for name in NAMES:
-            made.boot(name)
+def hosts() -> Iterator[Segment]:
+    with contextlib.closing(Segment()) as made:
         yield made
-    finally:
-        made.close()
 
 
-def test_shares_follow_who_serves(segment: Segment) -> None:
+@pytest.fixture
+def segment(hosts: Segment) -> Segment:
+    """d1 and d3 share the clients, and d2 stands by."""
+    hosts.restore(*NAMES)
+    d2 = hosts.directors["d2"]
+    if not d2.shares().get("drained"):
+        hosts.settle(*NAMES)
+        d2.run(*d2.agent("standby", "VI_1"))
+    hosts.settle("d1", "d3")
+    hosts.await_answers(60, "d1", "d3")
+    return hosts
+
+
+def test_shares_follow_who_serves(hosts: Segment) -> None:
+    segment = hosts
+    segment.restore(*NAMES)
     segment.settle(*NAMES)
-    before = segment.ask(MANY)
+    before = segment.await_answers(MANY, *NAMES)
     counts = Counter(before)
     print(counts)
-    assert set(counts) == set(NAMES)
     assert all(abs(count - MANY / 3) <= MANY / 30 for count in counts.values())
 
     segment.cut("d1")  # it was MASTER
     print("killed", segment.settle("d2", "d3"))
-    after = segment.ask(MANY)
-    assert set(after) == {"d2", "d3"}
+    after = segment.await_answers(MANY, "d2", "d3")
     assert all(new == old for old, new in zip(before, after) if old != "d1")
 
     segment.boot("d1")
     print("returned", segment.settle(*NAMES))
-    assert segment.ask(MANY) == before
+    assert segment.await_answers(MANY, *NAMES) == before
 
     # the switch keeps frames for unknown MAC addresses from one port
-    subprocess.run(["bridge", "link", "set", "dev", "d3-eth0", "flood", "off"], check=True)
+    segment.flood("d3", "off")
     print("kept from one", segment.settle("d1", "d2"))
-    assert "the switch does not send frames" in segment.directors["d3"].shares()["trouble"]
-    subprocess.run(["bridge", "link", "set", "dev", "d3-eth0", "flood", "on"], check=True)
+    d3 = segment.directors["d3"]
+    assert wait(lambda: "the switch does not send frames" in d3.shares().get("trouble", ""), 20, 0.2) is not None
+    segment.flood("d3", "on")
     segment.settle(*NAMES)
 
     print(segment.directors["d2"].run(*segment.directors["d2"].agent("standby", "VI_1")))
     print("drained", segment.settle("d1", "d3"))
-    assert set(segment.ask(60)) == {"d1", "d3"}
+    segment.await_answers(60, "d1", "d3")
     share = segment.directors["d2"].shares()
     assert share["drained"]
     assert share["share"] == 0
@@ -78,7 +88,7 @@ def test_what_another_program_removes_comes_back(segment: Segment) -> None:
     tables = ("nft", "list", "table", "netdev", "lvs_agent_share_0a000064")
     assert wait(lambda: "jhash" in director.run(*tables, check=False) and director.has(VIP), 20) is not None
     segment.settle("d1", "d3")
-    assert set(segment.ask(60)) == {"d1", "d3"}
+    segment.await_answers(60, "d1", "d3")
 
 
 def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segment, monkeypatch) -> None:
@@ -111,7 +121,6 @@ def proves(host: Host) -> bool:
 
 def test_a_drill_kills_the_director_of_its_probe(segment: Segment) -> None:
     """The steps of the role, which itself needs systemd."""
-    segment.settle("d1", "d3")
     hosts, log = {**segment.directors, "client": segment.client}, Path("/run/probe.jsonl")
     with ThreadPoolExecutor(len(hosts)) as pool:
         views = dict(zip(hosts, pool.map(view, hosts.values())))

@@ -8,7 +8,6 @@ import contextlib
 import os
 import re
 import signal
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -19,19 +18,27 @@ from lvs_agent.control import unix
 
 pytestmark = pytest.mark.netns(limit=300)
 CLIENTS = 12
+KEY = "0123456789abcdef0123456789abcdef"
 
 
 @pytest.fixture(scope="module")
-def segment():
-    made = Segment()
-    try:
-        for name in ("d1", "d2"):
-            made.boot(name)
+def hosts():
+    with contextlib.closing(Segment()) as made:
         yield made
-    finally:
-        for director in made.directors.values():
-            print(f"--- {director.name}\n{director.log()[-6000:]}")
-        made.close()
+
+
+@pytest.fixture
+def segment(hosts: Segment):
+    """Two directors with the same key share the clients."""
+    hosts.restore("d1", "d2")
+    for director in hosts.directors.values():
+        if KEY not in (director.folder / "conf").read_text():
+            set_key(director, KEY)
+            director.run(*director.agent("reload"))
+    hosts.settle("d1", "d2")
+    yield hosts
+    for director in hosts.directors.values():
+        print(f"--- {director.name}\n{director.log()[-6000:]}")
 
 
 def read_status(director: Director) -> dict:
@@ -47,8 +54,9 @@ def set_key(director: Director, key: str) -> None:
     path.write_text(re.sub(r"peer_key \S+", f"peer_key {key}", path.read_text()))
 
 
-def await_answers(segment: Segment, *names: str) -> None:
-    assert wait(lambda: set(segment.ask(CLIENTS, timeout=0.3)) == set(names), 20, 0.1) is not None
+def await_problem(director: Director, code: str, *, present: bool = True) -> None:
+    """A director reports no trouble with its share in its first seconds."""
+    assert wait(lambda: (code in find_problems(director)) is present, 20, 0.1) is not None, find_problems(director)
 
 
 @contextlib.contextmanager
@@ -57,59 +65,53 @@ def no_client_answered_twice(segment: Segment):
     log.write_text("")
     sources = [f"10.64.0.{last}" for last in range(1, CLIENTS + 1)]
     pings = [segment.client.start("ping", "-n", "-i", "0.02", "-I", one, VIP, log=str(log)) for one in sources]
-    yield
-    for ping in pings:
-        segment.client.stop(ping, signal.SIGINT)
+    try:
+        yield
+    finally:
+        for ping in pings:
+            segment.client.stop(ping, signal.SIGINT)
     assert "64 bytes from" in log.read_text()
     assert "DUP" not in log.read_text()
 
 
 @pytest.mark.parametrize(("first", "second"), [("d2", "d1"), ("d1", "d2")])
 def test_the_key_is_changed_one_director_at_a_time(segment: Segment, first: str, second: str) -> None:
-    segment.settle("d1", "d2")
     with no_client_answered_twice(segment):
         for name, serving in ((first, ["d1"]), (second, ["d1", "d2"])):
             director = segment.directors[name]
             set_key(director, first * 16)
             director.run(*director.agent("reload"))
             segment.settle(*serving)
-            await_answers(segment, *serving)
-            assert ("share-failed" in find_problems(segment.directors["d2"])) is (name == first)
+            segment.await_answers(CLIENTS, *serving)
+            await_problem(segment.directors["d2"], "share-failed", present=name == first)
 
 
 def test_the_peers_process_of_the_master_is_stuck(segment: Segment) -> None:
-    segment.settle("d1", "d2")
     pid = read_status(segment.directors["d1"])["processes"]["peers"]["pid"]
     assert pid > 1
+    logged = len(segment.directors["d1"].log())
     with no_client_answered_twice(segment):
         os.kill(pid, signal.SIGSTOP)
         try:
-            assert wait(lambda: "serves all clients" in segment.directors["d1"].log(), 20) is not None
+            assert wait(lambda: "serves all clients" in segment.directors["d1"].log()[logged:], 20) is not None
             assert wait(lambda: None not in segment.ask(CLIENTS, timeout=0.3), 20) is not None
         finally:
             with contextlib.suppress(ProcessLookupError):  # the parent may have replaced it
                 os.kill(pid, signal.SIGCONT)
         segment.settle("d1", "d2")
-        await_answers(segment, "d1", "d2")
+        segment.await_answers(CLIENTS, "d1", "d2")
 
 
 def test_the_switch_floods_to_nobody(segment: Segment) -> None:
-    def flood(word: str) -> None:
-        for name in segment.directors:
-            subprocess.run(["bridge", "link", "set", "dev", f"{name}-eth0", "flood", word], check=True)
-
-    segment.settle("d1", "d2")
-    flood("off")
-    try:
-        await_answers(segment, "d1")
-        assert "share-fallback" in find_problems(segment.directors["d1"])
-    finally:
-        flood("on")
-    await_answers(segment, "d1", "d2")
+    for name in segment.directors:
+        segment.flood(name, "off")
+    segment.await_answers(CLIENTS, "d1")
+    await_problem(segment.directors["d1"], "share-fallback")
+    segment.restore("d1", "d2")
+    segment.await_answers(CLIENTS, "d1", "d2")
 
 
 def test_the_preferred_director_starts_without_its_key_file(segment: Segment) -> None:
-    key = re.findall(r"peer_key (\S+)", (segment.directors["d2"].folder / "conf").read_text())[0]
     segment.cut("d1")
     segment.settle("d2")
     segment.directors["d1"] = d1 = Director("d1")
@@ -119,6 +121,6 @@ def test_the_preferred_director_starts_without_its_key_file(segment: Segment) ->
     assert wait(lambda: "no agreement" in d1.shares().get("trouble", ""), 30, 0.2) is not None
     assert "link-no-key" in find_problems(d1)
     assert segment.ask(CLIENTS) == ["d2"] * CLIENTS
-    (d1.folder / "key").write_text(key)
-    await_answers(segment, "d1", "d2")
-    assert "link-no-key" not in find_problems(d1)
+    (d1.folder / "key").write_text(KEY)
+    segment.await_answers(CLIENTS, "d1", "d2")
+    await_problem(d1, "link-no-key", present=False)
