@@ -23,10 +23,12 @@ def play(folder, plan, *arguments):
     variables = {**NOWHERE, "drill_address": "192.0.2.80"}
     (folder / "inventory.json").write_text(json.dumps({"all": {"vars": variables, "children": children}}))
     (folder / "plan.yml").write_text(plan)
+    (folder / "voluptuous.py").write_text("raise ImportError('a controller has only ansible-core')")
     command = [sys.executable, "-m", "ansible", "playbook", "-i", "inventory.json", str(PLAYBOOK)]
     done = subprocess.run(
         [*command, "-e", "drill_plan=plan.yml", *arguments], cwd=folder, stdin=subprocess.DEVNULL,
-        env=dict(os.environ, ANSIBLE_NOCOLOR="1", PWD=str(folder)), capture_output=True, text=True, check=False,
+        env=dict(os.environ, ANSIBLE_NOCOLOR="1", PWD=str(folder), PYTHONPATH=str(folder)),
+        capture_output=True, text=True, check=False,
     )  # fmt: skip
     return done.returncode, " ".join((done.stdout + done.stderr).split())
 

@@ -14,7 +14,9 @@ import time
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
-from ..control import requests, unix
+from ..control import unix
+from ..control.client import DEFAULT_SECONDS
+from ..system.endpoints import parse_server
 from ..text import printable_within
 from .parser import parser
 
@@ -173,7 +175,7 @@ def mastership(kind: str, arguments: list[str]) -> int:
         "--for",
         dest="seconds",
         type=float,
-        default=requests.USUAL,
+        default=DEFAULT_SECONDS,
         metavar="SECONDS",
         help="how long the request lasts (default: %(default)g)",
     )
@@ -284,11 +286,11 @@ def announcement(kind: str, arguments: list[str]) -> int:
 def _left(answer: Mapping[str, Any], server: str | None) -> int:
     """The number of remaining connections, of one server or of all."""
     try:
-        wanted = None if server is None else requests.drain_server(server)
+        wanted = None if server is None else parse_server(server)
     except ValueError:
         return 0
     rows = [row for row in answer["drains"] if "maintenance" not in row]
-    mine = [row for row in rows if wanted is None or requests.drain_server(row["server"]) == wanted]
+    mine = [row for row in rows if wanted is None or parse_server(row["server"]) == wanted]
     return sum(row["connections"] or 0 for row in mine)
 
 

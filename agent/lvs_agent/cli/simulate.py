@@ -13,10 +13,10 @@ from ipaddress import ip_network
 from typing import Any, NamedTuple
 
 from ..config.load import Unreadable, load
-from ..control.requests import drain_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
+from ..system.endpoints import parse_server
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3
 """Exit statuses: done; an error in the file or in an option; the file cannot be read."""
@@ -98,7 +98,7 @@ def _parser() -> argparse.ArgumentParser:
 
 def _address(text: str) -> tuple[str, int | None]:
     try:
-        return drain_server(text)
+        return parse_server(text)
     except ValueError:
         raise ValueError(f"--virtual-server {text}: write it as ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
 
@@ -123,7 +123,7 @@ def _network(text: str) -> str:
 def _named(text: str) -> tuple[str, str]:
     name, sign, address = text.partition("=")
     try:
-        found, port = drain_server(address)
+        found, port = parse_server(address)
     except ValueError:
         found, port = "", None
     if not (name and sign and found) or port is not None:
@@ -143,7 +143,7 @@ def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
         address = names[name]
         server = f"[{address}]{colon}{port}" if ":" in address else f"{address}{colon}{port}"
     try:
-        address, number = drain_server(server)
+        address, number = parse_server(server)
     except ValueError as error:
         unknown = name not in names and name[:1] not in "[0123456789" and server.count(":") < 2
         said = f"nothing says which server {name} is: add --servers {name}=ADDRESS" if unknown else error

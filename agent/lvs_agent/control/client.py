@@ -31,6 +31,11 @@ _SEND_BUFFER = 8 << 20
 _SO_SNDBUFFORCE = 32
 _CREDENTIALS = struct.Struct("=iII")  # struct ucred: pid, uid, gid
 
+MAX_SECONDS = 7 * 86400.0
+"""The longest duration of an operator's request; permanent changes belong in the file."""
+DEFAULT_SECONDS = 600.0
+"""The default duration of a takeover or standby."""
+
 Answer = Callable[[Union[dict[str, Any], str]], None]
 Handler = Callable[[dict[str, Any], Answer], None]
 """Called with the request and a function that it passes the answer to, once, at once or later."""

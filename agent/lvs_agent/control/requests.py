@@ -9,63 +9,79 @@ with a text for the operator.
 from __future__ import annotations
 
 import functools
-from collections.abc import Mapping
-from ipaddress import ip_address
-from typing import Any, Callable
+from collections.abc import Callable, Mapping
+from typing import Any
+
+import voluptuous as vol
+
+from ..system.endpoints import parse_server
+from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]
-
-LONGEST = 7 * 86400.0
-"""The longest duration of an operator's request in seconds; permanent changes belong in the file."""
-USUAL = 600.0
-"""The default duration of a takeover or standby in seconds."""
+_SERVER_FORM = "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
 
 
-def _mastership(kind: str, request: Mapping[str, Any]) -> Message:
-    names = request.get("names", [])
-    if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
-        raise ValueError("names is a list of vrrp_instance and vrrp_sync_group names; without it all are meant")
-    return "mastership", (kind, tuple(names), seconds(request, "seconds", USUAL))
+def _not_boolean(value: object) -> object:
+    if isinstance(value, bool):
+        raise vol.Invalid("a truth value")
+    return value
 
 
-def seconds(request: Mapping[str, Any], key: str, usual: float) -> float:
-    """Read a duration from a request. Raises ValueError if it is invalid."""
-    value = request.get(key, usual)
-    if isinstance(value, bool) or not isinstance(value, (int, float)) or not 1 <= value <= LONGEST:
-        raise ValueError(f"{key} is a number from 1 to {LONGEST:.0f}")
-    return float(value)
+def _duration(key: str) -> vol.All:
+    form = f"{key} is a number from 1 to {MAX_SECONDS:.0f}"
+    return vol.All(vol.Any(int, float), _not_boolean, vol.Range(1, MAX_SECONDS), vol.Coerce(float), msg=form)
 
 
-def _drain(kind: str, request: Mapping[str, Any]) -> Message:
-    server = request.get("server")
-    if kind != "drains" and not isinstance(server, str):
-        raise ValueError("server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server")
-    address, port = drain_server(server) if isinstance(server, str) else ("", None)
-    deadline = None if request.get("deadline") is None else seconds(request, "deadline", 0.0)
-    floor = request.get("floor", 1)
-    if isinstance(floor, bool) or not isinstance(floor, int) or floor < 0:
-        raise ValueError("floor is how many servers each virtual_server keeps: 0 or more")
-    return "drain", (kind, address, port, deadline, floor)
-
-
-def drain_server(text: str) -> tuple[str, int | None]:
-    """Parse ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT. Raises ValueError with a text for the operator."""
-    address, port = text, None
-    if text.startswith("["):
-        address, _bracket, rest = text[1:].partition("]")
-        port = rest[1:] if rest else None
-    elif text.count(":") == 1:
-        address, _colon, port = text.partition(":")
+def _server(text: str) -> tuple[str, int | None]:
     try:
-        packed, number = ip_address(address), None if port is None else int(port)
-    except ValueError:
-        raise ValueError(f"{text!r} is no server: ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
-    if number is not None and not 0 < number < 65536:
-        raise ValueError(f"{text!r}: a port is 1 to 65535")
-    return str(packed), number
+        return parse_server(text)
+    except ValueError as error:
+        raise vol.Invalid(str(error)) from None
 
 
-CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, Any]], Message]]] = {
+# Unknown keys come from a newer command line and are ignored.
+_MASTERSHIP = vol.Schema(
+    {
+        vol.Optional("names", default=list): vol.All(
+            [str], msg="names is a list of vrrp_instance and vrrp_sync_group names; without it all are meant"
+        ),
+        vol.Optional("seconds", default=DEFAULT_SECONDS): _duration("seconds"),
+    },
+    extra=vol.REMOVE_EXTRA,
+)
+_DRAIN_LIMITS = {
+    "deadline": _duration("deadline"),
+    vol.Optional("floor", default=1): vol.All(
+        int, _not_boolean, vol.Range(min=0), msg="floor is how many servers each virtual_server keeps: 0 or more"
+    ),
+}
+_SERVER = vol.All(vol.All(str, msg=_SERVER_FORM), _server)
+_DRAIN = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
+_DRAINS = vol.Schema({"server": _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
+
+
+def _validate(schema: vol.Schema, request: Mapping[str, object]) -> Mapping[str, Any]:
+    """The fields in their own types. A null for `server` or `deadline` is the same as none."""
+    given = {key: value for key, value in request.items() if value is not None or key not in ("server", "deadline")}
+    try:
+        fields: Mapping[str, Any] = schema(given)
+    except vol.Invalid as error:
+        raise ValueError(error.msg) from None
+    return fields
+
+
+def _mastership(kind: str, request: Mapping[str, object]) -> Message:
+    fields = _validate(_MASTERSHIP, request)
+    return "mastership", (kind, tuple(fields["names"]), fields["seconds"])
+
+
+def _drain(kind: str, request: Mapping[str, object]) -> Message:
+    fields = _validate(_DRAINS if kind == "drains" else _DRAIN, request)
+    address, port = fields.get("server", ("", None))
+    return "drain", (kind, address, port, fields.get("deadline"), fields["floor"])
+
+
+CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, object]], Message]]] = {
     "takeover": ("vrrp", functools.partial(_mastership, "takeover")),
     "standby": ("vrrp", functools.partial(_mastership, "standby")),
     "end": ("vrrp", functools.partial(_mastership, "end")),

@@ -19,6 +19,8 @@ import zipfile
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import WHEELS
+
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
 SHARED = ("text.py",) + tuple(
@@ -30,7 +32,6 @@ SHARED += tuple(
     f"health/{name}.py" for name in ("facts_io", "host_io", "records", "ruleset", "ruleset_iptables", "ruleset_nft")
 )
 """Shared files besides the configuration language: text, the observation of the segment, and the checks of doctor."""
-WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl", "voluptuous-0.16.0-py3-none-any.whl")
 _UNUSED = ("fixtures/", "tests/", "io/")
 """Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""
 _DATE = (1980, 1, 1, 0, 0, 0)

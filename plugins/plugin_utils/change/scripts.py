@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_scripts
 
 if TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
@@ -17,6 +18,8 @@ if TYPE_CHECKING:
 
 def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any]) -> list[Any]:
     """The scripts with the content of their `src`, and with their `dest`. Raises AnsibleError and OSError."""
+    if errors := director_scripts.list_errors(scripts):
+        raise AnsibleError("\n".join(error.render() for error in errors))
     found = []
     for said in scripts or ():
         if isinstance(said, dict) and said.get("src"):

@@ -15,22 +15,22 @@ hold_time, bfd and password can stand beside `as`, and then apply to every route
 from __future__ import annotations
 
 import ipaddress
-from typing import Any, Callable, NamedTuple
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import InvalidValue
+from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
+from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding
 
 TABLE = 9651
 """The routing table for announcements, unless global_defs.announce_table names another."""
 HOLD_TIME = 3
 LARGEST_AS = 0xFFFFFFFF
-COMMON = ("hold_time", "bfd", "password")
-_HELP = {
-    "as": f"an AS number from 1 to {LARGEST_AS}, as 65010",
-    "address": "the address of the router on the directors' network",
-    "hold_time": "a whole number of seconds from 3 to 65535",
-    "bfd": "true or false",
-    "password": "up to 80 printable ASCII characters without quotation marks",
-}
+_AS_HELP = f"an AS number from 1 to {LARGEST_AS}, as 65010"
+_ADDRESS_HELP = "the address of the router on the directors' network"
 
 
 class Router(NamedTuple):
@@ -50,94 +50,83 @@ class Announce(NamedTuple):
     routers: tuple[Router, ...]
 
 
-def read(said: Any, path: str) -> tuple[Announce | None, list[mapping.PathFinding]]:
+def read(settings: object, path: str) -> tuple[Announce | None, list[PathFinding]]:
     """The settings, or None if there are errors; and the errors, each with its place in the description."""
-    reader = _Reader()
-    found = reader.whole(said, path)
-    return (None if reader.findings else found), reader.findings
+    return schema.validate(_ANNOUNCE, settings, path)
 
 
-class _Reader:
-    def __init__(self) -> None:
-        self.findings: list[mapping.PathFinding] = []
-
-    def whole(self, said: Any, path: str) -> Announce | None:
-        if not isinstance(said, dict):
-            self._wrong("announce is a mapping", "announce: {as: 65010, routers: [...]}", path)
-            return None
-        self._known(said, ("as", "routers", *COMMON), path)
-        number = self._value(said, "as", path)
-        routers = said.get("routers")
-        if not isinstance(routers, (list, tuple)) or not routers:
-            help_text = "a list with the address and AS number of each router"
-            self._wrong("announce has no routers", help_text, f"{path}.routers")
-            return None
-        common = {word: said[word] for word in COMMON if word in said}
-        for word in common:
-            self._value(said, word, path)
-        each = [self._router(one, common, f"{path}.routers[{at}]") for at, one in enumerate(routers)]
-        found = [one for one in each if one is not None]
-        for at, one in enumerate(found):
-            if one.address in [other.address for other in found[:at]]:
-                self._wrong(
-                    f"the router {one.address} is there twice", "write it once", f"{path}.routers[{at}].address"
-                )
-        return Announce(number, tuple(found))
-
-    def _router(self, said: Any, common: dict[str, Any], path: str) -> Router | None:
-        if not isinstance(said, dict):
-            self._wrong("a router is a mapping", "{address: 192.0.2.1, as: 65000}", path)
-            return None
-        self._known(said, ("address", "as", *COMMON), path)
-        words = {**common, **said}
-        address, number = self._value(said, "address", path), self._value(said, "as", path)
-        own = {word: self._value(said, word, path) if word in said else words[word] for word in COMMON if word in words}
-        return Router(address, number, **own)
-
-    def _known(self, said: dict[str, Any], words: tuple[str, ...], path: str) -> None:
-        for word in said:
-            if word not in words:
-                self._wrong(f"{word!r} is not known here", f"there are {', '.join(words)}", f"{path}.{word}")
-
-    def _value(self, said: dict[str, Any], word: str, path: str) -> Any:
-        """A value in its own type. A mistake is reported, and gives None."""
-        if word not in said:
-            self._wrong(f"{word} is missing", _HELP[word], path)
-            return None
-        value = _READERS[word](said[word])
-        if value is None:
-            shown = "the password" if word == "password" else f"{said[word]!r}"
-            self._wrong(f"{shown} does not belong here", _HELP[word], f"{path}.{word}")
-            return None
-        return value
-
-    def _wrong(self, message: str, help_text: str, path: str) -> None:
-        self.findings.append(mapping.PathFinding(ERROR, "bad-value", message, help_text, path))
+def _value(rule: object, help_text: str) -> schema.Validator:
+    return schema.expect(rule, lambda item: InvalidValue(f"{item!r} does not belong here", help_text))
 
 
-def _whole_number(said: Any, least: int, most: int) -> int | None:
-    if isinstance(said, bool) or not str(said).isascii() or not str(said).isdigit():
-        return None
-    return int(said) if least <= int(said) <= most else None
+def _whole_number(least: int, most: int) -> object:
+    return vol.All(vol.Coerce(str), vol.Match(r"[0-9]+\Z"), vol.Coerce(int), vol.Range(least, most))
 
 
-def _address(said: Any) -> str | None:
-    try:
-        return str(ipaddress.ip_address(str(said))) if "%" not in str(said) else None
-    except ValueError:
-        return None
+def _mapping(name: str, example: str, fields: Mapping[Any, object]) -> object:
+    known = f"there are {', '.join(map(str, fields))}"
+    return vol.All(
+        schema.expect(dict, lambda _item: InvalidValue(f"{name} is a mapping", example)),
+        schema.keys(fields, lambda key: InvalidValue(f"{key!r} is not known here", known)),
+    )
 
 
-def _password(said: Any) -> str | None:
-    text = str(said)
-    fits = 0 < len(text) <= 80 and text.isascii() and text.isprintable() and '"' not in text
-    return text if fits and isinstance(said, (str, int)) and not isinstance(said, bool) else None
+def _distinct(routers: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    addresses = [router["address"] for router in routers]
+    repeats: list[vol.Invalid] = [
+        schema.Invalid(InvalidValue(f"the router {address} is there twice", "write it once"), index, "address")
+        for index, address in enumerate(addresses)
+        if address in addresses[:index]
+    ]
+    if repeats:
+        raise vol.MultipleInvalid(repeats)
+    return routers
 
 
-_READERS: dict[str, Callable[[Any], Any]] = {
-    "as": lambda said: _whole_number(said, 1, LARGEST_AS),
-    "address": _address,
-    "hold_time": lambda said: _whole_number(said, 3, 65535),
-    "bfd": lambda said: said if isinstance(said, bool) else None,
-    "password": _password,
+def _build(fields: Mapping[str, Any]) -> Announce:
+    routers = [{**fields, **router} for router in fields["routers"]]
+    return Announce(
+        fields["as"],
+        tuple(Router(one["address"], one["as"], **{key: one[key] for key in _COMMON if key in one}) for one in routers),
+    )
+
+
+def _not_boolean(item: object) -> object:
+    if isinstance(item, bool):
+        raise vol.Invalid("a truth value")
+    return item
+
+
+_AS = {vol.Required("as", description=_AS_HELP): _value(_whole_number(1, LARGEST_AS), _AS_HELP)}
+_COMMON = {
+    "hold_time": _value(_whole_number(3, 65535), "a whole number of seconds from 3 to 65535"),
+    "bfd": _value(bool, "true or false"),
+    "password": schema.expect(
+        vol.All(vol.Any(str, int), _not_boolean, vol.Coerce(str), vol.Match(r"[ !#-~]{1,80}\Z")),
+        lambda _secret: InvalidValue(
+            "the password does not belong here", "up to 80 printable ASCII characters without quotation marks"
+        ),
+    ),
 }
+_ADDRESS = _value(vol.All(vol.Coerce(str), vol.Match(r"[^%]*\Z"), ipaddress.ip_address, vol.Coerce(str)), _ADDRESS_HELP)
+_ROUTER = _mapping(
+    "a router",
+    "{address: 192.0.2.1, as: 65000}",
+    {vol.Required("address", description=_ADDRESS_HELP): _ADDRESS, **_AS, **_COMMON},
+)
+_ROUTERS = vol.All(
+    schema.expect(
+        vol.All(vol.Any(list, tuple), vol.Length(min=1)),
+        lambda _item: InvalidValue("announce has no routers", "a list with the address and AS number of each router"),
+    ),
+    schema.each(_ROUTER),
+    _distinct,
+)
+_ANNOUNCE = vol.All(
+    _mapping(
+        "announce",
+        "announce: {as: 65010, routers: [...]}",
+        {**_AS, vol.Required("routers", default=list): _ROUTERS, **_COMMON},
+    ),
+    _build,
+)

@@ -3,15 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads the plan of a game day, which is a list of drills, and reports every mistake with its path; pure.
 
-A drill has the options of the role drill, without the prefix `drill_`. The role's argument specification declares them.
+A drill has the options of the role drill, without the prefix `drill_`. The role's argument specification declares them,
+and the schema follows from it.
 An option beside `drills` holds for each drill that does not set it, and a variable of the inventory for each option
 that the plan does not set.
 """
 
 from __future__ import annotations
 
-import math
 import re
+import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -20,6 +21,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks im
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, text_of, unknown_key
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import instead_of_number, nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import settings
+from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
+from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
 
 PREFIX = "drill_"
 PAUSE = 30.0
@@ -37,6 +40,8 @@ LONGEST = 3300
 """The longest drill in seconds. Its hosts are locked for 300 seconds more, and a lock lasts an hour at most."""
 CONTROLLER = ("localhost", "127.0.0.1", "::1")
 """The names of the controller, which can be the probing host without being in the inventory."""
+_TOP = ("name", "drills")
+"""The keys of a plan that are no options."""
 _WINDOW = re.compile(r"([01]\d|2[0-4]):[0-5]\d-([01]\d|2[0-4]):[0-5]\d\Z")
 
 
@@ -81,114 +86,143 @@ class _Options(NamedTuple):
         return _Options({**other.values, **self.values}, {**other.paths, **self.paths}, {*other.unread, *self.unread})
 
 
-def read(said: Any, known: Known, name: str) -> Plan:
+def read(content: object, known: Known, name: str) -> Plan:
     """The plan from the content of its YAML file. name: what it is called unless it says so itself."""
     reader = _Reader(known)
-    drills = reader.plan(said)
-    title = said.get("name", name) if isinstance(said, dict) else name
+    drills = reader.read_plan(content)
+    title = content.get("name", name) if isinstance(content, dict) else name
     return Plan(str(title), drills, list(dict.fromkeys(reader.errors)))
 
 
+def _explain_drills(item: object) -> InvalidValue:
+    message = f"{shape_of(item)} does not belong here" if item else "it is missing"
+    return InvalidValue(message, "a list of drills, as - scenario: kill", code="missing-keyword")
+
+
+_PLAN = schema.expect_type(dict, "a mapping with the key drills")
+_DRILLS = schema.expect(vol.All(list, vol.Length(min=1)), _explain_drills)
+_DRILL = schema.expect_type(dict, "a mapping, as scenario: kill")
+
+
 class _Reader:
-    """Reads one plan. errors: in the order in which they are found."""
+    """Reads one plan. errors: in the order of the file."""
 
     def __init__(self, known: Known) -> None:
         self.known = known
         self.errors: list[PathFinding] = []
         options = {name[len(PREFIX) :]: spec for name, spec in known.options.items() if name.startswith(PREFIX)}
-        self.options = {**{name: spec for name, spec in options.items() if name not in ELSEWHERE}, **OWN}
+        options = {**{name: spec for name, spec in options.items() if name not in ELSEWHERE}, **OWN}
+        self.fields = {name: _build_rule(spec) for name, spec in options.items()}
 
-    def bad(self, path: str, mistake: InvalidValue) -> None:
-        self.errors.append(PathFinding(ERROR, mistake.code, mistake.message, mistake.help, path))
+    def _validate(self, rule: object, item: object, path: str) -> Any:
+        """The converted value, or None after its errors were recorded."""
+        value, errors = schema.validate(rule, item, path)
+        self.errors += errors
+        return value
 
-    def plan(self, said: Any) -> list[Drill]:
-        if not isinstance(said, dict):
-            self.bad("", InvalidValue(f"{shape_of(said)} does not belong here", "a mapping with the key drills"))
+    def read_plan(self, content: object) -> list[Drill]:
+        plan = self._validate(_PLAN, content, "")
+        if plan is None:
             return []
         variables = {name[len(PREFIX) :]: item for name, item in self.known.variables.items()}
-        given = self._read({name: item for name, item in variables.items() if name in self.options}, PREFIX)
+        given = self._read_options({name: item for name, item in variables.items() if name in self.fields}, PREFIX)
         if self.errors:
             return []
-        common = self._read({key: item for key, item in said.items() if key not in ("name", "drills")}, "", top=True)
-        drills = said.get("drills")
-        if not isinstance(drills, list) or not drills:
-            wrong = "it is missing" if not drills else f"{shape_of(drills)} does not belong here"
-            self.bad("drills", InvalidValue(wrong, "a list of drills, as - scenario: kill", code="missing-keyword"))
-            return []
-        return [self._drill(one, f"drills[{number}]", common, given) for number, one in enumerate(drills)]
+        common = self._read_options({key: item for key, item in plan.items() if key not in _TOP}, "", _TOP)
+        drills = self._validate(_DRILLS, plan.get("drills"), "drills") or []
+        return [self._read_drill(one, f"drills[{number}]", common, given) for number, one in enumerate(drills)]
 
-    def _drill(self, said: Any, path: str, common: _Options, given: _Options) -> Drill:
-        if not isinstance(said, dict):
-            self.bad(path, InvalidValue(f"{shape_of(said)} does not belong here", "a mapping, as scenario: kill"))
+    def _read_drill(self, item: object, path: str, common: _Options, given: _Options) -> Drill:
+        drill = self._validate(_DRILL, item, path)
+        if drill is None:
             return Drill({}, 0, [])
-        mine = self._read(said, path + ".").over(common)
-        every = mine.over(given)
+        own = self._read_options(drill, path + ".").over(common)
+        every = own.over(given)
         for name, mistake in _mistakes(every.values, self.known):
             if name not in every.unread:  # that mistake is known already
-                self.bad(every.paths.get(name, join(path, name)), mistake)
+                place = every.paths.get(name, join(path, name))
+                self.errors.append(PathFinding(ERROR, mistake.code, mistake.message, mistake.help, place))
         first = path == "drills[0]"
-        people = mine.values.get("confirmed_by", [])
+        people = own.values.get("confirmed_by", [])
         return Drill(
-            {PREFIX + name: value for name, value in mine.values.items() if name not in OWN},
-            mine.values.get("pause", 0.0 if first else PAUSE),
+            {PREFIX + name: value for name, value in own.values.items() if name not in OWN},
+            own.values.get("pause", 0.0 if first else PAUSE),
             [one for one in people if _folded(one) not in map(_folded, self.known.confirmed)],
         )
 
-    def _read(self, said: Mapping[Any, Any], prefix: str, top: bool = False) -> _Options:
-        """The options of a mapping. prefix: what comes before their names in a path. top: beside `drills`."""
-        found = _Options({}, {}, set())
-        for key, item in said.items():
-            name = str(key)
-            try:
-                found.values[name] = _value(self._spec(name, top), item)
-                found.paths[name] = prefix + name
-            except InvalidValue as mistake:
-                found.unread.add(name if name in self.options else nearest(name, self.options) or name)
-                self.bad(prefix + name, mistake)
-        return found
+    def _read_options(self, mapping: Mapping[object, object], prefix: str, beside: Sequence[str] = ()) -> _Options:
+        """The options of a mapping. prefix: what comes before their names in a path. beside: its other keys.
 
-    def _spec(self, name: str, top: bool) -> Mapping[str, Any]:
-        """The declaration of an option. Raises InvalidValue if there is none with this name."""
-        if name in self.options:
-            return self.options[name]
+        Each is validated alone, so that the valid ones can still be compared with each other.
+        """
+        options = _Options({}, {}, set())
+        for key, item in mapping.items():
+            name = str(key)
+            if name in self.fields:
+                value = self._validate(self.fields[name], item, prefix + name)
+            else:
+                value, mistake = None, self._explain_unknown(name, beside)
+                self.errors.append(PathFinding(ERROR, mistake.code, mistake.message, mistake.help, prefix + name))
+            if value is None:
+                options.unread.add(name if name in self.fields else nearest(name, self.fields) or name)
+            else:
+                options.values[name], options.paths[name] = value, prefix + name
+        return options
+
+    def _explain_unknown(self, name: str, beside: Sequence[str]) -> InvalidValue:
         short = name.removeprefix(PREFIX)
         if short in ELSEWHERE:
-            raise InvalidValue("it does not belong into a plan", ELSEWHERE[short], code="misplaced-keyword")
-        if short in self.options:
-            raise InvalidValue(f"there is no '{name}' here", f"write {short}", code="unknown-option")
-        raise unknown_key(name, [*(("name", "drills") if top else ()), *self.options])
+            return InvalidValue("it does not belong into a plan", ELSEWHERE[short], code="misplaced-keyword")
+        if short in self.fields:
+            return InvalidValue(f"there is no '{name}' here", f"write {short}", code="unknown-option")
+        return unknown_key(name, [*beside, *self.fields])
 
 
-def _value(spec: Mapping[str, Any], item: Any) -> Any:
-    """The value of an option with this declaration. Raises InvalidValue."""
-    kind = spec.get("type", "str")
+def _build_rule(spec: Mapping[str, Any]) -> object:
+    """The schema of an option with this argument specification."""
+    kind, text = spec.get("type", "str"), schema.reader(text_of)
     if kind == "list":
-        return [text_of(one) for one in (item if isinstance(item, list) else [item])]
+        return vol.All(lambda item: item if isinstance(item, list) else [item], schema.each(text))
     if kind == "dict":
-        if isinstance(item, dict):
-            return item
-        raise InvalidValue(f"{shape_of(item)} does not belong here", "a mapping")
+        return schema.expect_type(dict, "a mapping")
     if kind in ("int", "float"):
-        return _number(item, kind == "int")
-    text = text_of(item)
-    if text not in spec.get("choices", [text]):
-        raise _unknown("unknown-value", "it cannot be", text, spec["choices"])
+        return _build_number_rule(kind == "int")
+    if "choices" not in spec:
+        return text
+    choices = spec["choices"]
+    return vol.All(
+        text, schema.expect(vol.In(choices), lambda word: _unknown("unknown-value", "it cannot be", word, choices))
+    )
+
+
+def _build_number_rule(whole: bool) -> object:
+    wanted = "a whole number" if whole else "a number of seconds"
+
+    def explain_text(item: object) -> InvalidValue:
+        if not isinstance(item, str):
+            return InvalidValue(f"{shape_of(item)} does not belong here", wanted)
+        help_text = instead_of_number(item, wanted, 0 if whole else 1)
+        return InvalidValue(f"'{item}' is no number", help_text, code="not-a-number")
+
+    in_range = vol.All(vol.Coerce(float), vol.Range(0, sys.float_info.max), *([_to_integer] if whole else []))
+    return vol.All(
+        schema.expect(vol.All(vol.Coerce(str), _as_number_text), explain_text),
+        schema.expect(
+            in_range, lambda item: InvalidValue(f"{item} is not possible", f"{wanted}, 0 or more", code="out-of-range")
+        ),
+    )
+
+
+def _as_number_text(text: str) -> str:
+    """The text itself, for later messages. Raises ValueError if it is no number."""
+    float(text)
     return text
 
 
-def _number(item: Any, whole: bool) -> float:
-    wanted = "a whole number" if whole else "a number of seconds"
-    if isinstance(item, bool) or not isinstance(item, (int, float, str)):
-        raise InvalidValue(f"{shape_of(item)} does not belong here", wanted)
-    try:
-        value = float(item)
-    except ValueError:
-        raise InvalidValue(
-            f"'{item}' is no number", instead_of_number(str(item), wanted, 0 if whole else 1), code="not-a-number"
-        ) from None
-    if not math.isfinite(value) or value < 0 or (whole and value != int(value)):
-        raise InvalidValue(f"{item} is not possible", f"{wanted}, 0 or more", code="out-of-range")
-    return int(value) if whole else value
+def _to_integer(number: float) -> int:
+    if not number.is_integer():
+        raise vol.Invalid("a fraction")
+    return int(number)
 
 
 def _unknown(code: str, what: str, word: str, known: Collection[str]) -> InvalidValue:

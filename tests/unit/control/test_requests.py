@@ -45,6 +45,28 @@ def test_nonsense(more, word) -> None:
         requests.CHILDREN["takeover"][1]({"command": "takeover", **more})
 
 
+@pytest.mark.parametrize(
+    ("fields", "message"),
+    [
+        ({}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
+        ({"server": None}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
+        ({"server": 5}, "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"),
+        ({"server": "web1"}, "'web1' is no server: ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT"),
+        ({"server": "192.0.2.1", "floor": None}, "floor is how many servers each virtual_server keeps: 0 or more"),
+        ({"server": "192.0.2.1", "deadline": 0}, "deadline is a number from 1 to 604800"),
+    ],
+)
+def test_a_refused_drain_names_the_field_and_its_form(fields, message) -> None:
+    with pytest.raises(ValueError) as refusal:
+        requests.CHILDREN["drain"][1]({"command": "drain", **fields})
+    assert str(refusal.value) == message
+
+
+def test_null_is_no_server_and_no_deadline_and_unknown_keys_are_ignored() -> None:
+    request = {"command": "drains", "server": None, "deadline": None, "newer": 1}
+    assert requests.CHILDREN["drains"][1](request) == ("drain", ("drains", "", None, None, 1))
+
+
 def test_relay() -> None:
     relay, channel, told = Relay(), [], []
     relay.ask("vrrp", channel.append, "mastership", ("end", ()), lambda answer: told.append(("one", answer)))

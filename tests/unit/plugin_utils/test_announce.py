@@ -48,6 +48,21 @@ def test_a_mistake_has_its_place_and_the_way_to_mend_it(said, place, message) ->
     assert findings[0].help
 
 
+def test_all_mistakes_at_once() -> None:
+    routers = [{}, {"address": "fe80::1%eth0", "as": 1}, {"address": 5, "as": "1.5", 7: 1}]
+    _settings, findings = announce.read({"routers": routers, "password": True}, "announce")
+    assert [one.path.removeprefix("announce") for one in findings] == [
+        ".routers[1].address", ".routers[2].address", ".routers[2].as", ".routers[2].7", ".password",
+        "", ".routers[0]", ".routers[0]",
+    ]  # fmt: skip
+
+
+def test_a_router_has_its_own_settings_or_the_common_ones() -> None:
+    routers = ({"address": "2001:DB8::1", "as": "1", "hold_time": 9}, {"address": "192.0.2.1", "as": 2, "bfd": False})
+    settings, _findings = announce.read({"as": "3", "password": 12, "bfd": True, "routers": routers}, "announce")
+    assert settings == (3, (("2001:db8::1", 1, 9, True, "12"), ("192.0.2.1", 2, 3, False, "12")))
+
+
 def test_the_file() -> None:
     made = text()
     assert made.startswith(MARK)

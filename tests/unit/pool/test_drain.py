@@ -17,6 +17,7 @@ from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
 from lvs_agent.pool import drain, state
 from lvs_agent.pool.drain import Drain, DrainCandidate
+from lvs_agent.system.endpoints import parse_server
 
 ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
 
@@ -137,7 +138,7 @@ def test_hosts(tmp_path) -> None:
     ],
 )
 def test_server(text, server) -> None:
-    assert requests.drain_server(text) == server
+    assert parse_server(text) == server
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,53 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`director_scripts` as users write it: what is accepted, and each error with its place."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_scripts import list_errors
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "",
+        "[]",
+        "[{src: check.sh}]",
+        "[{src: check.sh, dest: ~/check.sh, owner: 0, group: adm, mode: '0750'}]",
+        "[{content: '', dest: /etc/keepalived/key, mode: 400}, {src: a, mode: 755}, {src: b, mode: '4755'}]",
+        "[{src: check.sh, content: null, owner: null, mode: __omit_place_holder__0123}]",
+    ],
+)
+def test_accepted(text) -> None:
+    assert list_errors(yaml.safe_load(text)) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "path", "message", "help_text"),
+    [
+        ("{src: a}", "", "a mapping does not belong here", "a list of scripts"),
+        ("[check.sh]", "[0]", "a string does not belong here", "src: check.sh"),
+        ("[{src: a}, {dest: /a}]", "[1]", "a script needs src or content", "src: "),
+        ("[{content: secret}]", "[0]", "a script with content needs dest", "dest: "),
+        ("[{src: a, dest: a}]", "[0].dest", "'a' is no absolute path", "/etc/keepalived/"),
+        ("[{scr: a}]", "[0].scr", "there is no 'scr' here", "src"),
+        ("[{src: [a]}]", "[0].src", "a list does not belong here", "a file on the controller"),
+        ("[{src: a, owner: no}]", "[0].owner", "a truth value does not belong here", "a user"),
+        ("[{src: a, mode: u+x}]", "[0].mode", "'u+x' is no mode", '"0755"'),
+        ("[{src: a, mode: 0755}]", "[0].mode", "YAML reads 0755 as the number 493", 'write "0755"'),
+        ("[{src: a, mode: 0644}]", "[0].mode", "YAML reads 0644 as the number 420", 'write "0644"'),
+        ("[{src: a, mode: 0500}]", "[0].mode", "YAML reads 0500 as the number 320", 'write "0500"'),
+    ],
+)
+def test_an_error_has_place_reason_and_remedy(text, path, message, help_text) -> None:
+    (error,) = list_errors(yaml.safe_load(text))
+    assert (error.path, error.message) == (f"director_scripts{path}", message)
+    assert help_text in error.help
+    assert "secret" not in error.render()
+
+
+def test_the_errors_of_all_scripts_come_at_once() -> None:
+    errors = list_errors([{"src": "a", "mode": "x", "dest": "y"}, {"src": "b", "mode": "z"}], "")
+    assert [error.path for error in errors] == ["[0].mode", "[0].dest", "[1].mode"]
