@@ -25,6 +25,7 @@ from .control import events
 from .ipc import messages
 from .ipc.child_loop import follow_parent
 from .loop import Loop
+from .paths import SYSTEM_SEARCH_PATH
 from .plan import segment as plan_segment
 
 if TYPE_CHECKING:
@@ -172,7 +173,7 @@ def neighbours(interface: str) -> list[tuple[str, str]]:
 
 
 def _run(words: list[str]) -> tuple[int, str, str]:
-    environment = dict(os.environ, PATH=f"/usr/sbin:/sbin:/usr/bin:/bin:{os.environ.get('PATH', '')}")
+    environment = dict(os.environ, PATH=f"{SYSTEM_SEARCH_PATH}:{os.environ.get('PATH', '')}")
     done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=20, env=environment)
     return done.returncode, done.stdout, done.stderr
 

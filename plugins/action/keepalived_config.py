@@ -10,10 +10,11 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, inventory, render
 
-PATH = "/etc/keepalived/keepalived.conf"
+PATH = CONFIG_FILE
 
 
 def without_texts(args: dict[str, Any]) -> dict[str, Any]:

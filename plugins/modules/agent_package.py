@@ -77,6 +77,7 @@ import sys
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias, commands, install_io, layout, systemd_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import has_systemd, write_file
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 
 def reload_units(module: AnsibleModule) -> None:
@@ -127,7 +128,7 @@ def remove(module: AnsibleModule) -> None:
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
-            "config_file": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "config_file": {"type": "path", "default": CONFIG_FILE},
             "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             # Set by the action plugin: the digest of the archive and, if it was copied to the host, its path.

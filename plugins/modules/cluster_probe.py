@@ -85,6 +85,7 @@ from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.health import director_io, host_io, server_io
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Report
@@ -117,7 +118,7 @@ def main() -> None:
             "ports": {"type": "list", "elements": "int", "default": []},
             "modules": {"type": "list", "elements": "str"},
             "wait": {"type": "bool", "default": False},
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
         },
         supports_check_mode=True,
     )

@@ -217,6 +217,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_i
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, layout, service_options
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package
 from ansible_collections.lvs.cluster.plugins.module_utils.host import firewall
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 GUARD_TIMEOUT = 200.0
@@ -369,7 +370,7 @@ def main() -> None:
             "content": {"type": "str"},
             "config": {"type": "dict"},
             "description": {"type": "raw"},
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
             "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
             "restart": {"type": "bool", "default": False},
             "watch": {"type": "int", "default": 20},

@@ -112,11 +112,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import H
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import owners
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import RecordError
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
-        argument_spec={"path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"}},
+        argument_spec={"path": {"type": "path", "default": CONFIG_FILE}},
         supports_check_mode=True,
     )
     engine, _deaths, ill, instances = observer.engine_view()

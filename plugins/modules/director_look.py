@@ -127,6 +127,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host import director, 
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import differs, read_record, runner
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS, owners
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import ConflictError, Record, RecordError
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 PROGRAMS = ("/usr/sbin/keepalived", "/usr/sbin/ipvsadm")
 """What the engine keepalived needs."""
@@ -198,7 +199,7 @@ def main() -> None:
             "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
             "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
             "scripts": {"type": "list", "elements": "dict", "default": []},
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
             # Set by the action plugin, from the description.
             "needs": {"type": "dict", "default": {}},
             "digest": {"type": "str", "default": ""},

@@ -128,10 +128,7 @@ def bring(module: AnsibleModule) -> None:
                 if was.data is None:
                     os.unlink(path)
                     continue
-                staged = file_io.stage(path, was.data)
-                os.chown(staged, was.uid, was.gid)
-                os.chmod(staged, was.mode)
-                os.replace(staged, path)
+                file_io.replace(path, was.data, was.mode, (was.uid, was.gid))
             module.fail_json(msg="; ".join(reasons))
     module.exit_json(changed=bool(new), paths=paths, diff=diff)
 

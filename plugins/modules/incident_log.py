@@ -100,6 +100,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.incident import (
     journal,
     journal_io,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
 
 BOOT = "/proc/sys/kernel/random/boot_id"
@@ -120,7 +121,7 @@ def main() -> None:
             "until": {"type": "str", "default": "now"},
             "lines": {"type": "int", "default": journal_io.LINES},
             "mebibytes": {"type": "int", "default": journal_io.MEBIBYTES},
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
             "captures": {"type": "list", "elements": "str", "default": []},
         },
         supports_check_mode=True,

@@ -143,6 +143,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
     output,
     validate,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 
@@ -205,7 +206,7 @@ def main() -> None:
             "content": {"type": "str"},
             "config": {"type": "dict"},
             "description": {"type": "raw"},
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
             "engine": {"type": "str", "choices": ["agent", "keepalived"], "default": "agent"},
             "backup": {"type": "bool", "default": False},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

@@ -92,12 +92,13 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, files_io, mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import finding_data, readable
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
             "config_id": {"type": "str"},
         },
         supports_check_mode=True,

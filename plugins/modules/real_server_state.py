@@ -113,6 +113,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold, plan, records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 Texts = tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""
@@ -239,7 +240,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["drained", "maintenance", "serving"], "default": "drained"},
             "deadline": {"type": "int", "default": 60},
             "floor": {"type": "int", "default": 1},
-            "path": {"type": "path", "default": "/etc/keepalived/keepalived.conf"},
+            "path": {"type": "path", "default": CONFIG_FILE},
         },
         supports_check_mode=True,
     )

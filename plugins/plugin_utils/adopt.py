@@ -21,6 +21,7 @@ import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import compare
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import LINKS
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.plugin_utils.adopt_keepalived import adopt_director
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
@@ -30,7 +31,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
 
 View = Mapping[str, Any]
-KEEPALIVED = "/etc/keepalived/keepalived.conf"
+KEEPALIVED = CONFIG_FILE
 CONNECTION = (
     "ansible_host", "ansible_port", "ansible_user", "ansible_connection", "ansible_python_interpreter",
     "ansible_become", "ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_private_key_file",

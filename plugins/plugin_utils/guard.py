@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if TYPE_CHECKING:
@@ -56,7 +57,7 @@ def expected(wanted: model.Document, engine: str) -> Expected:
         addresses.update(dict.fromkeys(list(dict.fromkeys(served))[:MOST_SERVED]))
     servers = {
         place_name(place.key): frozenset(
-            _endpoint(*destination.key)
+            format_endpoint(*destination.key)
             for name, destination in service.destinations.items()
             if destination.weight and not name.startswith("sorry ")
         )
@@ -86,11 +87,7 @@ def place_name(key: Any) -> str:
     if key.fwmark:
         return f"FWM {key.fwmark}"
     names = {socket.IPPROTO_TCP: "TCP", socket.IPPROTO_UDP: "UDP", socket.IPPROTO_SCTP: "SCTP"}
-    return f"{names[key.protocol]} {_endpoint(key.address, key.port)}"
-
-
-def _endpoint(address: str, port: int) -> str:
-    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+    return f"{names[key.protocol]} {format_endpoint(key.address, key.port)}"
 
 
 def changes_only_services(old: model.Document | None, wanted: model.Document) -> bool:

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Callable
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "agent"), str(ROOT / "tests" / "lab" / "support")]
+sys.path[:0] = [str(ROOT / "agent"), str(ROOT / ".ansible" / "collections"), str(ROOT / "tests" / "lab" / "support")]
 
 SERVICES, DESTINATIONS = 1000, 10  # of each service
 

@@ -10,7 +10,9 @@ import enum
 import struct
 from dataclasses import dataclass
 
-PORT, MULTIHOP_PORT = 3784, 4784  # RFC 5881 4, RFC 5883 5
+from ..network import BFD_MULTIHOP_PORT, BFD_PORT
+
+PORT, MULTIHOP_PORT = BFD_PORT, BFD_MULTIHOP_PORT
 _FORM = struct.Struct("!BBBBIIIII")
 _POLL, _FINAL, _AUTH, _MULTIPOINT = 0x20, 0x10, 0x04, 0x01
 

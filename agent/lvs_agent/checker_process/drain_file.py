@@ -9,6 +9,8 @@ import os
 from ipaddress import ip_address
 from typing import Any
 
+from ..atomic_io import replace_file, sync_folder
+
 HOSTS = "/etc/hosts"
 
 
@@ -25,17 +27,8 @@ def write(path: str, rows: Any) -> None:
     """Replace the journal atomically and sync it to disk. Raises OSError."""
     folder = os.path.dirname(path)
     os.makedirs(folder, mode=0o700, exist_ok=True)
-    descriptor = os.open(path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with open(descriptor, "w", encoding="utf-8") as file:
-        json.dump(rows, file, indent=1)
-        file.flush()
-        os.fsync(descriptor)
-    os.replace(path + ".new", path)
-    directory = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(directory)
-    finally:
-        os.close(directory)
+    replace_file(path, json.dumps(rows, indent=1).encode())
+    sync_folder(folder)
 
 
 def files(folder: str) -> frozenset[str]:

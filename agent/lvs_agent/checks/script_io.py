@@ -12,6 +12,7 @@ import subprocess
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from ..paths import SEARCH_PATH
 from ..system.processes_io import open_pidfd
 from ..system.run_as import run_as
 from .outcome import Outcome
@@ -33,7 +34,6 @@ _EXHAUSTED = (errno.EMFILE, errno.ENFILE, errno.EAGAIN, errno.ENOMEM)
 
 _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC")
 """Variables that scripts do not inherit: they are for the dynamic loader and the service manager."""
-_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 class ScriptTask(Task):
@@ -130,7 +130,7 @@ class ScriptTask(Task):
 
 
 def _environment() -> dict[str, str]:
-    return {"PATH": _PATH, **{name: value for name, value in os.environ.items() if name not in _NOT_INHERITED}}
+    return {"PATH": SEARCH_PATH, **{name: value for name, value in os.environ.items() if name not in _NOT_INHERITED}}
 
 
 def _identity(user: str | None, group: str | None) -> dict[str, Any]:

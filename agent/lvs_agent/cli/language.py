@@ -7,11 +7,11 @@ from __future__ import annotations
 import os
 import stat
 import sys
-import tempfile
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain as catalogue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, formatter, mapping, suggest, write
 
+from ..atomic_io import replace_file
 from ..text import octets
 from .output import data
 from .parser import parser
@@ -71,17 +71,7 @@ def _replace(path: str, text: str) -> None:
     """Replace a file, keeping its mode and owner. Raises OSError, and then leaves the old file unchanged."""
     path = os.path.realpath(path)
     was = os.stat(path)
-    with tempfile.NamedTemporaryFile(dir=os.path.dirname(path), prefix=".lvs-agent-", delete=False) as file:
-        try:
-            os.fchmod(file.fileno(), stat.S_IMODE(was.st_mode))
-            os.fchown(file.fileno(), was.st_uid, was.st_gid)
-            file.write(octets(text))
-            file.flush()
-            os.fsync(file.fileno())
-            os.replace(file.name, path)
-        except BaseException:
-            os.unlink(file.name)
-            raise
+    replace_file(path, octets(text), stat.S_IMODE(was.st_mode), owner=(was.st_uid, was.st_gid))
 
 
 def dump(arguments: list[str]) -> int:

@@ -10,6 +10,7 @@ import re
 from typing import Callable
 
 from .. import __version__
+from ..paths import CONFIG_FILE, CONTROL_SOCKET
 from .commands import COMMANDS, is_available
 from .parser import parser
 
@@ -17,8 +18,8 @@ _OPTIONS_OF_A_LINE = re.compile(r"^  (-\S.*?)(?:  |$)", re.MULTILINE)
 _OPTION = re.compile(r"(?:^|, )(--?\w[\w-]*)")
 _ACTIONS = re.compile(r"^  \{([\w,]+)\}", re.MULTILINE)
 _FILES = {
-    "/etc/keepalived/keepalived.conf": "the configuration, in keepalived's format",
-    "/run/lvs-agent/control.sock": "the socket through which commands reach the running agent",
+    CONFIG_FILE: "the configuration, in keepalived's format",
+    CONTROL_SOCKET: "the socket through which commands reach the running agent",
 }
 
 

@@ -16,7 +16,8 @@ from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 from ..control import unix
 from ..control.client import DEFAULT_SECONDS
-from ..system.endpoints import parse_server
+from ..network import parse_server
+from ..paths import CONFIG_FILE
 from ..text import printable_within
 from .parser import parser
 
@@ -42,7 +43,7 @@ def served_file(path: str) -> str:
     try:
         return str(unix.ask({"command": "status"}, path)["status"]["config"]["file"])
     except (OSError, ValueError, LookupError, TypeError):
-        return "/etc/keepalived/keepalived.conf"
+        return CONFIG_FILE
 
 
 def ask(request: dict[str, Any], path: str, timeout: float = 10.0) -> dict[str, Any] | None:

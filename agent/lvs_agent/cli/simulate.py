@@ -13,10 +13,10 @@ from ipaddress import ip_network
 from typing import Any, NamedTuple
 
 from ..config.load import Unreadable, load
+from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
-from ..system.endpoints import parse_server
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3
 """Exit statuses: done; an error in the file or in an option; the file cannot be read."""
@@ -140,8 +140,7 @@ def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
         raise ValueError(f"--event {text}: the weight is missing: {kind}={server},N with N from 0 to {_MOST_WEIGHT}")
     name, colon, port = server.partition(":")
     if name in names:
-        address = names[name]
-        server = f"[{address}]{colon}{port}" if ":" in address else f"{address}{colon}{port}"
+        server = f"{format_host(names[name])}{colon}{port}"
     try:
         address, number = parse_server(server)
     except ValueError as error:

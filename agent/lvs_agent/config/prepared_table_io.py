@@ -13,16 +13,16 @@ import sys
 from collections.abc import Sequence
 
 from .. import __version__
+from ..atomic_io import replace_file
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
+from ..paths import AGENT_STATE, PID_FILE
 from .prepared_table import FILE, FOLDER, MOST, Damaged, Prepared, digest, listing, pack, unpack
 
 TYPE_CHECKING = False
 
 _MORE = 1 << 16
 """Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""
-STATE = "/var/lib/lvs-agent"
-PID_FILE = "/run/keepalived.pid"
-"""The pid file of keepalived, and of an agent."""
+STATE = AGENT_STATE
 
 
 def path_of(folder: str) -> str:
@@ -153,9 +153,4 @@ def write(path: str, prepared: Prepared) -> None:
 def _write(path: str, data: bytes) -> None:
     """Replace a file atomically, readable for root only."""
     os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
-    descriptor = os.open(path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600)
-    with open(descriptor, "wb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(descriptor)  # a director may start next after a power cut
-    os.replace(path + ".new", path)
+    replace_file(path, data)  # with fsync: a director may start next after a power cut

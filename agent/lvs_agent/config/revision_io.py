@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
-PATH = "/var/lib/lvs-cluster/revision"
+from ..paths import REVISION_FILE
+
+PATH = REVISION_FILE
 
 
 def read_revision(sha256: str, path: str = PATH) -> str:

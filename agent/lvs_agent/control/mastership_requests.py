@@ -13,6 +13,8 @@ import os
 import time
 from collections.abc import Mapping
 
+from ..atomic_io import replace_file
+
 log = logging.getLogger("lvs-agent")
 
 MastershipRequests = Mapping[str, tuple[str, float]]
@@ -45,10 +47,7 @@ class RequestsFile:
             if not requests:
                 os.unlink(self.path)
                 return
-            descriptor = os.open(self.path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-            with open(descriptor, "w", encoding="utf-8") as file:
-                json.dump(requests, file)
-            os.replace(self.path + ".new", self.path)
+            replace_file(self.path, json.dumps(requests).encode(), sync=False)
         except FileNotFoundError:
             pass
         except OSError as error:

@@ -14,7 +14,7 @@ from typing import Any
 
 import voluptuous as vol
 
-from ..system.endpoints import parse_server
+from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]

@@ -19,13 +19,14 @@ import stat
 import struct
 from typing import TYPE_CHECKING, Any
 
+from ..paths import CONTROL_SOCKET
 from ..text import octets
 from .client import Client, Handler
 
 if TYPE_CHECKING:
     from ..loop import Loop
 
-PATH = "/run/lvs-agent/control.sock"
+PATH = CONTROL_SOCKET
 CLIENTS = 32
 """The most connections at once, each for root and for all others; beyond that the longest idle one is closed."""
 MOST_UNREAD = 64 << 20

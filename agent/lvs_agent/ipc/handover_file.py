@@ -16,6 +16,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Callable
 
+from ..atomic_io import replace_file
 from ..system import processes_io
 
 if TYPE_CHECKING:
@@ -84,10 +85,7 @@ def write(path: str, sha256: str, children: Mapping[str, Orphan]) -> None:
             "children": {name: [each.pid, each.born, dict(each.states)] for name, each in children.items()},
         }
     )
-    descriptor = os.open(path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with open(descriptor, "w", encoding="utf-8") as file:
-        file.write(text)
-    os.replace(path + ".new", path)
+    replace_file(path, text.encode(), sync=False)
 
 
 def serves(name: str, path: str) -> bool:

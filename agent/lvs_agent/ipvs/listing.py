@@ -16,6 +16,8 @@ from lvs_agent.ipvs import save
 from lvs_agent.ipvs.stats import STATE_MASTER, Counters, Daemon, DestinationStats, Info, ServiceStats, Timeouts
 from lvs_agent.ipvs.table import F_ONEPACKET, Forward, ServiceKey
 
+from ..network import format_endpoint
+
 if TYPE_CHECKING:
     from lvs_agent.ipvs.connections import Connection
 
@@ -35,7 +37,7 @@ def service_name(key: ServiceKey) -> str:
     """``TCP  192.0.2.1:80``, ``SCTP 192.0.2.3:5060``, ``FWM  5``, ``FWM  6 IPv6``."""
     if key.fwmark:
         return f"FWM  {key.fwmark} IPv6" if key.family == AF_INET6 else f"FWM  {key.fwmark}"
-    return f"{PROTOCOLS.get(key.protocol, str(key.protocol)):<4} {save.endpoint(key.address, key.port)}"
+    return f"{PROTOCOLS.get(key.protocol, str(key.protocol)):<4} {format_endpoint(key.address, key.port)}"
 
 
 def heading(info: Info) -> str:
@@ -122,7 +124,7 @@ def _sorted_rows(entry: ServiceStats) -> list[DestinationStats]:
 
 
 def _remote(row: DestinationStats) -> str:
-    return save.endpoint(row.destination.address, row.destination.port)
+    return format_endpoint(row.destination.address, row.destination.port)
 
 
 def _rows(
@@ -153,9 +155,9 @@ def connections(entries: Iterable[Connection]) -> Iterator[str]:
     yield f"pro expire {'state':<11} {'source':<18} {'virtual':<18} destination"
     for entry in entries:
         minutes, seconds = divmod(entry.expires, 60)
-        source = save.endpoint(entry.client, entry.client_port)
-        virtual = save.endpoint(entry.virtual, entry.virtual_port)
-        destination = save.endpoint(entry.destination, entry.destination_port)
+        source = format_endpoint(entry.client, entry.client_port)
+        virtual = format_endpoint(entry.virtual, entry.virtual_port)
+        destination = format_endpoint(entry.destination, entry.destination_port)
         expire = f"{minutes:02}:{seconds:02}"
         yield f"{entry.protocol:<3} {expire:<6} {entry.state:<11} {source:<18} {virtual:<18} {destination}"
 

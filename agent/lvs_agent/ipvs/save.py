@@ -32,6 +32,8 @@ from lvs_agent.ipvs.table import (
     Tunnel,
 )
 
+from ..network import format_endpoint
+
 PROTOCOLS = {IPPROTO_TCP: "-t", IPPROTO_UDP: "-u", IPPROTO_SCTP: "--sctp-service"}
 FORWARDS = {Forward.MASQ: "-m", Forward.TUN: "-i", Forward.DR: "-g", Forward.LOCALNODE: "-g", Forward.BYPASS: "-g"}
 SCHEDULER_FLAGS = {
@@ -83,16 +85,11 @@ def destination_order(destination: Destination) -> Any:
     return _ordered((family, *_words(family, destination.address), destination.port))
 
 
-def endpoint(address: str, port: int) -> str:
-    """``192.0.2.1:80``, ``[2001:db8::1]:80``."""
-    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
-
-
 def service_name(key: ServiceKey) -> str:
     """``-t 192.0.2.1:80``, ``-f 5``, ``-f 6 -6``."""
     if key.fwmark:
         return f"-f {key.fwmark} -6" if key.family == AF_INET6 else f"-f {key.fwmark}"
-    return f"{PROTOCOLS.get(key.protocol, '-t')} {endpoint(key.address, key.port)}"
+    return f"{PROTOCOLS.get(key.protocol, '-t')} {format_endpoint(key.address, key.port)}"
 
 
 def netmask_text(service: Service) -> str:
@@ -133,7 +130,7 @@ def destination_line(key: ServiceKey, destination: Destination) -> str:
         "-a",
         service_name(key),
         "-r",
-        endpoint(destination.address, destination.port),
+        format_endpoint(destination.address, destination.port),
         FORWARDS[destination.forward],
         "-w",
         str(destination.weight),

@@ -26,6 +26,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Callable, Optional
 
+from ..paths import SEARCH_PATH
 from ..system.run_as import run_as
 from ..system.signal_numbers import REPORTS
 from .mail import Mail, Outbox
@@ -51,7 +52,6 @@ FAREWELL = b"farewell"
 PING = b"ping"
 """The helper sends it back."""
 _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC")
-_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 _SOON = 1.5  # seconds for a script that others wait for while the agent ends
 _KILL_SOON = 0.5
 Forbidden = Callable[[str], Optional[str]]
@@ -274,7 +274,7 @@ class Helper:
 
 def environment(ours: Mapping[str, str]) -> dict[str, str]:
     """The part of the agent's environment that scripts get."""
-    return {"PATH": _PATH, **{name: value for name, value in ours.items() if name not in _NOT_INHERITED}}
+    return {"PATH": SEARCH_PATH, **{name: value for name, value in ours.items() if name not in _NOT_INHERITED}}
 
 
 def _identity(user: str | None, group: str | None, *, secure: bool) -> dict[str, Any]:

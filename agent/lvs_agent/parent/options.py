@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ..control import unix
+from ..paths import AGENT_STATE
 
 
 @dataclass(frozen=True)
@@ -29,7 +30,7 @@ class Options:
     pid_file: str | None = None
     child_pid_files: Mapping[str, str] = field(default_factory=dict)
     """By the child's name: vrrp, checker, bfd."""
-    journal: str = "/var/lib/lvs-agent/drains.json"
+    journal: str = f"{AGENT_STATE}/drains.json"
     """The drained servers; it survives a reboot."""
     snmp: bool = False
     """Enable SNMP regardless of the file (-x)."""

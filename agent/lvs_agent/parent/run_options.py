@@ -13,9 +13,10 @@ from collections.abc import Iterator, Sequence
 from types import SimpleNamespace
 from typing import NamedTuple
 
+from ..paths import CONFIG_FILE
 from ..system.signal_numbers import SIGNALS
 
-DEFAULT_FILE = "/etc/keepalived/keepalived.conf"
+DEFAULT_FILE = CONFIG_FILE
 LOG_FILE = "/tmp/keepalived.log"  # noqa: S108 - keepalived's own default; never followed where it is a link
 GENHASH = ("-T", "--genhash")
 WRONG = 1

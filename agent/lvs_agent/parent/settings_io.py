@@ -16,6 +16,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
+from ..paths import PID_FILE
 from ..plan import parent
 from ..system import pid_files
 
@@ -29,7 +30,7 @@ log = logging.getLogger("lvs-agent")
 
 LOOK = 1.0
 """Seconds between two checks of reload_time_file."""
-USUAL_PID_FILE = "/run/keepalived.pid"
+USUAL_PID_FILE = PID_FILE
 _PID_FILES = {"vrrp": "vrrp", "checker": "checkers", "bfd": "bfd"}
 
 

@@ -10,6 +10,8 @@ import os
 import subprocess
 from typing import TYPE_CHECKING
 
+from ..paths import SYSTEM_SEARCH_PATH
+
 if TYPE_CHECKING:
     from .partition_guard import PartitionGuard
     from .takeover_filter import TakeoverFilter
@@ -17,7 +19,6 @@ if TYPE_CHECKING:
 log = logging.getLogger("peers")
 
 COMMAND_TIMEOUT = 5.0
-_PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
 _RESTORE: tuple[tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
     ("iptables-legacy-restore", "ip6tables-legacy-restore"),
@@ -99,7 +100,7 @@ def _run(words: tuple[str, ...], text: str = "") -> bool | None:
             stderr=subprocess.PIPE,
             timeout=COMMAND_TIMEOUT,
             check=False,
-            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
+            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{SYSTEM_SEARCH_PATH}"},
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         log.debug("%s: %s", words[0], error)

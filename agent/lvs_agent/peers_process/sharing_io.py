@@ -15,6 +15,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Callable
 
 from ..link.netlink_io import Netlink, batch
+from ..paths import SYSTEM_SEARCH_PATH
 from ..shares import beacon, lease_io
 from ..shares.rules import shared_mac
 from ..vrrp import announce
@@ -28,7 +29,6 @@ log = logging.getLogger("peers")
 
 COMMAND_TIMEOUT = 5.0
 FRAMES_PER_TURN = 64
-_PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
 _SOL_PACKET, _ADD_MEMBERSHIP, _MR_UNICAST = 263, 1, 3
 
 
@@ -140,7 +140,7 @@ def _run_nft(commands: str) -> str:
             stderr=subprocess.PIPE,
             timeout=COMMAND_TIMEOUT,
             check=False,
-            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
+            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{SYSTEM_SEARCH_PATH}"},
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return f"nft: {error}"

@@ -18,6 +18,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
 from ..ipvs import connections, sync, transfer
+from ..network import SYNC_GROUP, SYNC_PORT
 from . import slices, wire
 
 if TYPE_CHECKING:
@@ -195,7 +196,7 @@ class ConnectionReceiver:
 
 def _to_ourselves(daemon: Daemon) -> tuple[socket.socket, tuple[str, int]]:
     """A socket that reaches only this host's backup daemon, and its address."""
-    group, port = daemon.group or "224.0.0.81", daemon.port or 8848
+    group, port = daemon.group or SYNC_GROUP, daemon.port or SYNC_PORT
     index = socket.if_nametoindex(daemon.interface)
     wide = ":" in group
     sock = socket.socket(socket.AF_INET6 if wide else socket.AF_INET, socket.SOCK_DGRAM)

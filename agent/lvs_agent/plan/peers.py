@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.table import Forward
+from ..network import PEER_PORT
 from ..peers.takeover_filter import TakeoverFilter
 from . import checks as plan_checks
 
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
     from . import shares as plan_shares
     from .checks import Plan as Services
 
-PORT = 9651
+PORT = PEER_PORT
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from socket import AF_INET, AF_INET6, IPPROTO_UDP
 from typing import NamedTuple
 
 from ..ipvs import table as ipvs
+from ..network import format_endpoint
 from ..pool import state as pool_state
 from ..simulate import outcome, servers
 from .checks import Service, entries_of, placed, server_name
@@ -163,8 +164,7 @@ def _wanted(service: Service, state: pool_state.State, drained: Iterable[str]) -
 
 def shown(destination: ipvs.Destination) -> str:
     """A server as text: 10.0.0.1:80."""
-    address = f"[{destination.address}]" if ":" in destination.address else destination.address
-    return f"{address}:{destination.port}"
+    return format_endpoint(destination.address, destination.port)
 
 
 def _counted(service: Service, *, drained: bool) -> servers.Service:

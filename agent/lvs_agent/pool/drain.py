@@ -14,6 +14,8 @@ from dataclasses import asdict, dataclass
 from ipaddress import ip_address
 from typing import Any
 
+from ..network import format_endpoint
+
 
 @dataclass(frozen=True)
 class Drain:
@@ -33,7 +35,7 @@ class Drain:
         """As an operator writes it."""
         if self.port is None:
             return self.address
-        return f"[{self.address}]:{self.port}" if ":" in self.address else f"{self.address}:{self.port}"
+        return format_endpoint(self.address, self.port)
 
 
 def load(rows: Any) -> tuple[Drain, ...]:

@@ -10,19 +10,17 @@ counter.
 
 from __future__ import annotations
 
-import hashlib
 import hmac
 import struct
 
-from ..system.checksum import checksum
+from ..network import checksum
+from ..system import md5
 from .packet import PROTOCOL, TOS, TTL, Datagram, Discard
 
 AH = 51
 _HEADER = struct.Struct("!BBH4sI12s")
 LENGTH = _HEADER.size
 _MULTICAST = 0xE0
-_MD5_BLOCK = 64
-_INNER_PAD, _OUTER_PAD = (bytes(octet ^ pad for octet in range(256)) for pad in (0x36, 0x5C))
 
 
 def _icv(key: bytes, header: bytes, sequence: int, spi: bytes, message: bytes) -> bytes:
@@ -30,18 +28,7 @@ def _icv(key: bytes, header: bytes, sequence: int, spi: bytes, message: bytes) -
     still = header[8:9] if header[16] & 0xF0 == _MULTICAST else b"\0"
     zeroed = header[:1] + b"\0" + header[2:6] + b"\0\0" + still + header[9:10] + b"\0\0" + header[12:]
     sealed = zeroed + _HEADER.pack(PROTOCOL, 4, 0, spi, sequence, bytes(12)) + message
-    return _hmac_md5(key, sealed)[:12]
-
-
-def _hmac_md5(key: bytes, data: bytes) -> bytes:
-    """RFC 2104. In FIPS mode Enterprise Linux's `hmac` accepts only OpenSSL's HMAC, which refuses MD5."""
-    block = (_md5(key) if len(key) > _MD5_BLOCK else key).ljust(_MD5_BLOCK, b"\0")
-    return _md5(block.translate(_OUTER_PAD) + _md5(block.translate(_INNER_PAD) + data))
-
-
-def _md5(data: bytes) -> bytes:
-    """MD5 for RFC 2403; `usedforsecurity=False` allows it on hosts in FIPS mode."""
-    return hashlib.md5(data, usedforsecurity=False).digest()
+    return md5.hmac(key, sealed)[:12]
 
 
 def seal(

@@ -15,10 +15,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ..system.checksum import checksum
+from ..network import VRRP_PROTOCOL, checksum
 from ..text import octets
 
-PROTOCOL = 112  # RFC 9568 5.1.1.4
+PROTOCOL = VRRP_PROTOCOL
 TTL = 255  # RFC 9568 5.1.1.3
 TOS = 0xC0  # internetwork control, as keepalived sends
 GROUP4 = bytes((224, 0, 0, 18))  # RFC 9568 5.1.1.2

@@ -53,7 +53,7 @@ def write_history(history: Sequence[Revision]) -> None:
     for name, data in contents.items():
         path = f"{STORE}/{name}"
         if data is not None:
-            os.replace(file_io.stage(path, data), path)
+            file_io.replace(path, data)
         elif os.path.exists(path):
             os.unlink(path)
 

@@ -16,6 +16,7 @@ from ..engine import commands, layout, systemd_io
 from ..engine import install_io as package
 from ..host import firewalls, linux_io, settings
 from ..host.module import list_removed_units
+from ..paths import SEARCH_PATH
 from .observer import DirectorState, run
 
 if TYPE_CHECKING:
@@ -34,12 +35,11 @@ ERRORS = (
     package.PackageError,
 )
 """What the functions of this file raise."""
-_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 def run_tool(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
     """Run a system tool with a text on its standard input, as linux_io.Run."""
-    program = shutil.which(words[0], path=f"{os.environ.get('PATH', '')}:{_PATH}".lstrip(":"))
+    program = shutil.which(words[0], path=f"{os.environ.get('PATH', '')}:{SEARCH_PATH}".lstrip(":"))
     if program is None:
         return firewalls.NOT_FOUND, "", f"{words[0]} is not installed"
     return run([program, *words[1:]], text)

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ..network import format_endpoint
 from ..segment.frames import SHARED_MAC
 
 NOBODY: frozenset[str] = frozenset()
@@ -178,7 +179,7 @@ def _services(before: View, after: View, expected: Expected) -> Iterator[Complai
     for probe in expected.probes:
         address, port = probe.split()
         # A director that is also a real server may have answered the probe itself.
-        if (f"TCP [{address}]:{port}" if ":" in address else f"TCP {address}:{port}") in local:
+        if f"TCP {format_endpoint(address, port)}" in local:
             continue
         has_it = SELF in holders(after, address)
         moved = (SELF in holders(before, address)) != has_it

@@ -11,9 +11,10 @@ from typing import Any
 
 from ..director_files.original_state import File, Service
 from ..host import settings
+from ..paths import REVISION_FILE
 from .standing import Entry, Router, dump_routers, load_routers
 
-MARKER = "/var/lib/lvs-cluster/revision"
+MARKER = REVISION_FILE
 """The file from which the agent reads the id. It has one line: the id and the digest of the configuration file."""
 HISTORY_LENGTH = 5
 

@@ -48,7 +48,7 @@ cat {STATE}"""
 
 def write_private(path: str, data: bytes) -> None:
     """Replace a file atomically. Only root can read it."""
-    os.replace(file_io.stage(path, data), path)
+    file_io.replace(path, data)
 
 
 def read_state() -> dict[str, Any]:

@@ -17,6 +17,7 @@ import time
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from ..atomic_io import sync_folder
 from ..director_files import file_io as configuration
 from ..engine import layout
 from ..engine.commands import ENGINES, switch_back_script
@@ -119,13 +120,13 @@ def arm(text: str, old: bytes | None, lock: str, others: Mapping[str, File] | No
     wants = f"{UNITS}/multi-user.target.wants"
     os.makedirs(wants, exist_ok=True)
     if old is not None:
-        _write(OLD, old, 0o600)
+        configuration.replace(OLD, old, 0o600)
     for number, file in enumerate((others or {}).values()):
-        _write(f"{FOLDER}/{number}", file.data or b"", 0o600)
-    _write(f"{UNITS}/{UNIT}", _UNIT.encode(), 0o644)
+        configuration.replace(f"{FOLDER}/{number}", file.data or b"", 0o600)
+    configuration.replace(f"{UNITS}/{UNIT}", _UNIT.encode(), 0o644)
     if not os.path.lexists(f"{wants}/{UNIT}"):
         os.symlink(f"{UNITS}/{UNIT}", f"{wants}/{UNIT}")
-    _write(SCRIPT, text.encode(), 0o600)
+    configuration.replace(SCRIPT, text.encode(), 0o600)
     for folder in (wants, UNITS, FOLDER, os.path.dirname(FOLDER), os.path.dirname(os.path.dirname(FOLDER))):
         sync_folder(folder)
     words = ["systemd-run", "--quiet", "--collect", f"--unit={WAITER}", "flock", lock, "systemctl", "start", UNIT]
@@ -177,18 +178,3 @@ def take_back() -> None:
         if not any(name in jobs for name in ENGINES.values()):
             return
         time.sleep(0.2)
-
-
-def _write(path: str, data: bytes, mode: int) -> None:
-    staged = configuration.stage(path, data)
-    os.chmod(staged, mode)
-    os.replace(staged, path)
-
-
-def sync_folder(path: str) -> None:
-    """Write a directory to disk, so that its new names survive a power failure."""
-    handle = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)

@@ -8,10 +8,12 @@ from __future__ import annotations
 import hashlib
 import os
 import stat
-import tempfile
 import time
 
-PATH = "/etc/keepalived/keepalived.conf"
+from ..atomic_io import replace_file, stage_file
+from ..paths import CONFIG_FILE
+
+PATH = CONFIG_FILE
 MODE = 0o640  # the file can contain passwords
 KEEPALIVED = ("/usr/sbin/keepalived", "/usr/local/sbin/keepalived", "/sbin/keepalived")
 
@@ -50,20 +52,20 @@ def stage(path: str, data: bytes) -> str:
     The file is in the directory of `path`, so that relative includes in it refer to the same files.
     """
     os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
-    handle, staged = tempfile.mkstemp(dir=os.path.dirname(path), prefix=f".{os.path.basename(path)}-")
-    with os.fdopen(handle, "wb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(file.fileno())
-    os.chmod(staged, MODE)
-    return staged
+    return stage_file(path, data, MODE)
+
+
+def replace(path: str, data: bytes, mode: int = MODE, owner: tuple[int, int] | None = None) -> None:
+    """Replace a file atomically, and create its directory if it is missing."""
+    os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
+    replace_file(path, data, mode, owner=owner)
 
 
 def keep(path: str, data: bytes) -> str:
     """Save a copy of the file and return its path. The name is like that of Ansible's backups. The copy is never
     readable for other users, not even while it is written."""
     copy = f"{path}.{os.getpid()}.{time.strftime('%Y-%m-%d@%H:%M:%S~')}"
-    os.replace(stage(path, data), copy)
+    replace(copy, data)
     return copy
 
 

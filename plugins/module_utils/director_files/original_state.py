@@ -85,10 +85,7 @@ def write_file_state(path: str, state: File) -> None:
         if not state.folder and os.path.isdir(folder) and not os.listdir(folder):
             os.rmdir(folder)
     else:
-        staged = file_io.stage(path, state.data)
-        os.chown(staged, state.uid, state.gid)
-        os.chmod(staged, state.mode)
-        os.replace(staged, path)
+        file_io.replace(path, state.data, state.mode, (state.uid, state.gid))
 
 
 class Service(NamedTuple):
@@ -136,7 +133,5 @@ def _save(name: str, words: dict[str, Any]) -> bool:
     if os.path.exists(place):
         return False
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
-    staged = file_io.stage(place, json.dumps(words).encode())
-    os.chmod(staged, 0o600)
-    os.replace(staged, place)
+    file_io.replace(place, json.dumps(words).encode(), 0o600)
     return True

@@ -60,7 +60,7 @@ def write(scripts: Sequence[Script]) -> None:
 
 def note_written(paths: Sequence[str]) -> None:
     """Add these paths to LIST."""
-    os.replace(file_io.stage(LIST, json.dumps(sorted({*written(), *paths})).encode()), LIST)
+    file_io.replace(LIST, json.dumps(sorted({*written(), *paths})).encode())
 
 
 def written() -> list[str]:

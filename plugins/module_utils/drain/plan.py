@@ -9,6 +9,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
+from ..network import format_endpoint
+
 if TYPE_CHECKING:
     from ..host.ipvs_table import Row
 
@@ -34,7 +36,7 @@ def as_asked(server: str, port: int | None) -> str:
     """The name of a server in the agent's drain command."""
     if port is None:
         return server
-    return f"[{server}]:{port}" if ":" in server else f"{server}:{port}"
+    return format_endpoint(server, port)
 
 
 class Asked(NamedTuple):

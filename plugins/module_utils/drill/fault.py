@@ -20,6 +20,7 @@ import time
 from dataclasses import dataclass
 from typing import Any
 
+from ..atomic_io import replace_file
 from ..host.detach import detach
 from . import records
 
@@ -135,10 +136,7 @@ def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
 
 
 def _write(name: str, value: dict[str, Any]) -> None:
-    temporary = _path(f".{name}.{os.getpid()}")
-    with open(temporary, "w", encoding="utf-8") as file:
-        json.dump(value, file)
-    os.replace(temporary, _path(name))
+    replace_file(_path(name), json.dumps(value).encode(), 0o644, sync=False)
 
 
 def _read(name: str) -> dict[str, Any] | None:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import errno
 from typing import TYPE_CHECKING
 
+from ..network import format_host
 from ..segment import socket_io
 from ..segment.loop import READ, WRITE
 from .http_response import Response, ResponseError
@@ -40,7 +41,7 @@ def word(error: OSError) -> str:
 
 def request(settings: Settings, close: bool) -> bytes:
     """The bytes of a GET request (RFC 9112, 3)."""
-    host = settings.virtualhost or (f"[{settings.address}]" if ":" in settings.address else settings.address)
+    host = settings.virtualhost or format_host(settings.address)
     last = "Connection: close\r\n" if close else ""
     return f"GET {settings.path} HTTP/1.1\r\nHost: {host}\r\nUser-Agent: lvs-drill\r\n{last}\r\n".encode()
 

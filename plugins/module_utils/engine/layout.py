@@ -17,6 +17,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from ..paths import AGENT_STATE
 from . import service_options
 
 SANDBOX = """\
@@ -54,7 +55,7 @@ SERVICE = "lvs-agent.service"
 UNIT = f"/etc/systemd/system/{SERVICE}"
 PROGRAM_DROP_IN = f"{UNIT}.d/zzz-lvs-cluster.conf"
 """It is applied after keepalived's drop-ins, and exists only if one of them would replace the program."""
-STATE = "/var/lib/lvs-agent"
+STATE = AGENT_STATE
 """The state that the agent keeps across reboots, such as drained real servers."""
 SYSTEM_PYTHON = "/usr/bin/python3"
 OLDEST_PYTHON = (3, 9)

@@ -13,13 +13,14 @@ import time
 from collections.abc import Sequence
 from typing import Any, Callable
 
+from ..paths import CONTROL_SOCKET
 from . import alias, layout
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
 Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
-CONTROL = "/run/lvs-agent/control.sock"
+CONTROL = CONTROL_SOCKET
 _PATIENCE = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
 _RELOAD_AGENT: Command = ("reload", ENGINES["agent"])
 _RESTART_AGENT: Command = ("restart", ENGINES["agent"])

@@ -10,6 +10,8 @@ from __future__ import annotations
 
 from typing import NamedTuple, TypedDict
 
+from .. import network
+
 ERROR, WARNING = "error", "warning"
 
 
@@ -180,9 +182,7 @@ def list_addresses(links: dict[str, Link]) -> dict[str, str]:
 
 def format_endpoint(address: str, port: int) -> str:
     """The text `address:port`, or the address alone for port 0."""
-    if not port:
-        return address
-    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+    return network.format_endpoint(address, port) if port else address
 
 
 def name_service(protocol: str, address: str, port: int, fwmark: int, family: int) -> str:

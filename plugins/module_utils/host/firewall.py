@@ -17,6 +17,7 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..network import SYNC_PORT
 from . import openings as syntax
 from .openings import Opening
 from .settings import UNITS, Kind, Setting, Want
@@ -107,7 +108,7 @@ def passages(
         if sources:
             if link and family == 4:  # the agent passes connections from the link to the kernel, from its own address
                 sources += [str(one.ip) for one in map(ipaddress.ip_interface, networks[interface]) if one.version == 4]
-            found.append(Passage("sync", interface, family, tuple(sorted(sources)), int(sync.get("port") or 8848)))
+            found.append(Passage("sync", interface, family, tuple(sorted(sources)), int(sync.get("port") or SYNC_PORT)))
         else:
             unknown.append(interface)
     return sorted(set(found)), sorted(set(unknown))

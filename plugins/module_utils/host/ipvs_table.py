@@ -18,6 +18,8 @@ import ipaddress
 from collections.abc import Container, Iterator
 from typing import Any, NamedTuple
 
+from ..network import format_endpoint
+
 _METHODS = {"Masq": "NAT", "Local": "NAT", "Route": "DR", "Tunnel": "TUN", "Bypass": "BYPASS"}
 Service = dict[str, Any]
 
@@ -128,8 +130,7 @@ def _name(service: Service) -> str:
 
 
 def _endpoint(place: dict[str, Any]) -> str:
-    address = place["address"]
-    return f"[{address}]:{place['port']}" if ":" in address else f"{address}:{place['port']}"
+    return format_endpoint(place["address"], place["port"])
 
 
 def local_servers(text: str, own: Container[str]) -> frozenset[str]:

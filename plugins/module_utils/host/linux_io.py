@@ -11,10 +11,10 @@ from __future__ import annotations
 import json
 import os
 import re
-import tempfile
 from collections.abc import Iterable, Sequence
 from typing import Any, Callable, Optional
 
+from ..atomic_io import replace_file
 from . import firewalls, sysctl_order
 from .settings import Facts, Kind, Plan, Record, Setting, Step, Value, family, from_text, ip_words, to_text
 
@@ -144,17 +144,7 @@ def write_file(path: str, text: str, mode: int = 0o644) -> None:
         mode = os.stat(path).st_mode & 0o7777
     except FileNotFoundError:
         pass
-    handle, temporary = tempfile.mkstemp(dir=os.path.dirname(path), prefix=".lvs-")
-    try:
-        with os.fdopen(handle, "w", encoding="utf-8", newline="") as file:
-            file.write(text)
-            file.flush()
-            os.fsync(file.fileno())
-        os.chmod(temporary, mode)
-        os.replace(temporary, path)
-    except BaseException:
-        os.unlink(temporary)
-        raise
+    replace_file(path, text.encode(), mode)
 
 
 def _save_record(record: Record, path: str) -> None:

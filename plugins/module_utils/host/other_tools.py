@@ -12,9 +12,11 @@ from collections.abc import Iterable, Sequence
 from glob import glob
 from typing import Any, NamedTuple
 
+from ..paths import CONFIG_FILE
+
 FILES = (
     "/etc/ha.d/ldirectord.cf", "/etc/ha.d/conf/ldirectord.cf", "/etc/ldirectord.cf", "/etc/ha.d/ha.cf",
-    "/etc/ha.d/haresources", "/etc/sysconfig/ha/lvs.cf", "/etc/keepalived/keepalived.conf",
+    "/etc/ha.d/haresources", "/etc/sysconfig/ha/lvs.cf", CONFIG_FILE,
 )  # fmt: skip
 DAEMONS = ("ldirectord", "heartbeat", "pulse", "keepalived", "lvs-agent")
 BOOT = (

@@ -15,8 +15,10 @@ import ipaddress
 import struct
 from dataclasses import dataclass
 
+from ..network import VRRP_PROTOCOL, checksum
+
 ETH_ARP, ETH_IPV4, ETH_IPV6 = 0x0806, 0x0800, 0x86DD
-VRRP, AH, ICMPV6 = 112, 51, 58
+VRRP, AH, ICMPV6 = VRRP_PROTOCOL, 51, 58
 SOLICITATION, ADVERTISEMENT = 135, 136
 BROADCAST = b"\xff" * 6
 VIRTUAL_MAC = {"00:00:5e:00:01": 4, "00:00:5e:00:02": 6}
@@ -109,12 +111,7 @@ def solicitation(mac: str, answer_to: str, source: ipaddress.IPv6Address, addres
 
 def icmpv6_checksum(source: bytes, destination: bytes, body: bytes) -> int:
     """The checksum of RFC 4443, 2.3, over the pseudo-header of RFC 8200, 8.1 and the message."""
-    data = source + destination + struct.pack("!II", len(body), ICMPV6) + body
-    data += b"\0" * (len(data) % 2)
-    total: int = sum(struct.unpack(f"!{len(data) // 2}H", data))
-    while total >> 16:
-        total = (total & 0xFFFF) + (total >> 16)
-    return ~total & 0xFFFF
+    return checksum(source + destination + struct.pack("!II", len(body), ICMPV6) + body)
 
 
 def read(frame: bytes) -> Sighting | Advert | None:

@@ -20,6 +20,7 @@ import time
 from collections.abc import Sequence
 from typing import Any
 
+from ..network import VRRP_GROUP4, VRRP_GROUP6
 from . import frames
 
 SOL_PACKET, PACKET_ADD_MEMBERSHIP, PACKET_STATISTICS, PACKET_OUTGOING = 263, 1, 6, 4
@@ -269,7 +270,7 @@ def attach(sock: socket.socket, steps: Sequence[tuple[int, int, int, int]]) -> N
 
 def _join4(index: int) -> socket.socket | None:
     sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-    request = socket.inet_aton("224.0.0.18") + struct.pack("=4si", bytes(4), index)
+    request = socket.inet_aton(VRRP_GROUP4) + struct.pack("=4si", bytes(4), index)
     try:
         sock.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, request)
     except OSError:
@@ -283,7 +284,7 @@ def _join6(index: int) -> socket.socket | None:
         sock = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
     except OSError:
         return None
-    request = socket.inet_pton(socket.AF_INET6, "ff02::12") + struct.pack("=I", index)
+    request = socket.inet_pton(socket.AF_INET6, VRRP_GROUP6) + struct.pack("=I", index)
     try:
         sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_JOIN_GROUP, request)
     except OSError:

@@ -23,7 +23,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import WH
 
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
-SHARED = ("text.py",) + tuple(
+SHARED = ("atomic_io.py", "network.py", "paths.py", "text.py") + tuple(
     f"segment/{name}.py"
     for name in ("findings", "frames", "listener", "local_findings", "loop", "observe", "socket_io")
 )
@@ -31,7 +31,7 @@ SHARED += ("host/ipvs_table.py", *(f"health/{name}.py" for name in ("director_ch
 SHARED += tuple(
     f"health/{name}.py" for name in ("facts_io", "host_io", "records", "ruleset", "ruleset_iptables", "ruleset_nft")
 )
-"""Shared files besides the configuration language: text, the observation of the segment, and the checks of doctor."""
+"""Shared files besides the configuration language: the ground files, the segment's observation, doctor's checks."""
 _UNUSED = ("fixtures/", "tests/", "io/")
 """Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""
 _DATE = (1980, 1, 1, 0, 0, 0)

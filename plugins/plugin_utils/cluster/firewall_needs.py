@@ -12,6 +12,12 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.network import (
+    BFD_MULTIHOP_PORT,
+    BFD_PORT,
+    PEER_PORT,
+    SYNC_PORT,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, endpoints
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.endpoints import Endpoint
@@ -20,8 +26,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-SYNC_PORT, LINK_PORT = 8848, 9651
-BFD_PORT, BFD_MULTIHOP_PORT, BGP_PORT = "3784", "4784", "179"
+BGP_PORT = 179
 
 
 def of_host(document: model.Document, host: str, known: Inventory) -> dict[str, object]:
@@ -84,21 +89,21 @@ def _between_directors(document: model.Document) -> dict[str, object]:
         family = endpoints.family_of(daemon.group or "")
         found["sync"] = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT, "family": family}
     if linked:
-        found["link"] = {"port": linked[0].port or LINK_PORT, "peers": sorted(one.address for one in linked)}
+        found["link"] = {"port": linked[0].port or PEER_PORT, "peers": sorted(one.address for one in linked)}
     return found
 
 
 def _neighbors(document: model.Document, description: object) -> list[Endpoint]:
     found = [
-        Endpoint(one.neighbor_ip, "udp", BFD_MULTIHOP_PORT if one.multihop else BFD_PORT)
+        Endpoint(one.neighbor_ip, "udp", str(BFD_MULTIHOP_PORT if one.multihop else BFD_PORT))
         for one in document.bfd_instances
         if one.neighbor_ip
     ]
     if isinstance(description, dict) and "announce" in description:
         announced, _findings = announce.read(description["announce"], "announce")
         for router in announced.routers if announced else ():
-            found.append(Endpoint(router.address, "tcp", BGP_PORT))
-            found += [Endpoint(router.address, "udp", BFD_PORT)] if router.bfd else []
+            found.append(Endpoint(router.address, "tcp", str(BGP_PORT)))
+            found += [Endpoint(router.address, "udp", str(BFD_PORT))] if router.bfd else []
     return found
 
 

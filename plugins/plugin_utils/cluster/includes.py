@@ -17,8 +17,9 @@ from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import expand_braces
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
-MAIN = "/etc/keepalived/keepalived.conf"
+MAIN = CONFIG_FILE
 KEYS = frozenset(("content", "includes"))
 """The keys of a description that is a text with its included files."""
 _INCLUDE = re.compile(r"\s*((?:@\S+\s+)*)include[rmwba]?[ \t]+(.*?)\s*\Z")

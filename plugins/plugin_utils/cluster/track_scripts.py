@@ -9,6 +9,7 @@ import shlex
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
 
 KEEPALIVED_ONLY = "@^lvs_agent"
 """The prefix of lines that only keepalived reads. A file with such a track_script has its own replacement."""
@@ -40,7 +41,7 @@ def _commands(check: object, timeout: float) -> list[str]:
     port, limit = getattr(check, "connect_port", None), f"timeout {timeout:g}"
     if isinstance(check, model.HttpGet):
         scheme, host = "https" if isinstance(check, model.SslGet) else "http", address
-        base = f"{scheme}://[{host}]:{port}" if ":" in host else f"{scheme}://{host}:{port}"
+        base = f"{scheme}://{format_host(host)}:{port}"
         return [f"{limit} curl -fsk -o /dev/null {shlex.quote(base + (url.path or '/'))}" for url in check.urls]
     if isinstance(check, model.PgsqlCheck) and check.login and check.request:
         login = shlex.join(["-U", check.login, "-d", check.database or check.login, "-Atc", check.request])

@@ -12,6 +12,8 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
+
 Event = tuple[str, dict[str, str]]
 """(kind, fields)"""
 JUST_BEFORE = 2.0
@@ -123,6 +125,6 @@ def plain(name: str, value: str) -> str:
     found = _PLACE.match(value) if name in ("real_server", "virtual_server") else None
     if not found:
         return value
-    address = f"[{found['address']}]" if ":" in found["address"] else found["address"]
+    address = format_host(found["address"])
     protocol = f"{found['protocol'].upper()} " if name == "virtual_server" else ""
     return f"{protocol}{address}:{found['port']}"

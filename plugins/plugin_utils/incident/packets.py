@@ -15,11 +15,18 @@ import struct
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Union
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import (
+    BFD_MULTIHOP_PORT,
+    BFD_PORT,
+    SYNC_PORT,
+    VRRP_PROTOCOL,
+)
+
 MOST = 30_000
 """The largest number of different frames that are read of one file. scapy reads about 2,000 in a second."""
-SYNC_PORTS = range(8848, 8912)
-BFD_PORTS = (3784, 4784)
-_VRRP, _TRAILER = 112, 28
+SYNC_PORTS = range(SYNC_PORT, SYNC_PORT + 64)
+BFD_PORTS = (BFD_PORT, BFD_MULTIHOP_PORT)
+_VRRP, _TRAILER = VRRP_PROTOCOL, 28
 _STATES = ("AdminDown", "Down", "Init", "Up")
 _DIAGNOSTICS = {
     1: "it heard nothing in time",

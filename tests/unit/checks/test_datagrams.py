@@ -11,7 +11,7 @@ from lvs_agent.checks.protocols.dns import DnsCheck, question
 from lvs_agent.checks.protocols.ping import PAYLOAD as ECHOED
 from lvs_agent.checks.protocols.ping import PingCheck
 from lvs_agent.checks.protocols.udp import UdpCheck
-from lvs_agent.system.checksum import checksum
+from lvs_agent.network import checksum
 
 V4, V6 = Endpoint("192.0.2.1", 53), Endpoint("2001:db8::1", 53)
 

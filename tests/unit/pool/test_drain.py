@@ -15,9 +15,9 @@ from lvs_agent.checker_process import drain_file
 from lvs_agent.checker_process.drains import Drains
 from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Entry, Forward, Service, ServiceKey
+from lvs_agent.network import parse_server
 from lvs_agent.pool import drain, state
 from lvs_agent.pool.drain import Drain, DrainCandidate
-from lvs_agent.system.endpoints import parse_server
 
 ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
 

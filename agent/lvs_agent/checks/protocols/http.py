@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING
 
+from ...network import format_endpoint
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
 
@@ -78,10 +79,7 @@ class HttpCheck:
 
 def request(endpoint: Endpoint, url: Url, virtualhost: str | None, http_protocol: str) -> bytes:
     """The request exactly as keepalived sends it. Host: the virtual host, else the address and port."""
-    host = url.virtualhost or virtualhost
-    if not host:
-        address = f"[{endpoint.address}]" if ":" in endpoint.address else endpoint.address
-        host = f"{address}:{endpoint.port}"
+    host = url.virtualhost or virtualhost or format_endpoint(endpoint.address, endpoint.port)
     minor = 1 if http_protocol == "1.1" else 0
     close = "" if http_protocol == "1.0" else "Connection: close\r\n"
     asked = f"GET {url.path} HTTP/1.{minor}\r\nUser-Agent: KeepAliveClient\r\n{close}Host: {host}\r\n\r\n"

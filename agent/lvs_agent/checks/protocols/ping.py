@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from socket import AF_INET6, IPPROTO_ICMP, IPPROTO_ICMPV6
 from typing import TYPE_CHECKING
 
-from ...system.checksum import checksum
+from ...network import checksum
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:

@@ -9,6 +9,7 @@ import secrets
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...network import format_host
 from ...text import octets
 from ..outcome import Conversation, Exchange, Outcome, Step
 from ..tls_settings import Secured
@@ -56,7 +57,7 @@ class SipStreamCheck(Secured):
 
 def options(end: Endpoint, user: str | None, transport: str, call: str) -> bytes:
     """The request. call: unique for every request. With rport the answer goes to the request's source (RFC 3581)."""
-    host, ours = (f"[{end.address}]", "[::1]") if ":" in end.address else (end.address, "127.0.0.1")
+    host, ours = format_host(end.address), "[::1]" if ":" in end.address else "127.0.0.1"
     who = f"sip:{user}@{host}:{end.port}" if user else f"sip:{host}:{end.port}"
     return octets(
         f"OPTIONS {who} SIP/2.0\r\n"

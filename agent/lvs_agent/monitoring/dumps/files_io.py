@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ...atomic_io import replace_file
 from ...text import octets
 from . import as_json, checker, vrrp
 from .checker import file_name
@@ -90,17 +91,9 @@ def _place(name: str) -> str:
 
 
 def _replace(path: str, text: str) -> None:
-    """Replace a file, readable by root only. The temporary name is random, so that others cannot guess it in /tmp."""
-    import tempfile  # noqa: PLC0415 - dumps are seldom asked for
-
-    new = ""
+    """Replace a file, readable by root only."""
     try:
-        descriptor, new = tempfile.mkstemp(prefix=".lvs-agent-", dir=os.path.dirname(path) or ".")
-        with open(descriptor, "wb") as file:
-            file.write(octets(text))
-        os.replace(new, path)
+        replace_file(path, octets(text), sync=False)
         log.info("status written to %s", path)
     except OSError as error:
         log.error("cannot write the status to %s: %s", path, error.strerror)
-        if new:
-            os.unlink(new)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING, Any
 
+from ...network import SYNC_GROUP, SYNC_PORT
 from ..model import effective
 
 if TYPE_CHECKING:
@@ -141,7 +142,7 @@ def _sync(director: Director, daemon: Any, word: str) -> Any:
     if value is not None:
         return value
     if word != "id":
-        return {"group": "224.0.0.81", "port": 8848}[word]
+        return {"group": SYNC_GROUP, "port": SYNC_PORT}[word]
     follows = [one for one in director.document.vrrp_instances if one.name == daemon.instance]
     return follows[0].virtual_router_id if follows else 0
 

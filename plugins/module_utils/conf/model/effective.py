@@ -15,6 +15,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, fields, replace
 from typing import TypeVar
 
+from ...network import VRRP_GROUP4, VRRP_GROUP6
 from .. import model
 
 _T = TypeVar("_T")
@@ -201,7 +202,7 @@ def multicast_group(document: model.Document, instance: model.VrrpInstance) -> s
     glob = global_defs(document)
     if instance.mcast_dst_ip:
         return instance.mcast_dst_ip
-    return (glob.vrrp_mcast_group6 or "ff02::12") if family(instance) == 6 else (glob.vrrp_mcast_group4 or "224.0.0.18")
+    return (glob.vrrp_mcast_group6 or VRRP_GROUP6) if family(instance) == 6 else (glob.vrrp_mcast_group4 or VRRP_GROUP4)
 
 
 def vrrp_smtp_alert(document: model.Document, block: model.VrrpInstance | model.VrrpSyncGroup) -> bool:

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from ...network import VRRP_GROUP4, VRRP_GROUP6
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import LvsTimeoutsLine, SyncDaemonLine
 from ..kinds.items import NameList
@@ -168,8 +169,8 @@ class GlobalDefs(Declared):
         legacy=("lvs_flush_onstop",),
     )
     lvs_sync_daemon: LvsSyncDaemon | None = key(SyncDaemonLine(), "IPVS connection synchronisation")
-    vrrp_mcast_group4: str | None = key(Address(4, multicast=True), "IPv4 VRRP group", default="224.0.0.18")
-    vrrp_mcast_group6: str | None = key(Address(6, multicast=True), "IPv6 VRRP group", default="ff02::12")
+    vrrp_mcast_group4: str | None = key(Address(4, multicast=True), "IPv4 VRRP group", default=VRRP_GROUP4)
+    vrrp_mcast_group6: str | None = key(Address(6, multicast=True), "IPv6 VRRP group", default=VRRP_GROUP6)
     vrrp_garp_master_delay: int | None = key(
         _GARP_SECONDS, "seconds after becoming MASTER until the second set of gratuitous ARPs", default=5
     )

@@ -1,0 +1,54 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Well-known ports and groups, the Internet checksum, and endpoints as text. Shared with the agent. Pure."""
+
+from __future__ import annotations
+
+import struct
+from ipaddress import ip_address
+
+VRRP_PROTOCOL = 112  # RFC 9568 5.1.1.4
+VRRP_GROUP4, VRRP_GROUP6 = "224.0.0.18", "ff02::12"  # RFC 9568 5.1.1.2, 5.1.2.2
+BFD_PORT, BFD_MULTIHOP_PORT = 3784, 4784  # RFC 5881 4, RFC 5883 5
+SYNC_GROUP, SYNC_PORT = "224.0.0.81", 8848
+"""The defaults of the kernel's IPVS sync daemon."""
+PEER_PORT = 9651
+"""The default TCP port of the link between directors."""
+
+
+def checksum(data: bytes) -> int:
+    """RFC 1071: the ones' complement of the ones' complement sum of the 16-bit words; 0 if `data` includes it."""
+    if len(data) & 1:
+        data += b"\0"
+    total: int = sum(struct.unpack(f"!{len(data) // 2}H", data))
+    while total >> 16:
+        total = (total & 0xFFFF) + (total >> 16)
+    return ~total & 0xFFFF
+
+
+def format_host(address: str) -> str:
+    """An address or name as it stands before a port: an IPv6 address in brackets (RFC 5952, section 6)."""
+    return f"[{address}]" if ":" in address else address
+
+
+def format_endpoint(address: str, port: int | str) -> str:
+    """192.0.2.1:80 or [2001:db8::1]:80."""
+    return f"{format_host(address)}:{port}"
+
+
+def parse_server(text: str) -> tuple[str, int | None]:
+    """Parse ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT. Raises ValueError with a text for the operator."""
+    address, port = text, None
+    if text.startswith("["):
+        address, _bracket, rest = text[1:].partition("]")
+        port = rest[1:] if rest else None
+    elif text.count(":") == 1:
+        address, _colon, port = text.partition(":")
+    try:
+        packed, number = ip_address(address), None if port is None else int(port)
+    except ValueError:
+        raise ValueError(f"{text!r} is no server: ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
+    if number is not None and not 0 < number < 65536:
+        raise ValueError(f"{text!r}: a port is 1 to 65535")
+    return str(packed), number
