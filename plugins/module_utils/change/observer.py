@@ -33,7 +33,7 @@ IP_VS = "/proc/net/ip_vs"
 ASK = 0.4
 """The time in seconds between two ARP requests for an address."""
 PROBE_TIMEOUT = 0.8
-_PROPERTIES = "Id,ActiveState,SubState,MainPID,NRestarts"
+_PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
 
 
 def run(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
@@ -218,13 +218,15 @@ def _state(instance: dict[str, Any]) -> str:
 
 def _unit() -> tuple[str, int, int]:
     """The engine whose unit is active, how often systemd has restarted it, and its main process."""
-    _status, out, _error = run(["systemctl", "show", f"--property={_PROPERTIES}", *ENGINES.values()])
-    names = {service: engine for engine, service in ENGINES.items()}
-    for block in out.strip().split("\n\n"):
-        of = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
+    try:
+        blocks = service.show_engines(run, _PROPERTIES)
+    except service.ServiceError:
+        return "", 0, 0
+    names = {unit: engine for engine, unit in ENGINES.items()}
+    for block in blocks:
         # A unit in the state "activating" is not ready yet, or waits for a restart.
-        if of.get("ActiveState") in ("active", "reloading") and of.get("Id") in names:
-            return names[of["Id"]], int(of.get("NRestarts") or 0), int(of.get("MainPID") or 0)
+        if block.get("ActiveState") in ("active", "reloading") and block["Id"] in names:
+            return names[block["Id"]], int(block.get("NRestarts") or 0), int(block.get("MainPID") or 0)
     return "", 0, 0
 
 

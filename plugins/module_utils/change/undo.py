@@ -158,7 +158,9 @@ def disarm(*folders: str) -> None:
     for folder in (FOLDER, os.path.dirname(FOLDER)):
         if os.path.isdir(folder) and not os.listdir(folder):
             os.rmdir(folder)
-    run(["systemctl", "daemon-reload"])
+    # systemd knows the unit only if it has read its files meanwhile, and a reload takes it seconds.
+    if run(["systemctl", "show", "--property=LoadState", "--value", UNIT])[1].strip() != "not-found":
+        run(["systemctl", "daemon-reload"])
 
 
 def left() -> list[str]:

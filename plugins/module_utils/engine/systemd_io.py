@@ -24,11 +24,29 @@ CONTROL = CONTROL_SOCKET
 _PATIENCE = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
 _RELOAD_AGENT: Command = ("reload", ENGINES["agent"])
 _RESTART_AGENT: Command = ("restart", ENGINES["agent"])
+_SHOW_ATTEMPTS = 3
 _PROPERTIES = ("Id", "LoadState", "ActiveState", "UnitFileState")
 
 
 class ServiceError(Exception):
     """A systemd command failed. The message has its error output and the end of the unit's journal."""
+
+
+def show_engines(run: Run, properties: Sequence[str]) -> list[dict[str, str]]:
+    """These properties, among them Id, of each engine's unit. Raises ServiceError.
+
+    On a very busy host systemctl can time out, or end with status 0 and no output. That says nothing about the units,
+    so it is asked again.
+    """
+    words = ["systemctl", "show", f"--property={','.join(properties)}", *ENGINES.values()]
+    failure = ""
+    for _attempt in range(_SHOW_ATTEMPTS):
+        status, text, error = run(words)
+        blocks = [dict(row.split("=", 1) for row in part.splitlines() if "=" in row) for part in text.split("\n\n")]
+        if not status and sum("Id" in block for block in blocks) == len(ENGINES):
+            return [block for block in blocks if "Id" in block]
+        failure = f"exit {status}: {error.strip() or repr(text)}"
+    raise ServiceError(f"{' '.join(words)}: {failure}")
 
 
 def read_units(run: Run) -> dict[str, Unit]:
@@ -38,22 +56,20 @@ def read_units(run: Run) -> dict[str, Unit]:
     """
     if not os.path.isdir("/run/systemd/system"):
         raise ServiceError("systemd does not run this host: set service_manager (director_service_manager) to none")
-    asked = ["systemctl", "show", f"--property={','.join(_PROPERTIES)}", *ENGINES.values()]
-    # On a very busy host, systemctl once returned status 0 without any output. So an empty answer is tried again.
-    text = _done(run, asked) or _done(run, asked)
-    units: dict[str, Unit] = {}
+    blocks = show_engines(run, _PROPERTIES)
     names = {service: engine for engine, service in ENGINES.items()}
-    for block in text.strip().split("\n\n"):
-        of = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
-        if of.get("Id") in names:
-            units[names[of["Id"]]] = Unit(of["LoadState"], of["ActiveState"], of.get("UnitFileState", ""))
-    merged = text.splitlines().count(f"Id={ENGINES['agent']}") == len(ENGINES)
+    units = {
+        names[block["Id"]]: Unit(block["LoadState"], block["ActiveState"], block.get("UnitFileState", ""))
+        for block in blocks
+        if block["Id"] in names
+    }
+    merged = all(block["Id"] == ENGINES["agent"] for block in blocks)
     if merged:
         installed = any(os.access(path, os.X_OK if "init.d" in path else os.F_OK) for path in alias.ORIGINAL_UNITS)
         units["keepalived"] = Unit("loaded", "inactive", "disabled") if installed else Unit("not-found", "inactive", "")
     missing = set(ENGINES) - set(units)
     if missing:
-        raise ServiceError(f"systemctl show does not tell of {', '.join(sorted(missing))}: {text!r}")
+        raise ServiceError(f"systemctl show does not list {', '.join(sorted(missing))}: {blocks}")
     linked = os.path.realpath(alias.LINK) == os.path.realpath(layout.UNIT)
     saved = any(os.path.lexists(path + alias.SAVED_SUFFIX) for path in (alias.LOCAL_UNIT, alias.LINK))
     complete = linked and (merged or units["keepalived"].load == "masked")

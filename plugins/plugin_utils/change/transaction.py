@@ -120,9 +120,14 @@ def find_reverts(before: Standings, now: Standings, changed: Collection[str], re
     reverts = {}
     for host, standing in now.items():
         earlier = before[host]
-        if not standing or not earlier or len(standing.history) < 2 or standing.history[0].id != standing.revision:
+        if not standing or not earlier or len(standing.history) < 2:
             continue
-        previous = standing.history[1]
+        confirmed, previous = standing.history[:2]
+        if confirmed.id != standing.revision:
+            # Its engine has stopped. Left out, it would start with adverts that the others no longer understand.
+            if host in changed and not standing.engine and previous.id == earlier.revision:
+                reverts[host] = previous
+            continue
         is_ahead = stays is not None and previous.id == stays.revision and standing.revision not in holders
         if (host in changed and standing.revision != earlier.revision) or (host not in changed and is_ahead):
             reverts[host] = previous

@@ -93,7 +93,7 @@ def test_what_another_program_removes_comes_back(segment: Segment) -> None:
 
 def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segment, monkeypatch) -> None:
     segment.settle("d1", "d3")
-    monkeypatch.setattr(observer, "engine_view", lambda: ("agent", 0, (), {}))  # there is no systemd here
+    monkeypatch.setattr(observer, "read_engine", lambda **_options: judge.View("agent"))  # there is no systemd here
     expected = judge.Expected("agent", (VIP,))
     with segment.directors["d1"]:
         watching = observer.Observer(expected, ["eth0"])

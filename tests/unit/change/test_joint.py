@@ -7,8 +7,17 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import addresses_io, adverts, keepalived_io
-from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Router, Standing, compare_routers
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import RefusalError, plan_turns
+from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import (
+    Entry,
+    Router,
+    Standing,
+    compare_routers,
+)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import (
+    RefusalError,
+    find_reverts,
+    plan_turns,
+)
 from scapy.layers.inet6 import ICMPv6ND_NA, ICMPv6NDOptDstLLAddr, IPv6
 from scapy.layers.l2 import ARP, Ether
 
@@ -89,6 +98,18 @@ BACKUP, MASTER = Standing("r", "agent", (), OLD), Standing("r", "agent", ("a",),
 def test_order(standings, targets, force, order):
     turns = plan_turns(standings, targets, ["d1"], force=force)
     assert " ".join(f"({turn.host})" if turn.hold else turn.host for turn in turns) == order
+
+
+def test_a_director_whose_engine_stopped_on_the_new_revision_is_reverted_jointly():
+    old, new = Entry("old", routers=OLD), Entry("new", routers=NEW)
+    before = {"d1": Standing("old", "agent", ("a",), OLD), "d2": Standing("old", "agent", (), OLD)}
+    now = {
+        "d1": Standing("new", "agent", ("a",), NEW, history=(new, old)),
+        "d2": Standing("none", "", (), NEW, history=(new, old)),
+    }
+    assert find_reverts(before, now, ["d1", "d2"], "d2") == {"d1": old, "d2": old}
+    turns = plan_turns(now, {"d1": OLD, "d2": OLD}, (), force=True)
+    assert [(turn.host, bool(turn.hold)) for turn in turns] == [("d2", True), ("d1", False)]
 
 
 def test_a_joint_change_needs_all_directors():

@@ -1,0 +1,22 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the guard concludes from systemd's answers."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.change import observer
+
+UNITS = "Id=lvs-agent.service\nActiveState=inactive\n\nId=keepalived.service\nActiveState=active\nNRestarts=2\n"
+
+
+@pytest.mark.parametrize("failure", [(0, "", ""), (0, UNITS[:40], ""), (1, "", "Connection timed out")])
+def test_a_missing_answer_of_systemd_is_no_stopped_engine(monkeypatch, failure):
+    answers = [failure, failure, (0, UNITS, "")]
+    monkeypatch.setattr(observer, "run", lambda _words: answers.pop(0))
+    assert observer.engine_view()[:2] == ("keepalived", 2)
+
+
+def test_a_host_without_systemd_has_no_engine(monkeypatch):
+    monkeypatch.setattr(observer, "run", lambda _words: (127, "", "no such file"))
+    assert observer.engine_view()[0] == ""
