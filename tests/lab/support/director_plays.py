@@ -94,6 +94,11 @@ class Play:
         os.killpg(self.process.pid, signal.SIGKILL)
         self._output = self.process.communicate()[0]
 
+    def interrupt(self):
+        """Ctrl-C."""
+        os.killpg(self.process.pid, signal.SIGINT)
+        self._output = self.process.communicate()[0]
+
 
 class Load:
     """Requests from the client at a steady rate."""

@@ -63,7 +63,7 @@ class Site:
 
     def wait_for_state(self, name, state):
         """Wait until a guard on this director reports the state."""
-        command = f"test -e /var/lib/lvs-cluster/unconfirmed && grep -q '\"{state}\"' /run/lvs-cluster/change.json"
+        command = f"grep -qs '\"{state}\"' /run/lvs-cluster/change.json"
         loop = f"for i in $(seq {1500 * SLOWER}); do {command} && exit; sleep 0.2; done; exit 1"
         self.cluster.ssh(name, loop)
 
@@ -81,6 +81,6 @@ class Site:
                 figures, changes = load.stop(), monitor.communicate("\n")[0]
                 print(json.dumps({name: figures[name] for name in ("asked", "failed", "slow", "longest", "pause")}))
         assert figures["asked"] > RATE
-        assert sum(figures["failed"].values()) <= lost, figures["failed"]
-        assert f" {VIP}/" not in changes, changes
+        assert sum(figures["failed"].values()) <= lost, f"{figures['failed']}{self.journals()}"
+        assert f" {VIP}/" not in changes, changes + self.journals()
         assert masters(self.cluster) == ["d1"]
