@@ -8,10 +8,10 @@ import itertools
 
 import pytest
 from cluster import Cluster
-from director_plays import masters, serve
-from netns import SLOWER, wait
+from director_plays import serve
+from netns import SLOWER
 from topology import DEMO
-from transactions import SETTLED, Site
+from transactions import Site
 
 pytestmark = pytest.mark.hosts
 
@@ -70,4 +70,4 @@ def test_a_director_loses_power(site, name, step):
     site.cluster.boot(name)
     print(play.output)
     rerun(site, change)
-    assert wait(lambda: masters(site.cluster) == ["d1"] and site.serves(), SETTLED, 0.5) is not None
+    site.wait_for_holder("d1")

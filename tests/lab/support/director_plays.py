@@ -64,13 +64,14 @@ print(longest, digest() == good)
 class Play:
     """One run of a playbook; started, then waited for by whatever asks for its result."""
 
-    def __init__(self, cluster, name, *arguments, inventory=INVENTORY, **variables):
-        command = [sys.executable, "-m", "ansible", "playbook", str(ROOT / f"playbooks/{name}.yml"), "--diff"]
+    def __init__(self, cluster, name, *arguments, inventory=INVENTORY, root=ROOT, **variables):
+        command = [sys.executable, "-m", "ansible", "playbook", str(root / f"playbooks/{name}.yml"), "--diff"]
         command += ["-i", f"{cluster.folder}/inventory.ini", "-i", str(inventory), *arguments]
         environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_FORCE_COLOR="0")
+        environment["ANSIBLE_COLLECTIONS_PATH"] = f"{root}/.ansible/collections"
         self.process = subprocess.Popen(
             cluster.inside([*command, "-e", json.dumps(variables)]),
-            cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            cwd=root, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             text=True, start_new_session=True,
         )  # fmt: skip
         self._output = None
@@ -103,9 +104,9 @@ class Play:
 class Load:
     """Requests from the client at a steady rate."""
 
-    def __init__(self, cluster, file, rate=100):
+    def __init__(self, cluster, file, rate=100, address=VIP):
         self.file = file
-        words = cluster.inside(["python3", str(LOAD), str(rate), VIP, "80", str(file)])
+        words = cluster.inside(["python3", str(LOAD), str(rate), address, "80", str(file)])
         self.process = subprocess.Popen(words, stdin=subprocess.DEVNULL)
 
     def stop(self):
@@ -132,10 +133,10 @@ class Otherwise:
         return float(out[0]), out[1] == "True"
 
 
-def serve(cluster, name):
+def serve(cluster, name, address="0.0.0.0"):
     """Start a server that keeps up with the load on one processor, and that comes back after a boot."""
     program = base64.b64encode(LOAD.read_bytes()).decode()
-    unit = f"[Service]\\nExecStart=/usr/local/sbin/load serve {name} 0.0.0.0 80\\nNice=-10\\n"
+    unit = f"[Service]\\nExecStart=/usr/local/sbin/load serve {name} {address} 80\\nNice=-10\\n"
     unit += "[Install]\\nWantedBy=multi-user.target\\n"
     cluster.ssh(name, f"echo {program} | base64 -d >/usr/local/sbin/load; chmod 755 /usr/local/sbin/load")
     cluster.ssh(name, f"printf '{unit}' >/etc/systemd/system/load.service; systemctl enable --now load")

@@ -22,8 +22,11 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "hosts"))
 import plays
 from netns import wait
 
-COMMITS = {"format-1": "3ce421c0cee907a25e26676b0b08260cae0bc986"}
-"""The last commit that wrote each format."""
+COMMITS = {
+    "format-1": "3ce421c0cee907a25e26676b0b08260cae0bc986",
+    "before-revisions": "2718b369ac8695548e48aec3d126ddbbac6aac14",
+}
+"""The commits whose clusters later versions must take over."""
 METHODS = ("DR", "NAT", "TUN")
 SETTLED = 60  # s
 STATE = ("/var/lib/lvs-cluster", "/var/lib/lvs-agent", "/run/lvs-cluster", "/run/lvs-agent")
