@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import state_io
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import guard, old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -120,7 +121,7 @@ class ActionModule(KeepalivedConfig):
         engine, limit = found["_engine"] or "", int(args.get("watch", 20))
         if wanted is None:
             return {"watch": 1, "_expected": {**Expected(engine).as_json(), "listen": []}}
-        others = bool(found["_diffs"]) or old == wanted or bool(args["change"].get("hold"))
+        others = bool(found["_diffs"]) or old == wanted
         seconds, warning = guard.watch_time(old, wanted, anew=bool(found["_anew"]), limit=limit, others=others)
         self._warned += [warning] if warning else []
         expected = guard.expected(wanted, engine)
@@ -184,6 +185,9 @@ class ActionModule(KeepalivedConfig):
 
     def _step(self, step: str | None, args: Values) -> Values:
         options = {**args, "_step": step} if step else args
+        if options.get("host"):
+            scripts, contents = split_contents(options["host"].get("scripts") or ())
+            options = {**options, "host": {**options["host"], "scripts": scripts}, "_contents": contents}
         answer: Values = self._execute_module(module_args=options, task_vars=self._variables)
         answer.pop("invocation", None)
         self._warned += answer.pop("warnings", ())

@@ -13,6 +13,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -46,7 +47,7 @@ class ActionModule(KeepalivedConfig):
             args.update(digest=digest(octets(made.text)), needs=known["needs"], version=version)
         args.pop("description", None)
         try:
-            args["scripts"] = with_content(self, args.get("scripts"), variables)
+            args["scripts"], args["_contents"] = split_contents(with_content(self, args.get("scripts"), variables))
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result

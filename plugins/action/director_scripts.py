@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
 
@@ -25,7 +26,9 @@ class ActionModule(KeepalivedConfig):
                 args["config"] = self._bring(made.text)
         args.pop("description", None)
         try:
-            args["scripts"] = with_content(self, args.get("scripts"), task_vars or {})
+            args["scripts"], args["_contents"] = split_contents(
+                with_content(self, args.get("scripts"), task_vars or {})
+            )
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result

@@ -142,6 +142,9 @@ options:
   _source:
     description: The path of the new file on the host. The action plugin sets it.
     type: path
+  _contents:
+    description: The contents of the scripts, which are kept out of the host's log. The action plugin sets it.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -212,7 +215,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import (
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import FAULT, Expected
 from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import DirectorState
-from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io, output, validate
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io, output, scripts, validate
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import commands, layout, service_options
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io as package
@@ -386,9 +389,14 @@ def main() -> None:
             "_expected": {"type": "dict"},
             "_digest": {"type": "str"},
             "_source": {"type": "path"},
+            "_contents": {"type": "str", "no_log": True},
         },
         supports_check_mode=True,
     )
+    if module.params["host"]:
+        module.params["host"]["scripts"] = scripts.join_contents(
+            module.params["host"]["scripts"], module.params["_contents"]
+        )
     if module.params["_version"] and sys.version_info < layout.OLDEST_PYTHON:
         module.fail_json(
             msg=f"lvs-agent needs Python 3.9 or newer: set ansible_python_interpreter, not {sys.executable}"

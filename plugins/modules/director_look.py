@@ -81,6 +81,9 @@ options:
     type: str
     choices: [present, absent]
     default: present
+  _contents:
+    description: The contents of the scripts, which are kept out of the host's log. The action plugin sets it.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -206,9 +209,11 @@ def main() -> None:
             "version": {"type": "str", "default": ""},
             "revision": {"type": "str", "default": ""},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "_contents": {"type": "str", "no_log": True},
         },
         supports_check_mode=True,
     )
+    module.params["scripts"] = scripts.join_contents(module.params["scripts"], module.params["_contents"])
     record = read_record(module)
     try:
         systemd = module.params["service_manager"] == "systemd"

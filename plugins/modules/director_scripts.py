@@ -62,6 +62,9 @@ options:
     type: str
     choices: [present, absent]
     default: present
+  _contents:
+    description: The contents of the scripts, which are kept out of the host's log. The action plugin sets it.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -87,6 +90,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import (
     file_io,
     original_state,
+    output,
     scripts,
     validate,
 )
@@ -111,15 +115,7 @@ def bring(module: AnsibleModule) -> None:
     new = [script for script in wanted(module) if not script.settled]
     paths = [script.path for script in new]
     before = [(path, original_state.read_file_state(path)) for path in paths]
-    diff = [
-        {
-            "before_header": script.path,
-            "after_header": script.path,
-            "before": (was.data or b"").decode("utf-8", "replace"),
-            "after": script.data.decode("utf-8", "replace"),
-        }
-        for script, (_path, was) in zip(new, before)
-    ]
+    diff = [output.diff_file(script.path, was, script.file) for script, (_path, was) in zip(new, before)]
     if new and not module.check_mode:
         scripts.write(new)
         reasons = validate.scripts_refused(module.params["config"], paths) if module.params["config"] else []
@@ -148,9 +144,11 @@ def main() -> None:
             "description": {"type": "raw"},
             "config": {"type": "path"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "_contents": {"type": "str", "no_log": True},
         },
         supports_check_mode=True,
     )
+    module.params["scripts"] = scripts.join_contents(module.params["scripts"], module.params["_contents"])
     try:
         if module.params["state"] == "present":
             bring(module)

@@ -8,6 +8,7 @@ Reads the current file and engine of a director, and the version of the running 
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import select
@@ -33,6 +34,7 @@ IP_VS = "/proc/net/ip_vs"
 ASK = 0.4
 """The time in seconds between two ARP requests for an address."""
 PROBE_TIMEOUT = 0.8
+RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x10, 0x100
 _PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
 
 
@@ -63,6 +65,8 @@ class Observer:
         self.expected = expected
         self._seen: dict[tuple[str, str, str], float] = {}
         self._heard: dict[tuple[RouterKey, str], float] = {}
+        self._addresses = AddressCache()
+        self._unit = ("", 0, 0)
         self._loop = Loop(lambda _late: None)
         self._listeners: list[SegmentListener] = []
         for name in dict.fromkeys(interfaces):
@@ -91,8 +95,11 @@ class Observer:
         now = time.monotonic()
         recent = max(2 * ASK, seconds) + 0.3
         window = 3 * self.expected.advert_int + 1.0
-        engine = read_engine(ask_keepalived=bool(self.expected.interfaces))
-        own, table = own_addresses(), text_of(IP_VS)
+        # What systemd knows of the unit holds for as long as its main process lives.
+        if not os.path.exists(f"/proc/{self._unit[2]}"):
+            self._unit = _unit()
+        engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
+        own, table = self._addresses.read(), text_of(IP_VS)
         holders = {
             f"{address} {listener.segment.interface}": self._holders(address, listener.segment.interface, now - recent)
             | ({SELF} if address in own else NOBODY)
@@ -128,6 +135,29 @@ class Observer:
         """Stop listening."""
         for listener in self._listeners:
             listener.close()
+        self._addresses.close()
+
+
+class AddressCache:
+    """The result of `own_addresses`, which is read again only when the kernel has reported a change."""
+
+    def __init__(self) -> None:
+        self._events = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
+        self._events.bind((0, RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR))
+        self._addresses: set[str] = set()
+
+    def read(self) -> set[str]:
+        """The addresses of this host."""
+        while select.select([self._events], [], [], 0)[0]:
+            self._addresses = set()
+            with contextlib.suppress(OSError):  # ENOBUFS is a report of changes too
+                self._events.recv(1)
+        self._addresses = self._addresses or own_addresses()
+        return self._addresses
+
+    def close(self) -> None:
+        """Stop listening."""
+        self._events.close()
 
 
 class Probe:
@@ -180,9 +210,9 @@ def engine_view() -> tuple[str, int, tuple[str, ...], dict[str, str]]:
     return view.engine, view.deaths, view.ill, dict(view.instances)
 
 
-def read_engine(*, ask_keepalived: bool) -> View:
+def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = None) -> View:
     """The part of a View that the engine reports. ask_keepalived: have it write a dump, which it notes in its log."""
-    engine, deaths, pid = _unit()
+    engine, deaths, pid = unit or _unit()
     if engine != "agent":
         states, scripts = keepalived_io.read_states(pid) if ask_keepalived and pid else ({}, {})
         return View(engine, deaths, instances=states, scripts=scripts)

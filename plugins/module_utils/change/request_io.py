@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import stat
 import sys
 import time
 from collections.abc import Mapping
@@ -113,7 +112,7 @@ def list_diffs(change: Change) -> list[dict[str, str]]:
     """The differences of everything but the configuration file and the engine."""
     before, wanted = change.before, change.wanted
     diffs = [
-        _diff_file(path, before.files[path], wanted.files[path])
+        output.diff_file(path, before.files[path], wanted.files[path])
         for path in install_io.list_differing(wanted.files)
         if path != wanted.path
     ]
@@ -123,16 +122,8 @@ def list_diffs(change: Change) -> list[dict[str, str]]:
     for path in install_io.list_differing(wanted.own_files):
         old, new = before.own_files[path], wanted.own_files[path]
         if path != MARKER:
-            diffs.append(_diff_file(path, old, new) if old.content else {"prepared": f"new file {path}\n"})
+            diffs.append(output.diff_file(path, old, new) if old.content else {"prepared": f"new file {path}\n"})
     return diffs
-
-
-def _diff_file(path: str, old: File, new: File) -> dict[str, str]:
-    """A file that not everybody may read can be a key, so its content is not shown."""
-    if any(file.content is not None and not file.mode & stat.S_IROTH for file in (old, new)):
-        return {"prepared": f"{path} changes (not shown, as not everybody may read it)\n"}
-    before, after = ((file.data or b"").decode("utf-8", "replace") for file in (old, new))
-    return dict(output.readable({"before_header": path, "after_header": path, "before": before, "after": after}))
 
 
 def digest_of(revision: Revision) -> str:

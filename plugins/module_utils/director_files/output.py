@@ -13,12 +13,14 @@ Converts findings and texts of a file to data that a module can return.
 
 from __future__ import annotations
 
+import stat
 from typing import TYPE_CHECKING, Any
 
 from ..text import printable_lines
 
 if TYPE_CHECKING:
     from ..conf import Finding
+    from .original_state import File
 
 MASK = "********"
 READS = MASK * 4
@@ -70,3 +72,11 @@ def readable(item: Any) -> Any:
     if isinstance(item, dict):
         return {key: readable(part) for key, part in item.items()}
     return [readable(part) for part in item] if isinstance(item, list) else item
+
+
+def diff_file(path: str, old: File, new: File) -> dict[str, str]:
+    """The diff of a script. One that not everybody may read can be a key, so its content is not shown."""
+    if any(file.content is not None and not file.mode & stat.S_IROTH for file in (old, new)):
+        return {"prepared": f"{path} changes (not shown, as not everybody may read it)\n"}
+    before, after = ((file.data or b"").decode("utf-8", "replace") for file in (old, new))
+    return dict(readable({"before_header": path, "after_header": path, "before": before, "after": after}))

@@ -50,6 +50,22 @@ class Script(NamedTuple):
         return (now.data, now.mode, now.uid, now.gid, now.link) == (self.data, self.mode, self.uid, self.gid, None)
 
 
+def split_contents(scripts: Sequence[Mapping[str, Any]]) -> tuple[list[dict[str, Any]], str]:
+    """The scripts without their contents, and these as one text for the option `_contents`.
+
+    Ansible writes a module's options to the host's log, and a script can be a key. Only `_contents` has no_log: a
+    value with no_log is blanked wherever it occurs in the result, which for a single script would be its own diff.
+    """
+    contents = json.dumps({"contents": [script.get("content") for script in scripts]})
+    return [{**script, "content": None} for script in scripts], contents
+
+
+def join_contents(scripts: Sequence[Mapping[str, Any]], contents: str | None) -> list[dict[str, Any]]:
+    """The reverse of `split_contents`. Without `contents` the scripts are complete."""
+    texts = json.loads(contents)["contents"] if contents else [script.get("content") for script in scripts]
+    return [{**script, "content": text} for script, text in zip(scripts, texts)]
+
+
 def write(scripts: Sequence[Script]) -> None:
     """Write the scripts, each in one atomic step. Files that were there before the first run are saved."""
     note_written([script.path for script in scripts])

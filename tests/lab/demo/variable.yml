@@ -9,6 +9,7 @@ all:
     check: exit 0
     director_scripts:
       - {dest: /etc/keepalived/check.sh, content: "#!/bin/sh\n{{ check }}\n"}
+      - {dest: /etc/keepalived/peer.key, content: made-up-key-0123456789abcdef0123, mode: "0600"}
     usual_instance:
       name: V
       interface: eth0

@@ -39,6 +39,7 @@ def test_a_first_install_reports_a_fault_and_goes_on(site):
         site.cluster.ssh(name, "touch /run/up")
         status = json.loads(site.cluster.ssh(name, "lvs-agent status --json").stdout)
         assert status["config"]["revision"] == site.revision()
+    assert not any("made-up-key" in text for text in (output, *site.run("journalctl --no-pager --all")))
 
 
 def test_a_joint_change_loses_no_request(site):
