@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..change import undo
 from ..engine.systemd_io import ask_agent
+from ..paths import REVISION_FILE
 from ..segment.observe import PROTOCOL
 from . import director_checks, engine_state, facts_io, host_io, neighbours_io, ruleset, server_checks
 from .records import WARNING, Finding, format_endpoint, list_addresses
@@ -62,6 +63,7 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
     postrouting = [ruleset.predict(facts.firewall or (), "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
     return links, {
         "engine": engine,
+        "revision": host_io.read_text(REVISION_FILE).partition(" ")[0],
         "holds": holds,
         "configured": configured,
         "local": [] if is_floating else host_io.read_local_networks(),

@@ -141,6 +141,7 @@ class DirectorReport(TypedDict):
     """
 
     engine: str
+    revision: str
     holds: list[str]
     configured: list[str]
     local: list[str]

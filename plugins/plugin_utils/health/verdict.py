@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
@@ -56,7 +56,7 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     lines += [result.text for _receivers, result in results.values()]
     problems += [problem for _receivers, result in results.values() for problem in result.problems]
     unchecked = list(dict.fromkeys(name for _receivers, result in results.values() for name in result.unchecked))
-    problems += _list_director_problems(survey, serving)
+    problems += [*_list_director_problems(survey, serving), *_compare_revisions(survey)]
     problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
     serves = not any(problem.finding.level == ERROR for problem in problems)
     lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
@@ -81,6 +81,15 @@ def _judge_services(survey: Survey, held: Mapping[str, list[str]]) -> dict[str, 
         line = f"{name} ({methods}){place}: {'BLOCKED on the director; ' if blocked else ''}{text}"
         results[name] = receivers, services.Result(line, [*unheld, *problems], unchecked)
     return results
+
+
+def _compare_revisions(survey: Survey) -> Iterator[Problem]:
+    """A director that missed a play serves by an older file after a failover."""
+    revisions = {host: report["revision"] for host, report in survey.directors.items() if report["revision"]}
+    if len(set(revisions.values())) > 1:
+        listed = ", ".join(f"{host} {revision}" for host, revision in revisions.items())
+        cause = f"the directors run different revisions: {listed}"
+        yield Problem("", Finding(WARNING, "revisions-differ", cause, "run lvs.cluster.site for all directors"))
 
 
 def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) -> Iterator[Problem]:

@@ -67,7 +67,7 @@ class Cluster:
                 one["name"]: {format_endpoint(each["address"], each["port"]): 1 for each in one["servers"]}
                 for one in services
             },
-            "neighbours": {"answers": answers, "adverts": []}, "masquerades": False, "findings": [],
+            "neighbours": {"answers": answers, "adverts": []}, "masquerades": False, "revision": "r", "findings": [],
         }  # fmt: skip
         return report
 

@@ -27,6 +27,13 @@ def test_a_cluster_that_serves_has_three_lines():
     ]
 
 
+@pytest.mark.parametrize(("revision", "problems"), [("older", ["warning revisions-differ"]), ("", [])])
+def test_a_director_that_missed_a_play_is_named(revision, problems):
+    cluster = Cluster()
+    cluster.director("d2")["revision"] = revision
+    assert judge(cluster) == (True, problems)
+
+
 def test_one_server_down_is_named_and_no_failure():
     cluster = Cluster()
     cluster.director("d1")["reasons"][f"{WEB} 192.0.2.12:80"] = "port 80: connection refused"
