@@ -62,7 +62,11 @@ def packages(root):
 
 
 def services(root):
-    return sorted(root.glob("etc/systemd/system/*.wants/*"))
+    """What starts at boot, except the units of systemd itself, which may be installed as a dependency."""
+    listed = root / "var/lib/dpkg/info/systemd.list"
+    own = {Path(line).name for line in listed.read_text().splitlines()} if listed.exists() else set()
+    links = [*root.glob("etc/systemd/system/*.wants/*"), *root.glob("etc/rc[2-5].d/S*")]
+    return sorted(link for link in links if link.readlink().name not in own)
 
 
 def test_the_demo_from_nothing(root):
@@ -72,6 +76,14 @@ def test_the_demo_from_nothing(root):
     print(f"{output}\n{time.monotonic() - begin:.0f} s, {len(packages(root) - before)} packages")
     assert before <= packages(root)
     assert services(root) == enabled
+
+
+def test_the_packages_of_the_tests_enable_no_service(root):
+    before, enabled = packages(root), services(root)
+    run(root, "tools/setup packages")
+    assert before | {"exim4-base", "keepalived"} <= packages(root)
+    assert services(root) == enabled
+    assert not (root / "usr/sbin/policy-rc.d").exists()
 
 
 def test_the_install_gives_the_collection_and_the_agent(root):
