@@ -179,7 +179,7 @@ def servers():
         daemon.stop()
 
 
-# What docs/checks.md says was tried: the columns of its table whose servers are well.
+# What README.md says is tried: the columns of its table whose servers are well.
 WELL = {"healthy", "slow"}
 KEYWORDS = {check.split()[0] for check, _up in CASES.values()}
 
@@ -303,7 +303,7 @@ def test_verdicts_are_right_and_keepalived_agrees(servers, tmp_path):
 
 def test_the_table_in_the_documentation_is_of_these_cases():
     """Every case of the table is one of that check and has the verdict of its column; no check is left out."""
-    text = (Path(__file__).parents[3] / "docs" / "checks.md").read_text()
+    text = Path(__file__).with_name("README.md").read_text()
     rows = [
         [cell.strip() for cell in row.split("|")[1:-1]]
         for row in text.splitlines()

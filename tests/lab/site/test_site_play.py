@@ -261,7 +261,7 @@ def user(cluster, tmp_path_factory):
 @pytest.mark.long
 def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, before, user):
     files = {block.caption: block.text for block in pages.blocks(QUICK_START) if block.caption}
-    assert files == {block.caption: block.text.partition("\n")[2] for block in pages.blocks(README) if block.caption}
+    assert files == {block.caption: block.text for block in pages.blocks(README) if block.caption}
     assert len(files["group_vars/all.yml"].splitlines()) <= 25
     plays = [line for line in pages.commands(QUICK_START) if line.startswith("ansible-playbook")]
     assert len(plays) == 2

@@ -37,7 +37,7 @@ def blocks(path):
         language, caption = kind.replace("{code-block}", "").strip(), ""
         if lines and lines[0].startswith(":caption:"):
             caption = lines.pop(0).split()[1]
-        elif lines and lines[0].startswith("# ") and lines[0].endswith(".yml"):  # README.md, for GitHub
+        elif lines and lines[0].startswith("# ") and lines[0].endswith(".yml"):
             caption = lines[0][2:]
         found.append(Block(language, caption, "\n".join(lines).strip("\n") + "\n"))
     return found
