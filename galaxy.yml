@@ -18,10 +18,7 @@ tags:
   - vrrp
   - loadbalancer
 dependencies: {}
-repository: https://github.com/lvs-cluster/lvs.cluster
-documentation: https://github.com/lvs-cluster/lvs.cluster/blob/main/README.md
-homepage: https://github.com/lvs-cluster/lvs.cluster
-issues: https://github.com/lvs-cluster/lvs.cluster/issues
+# Galaxy requires `repository`, the project's public address: set it before you publish.
 build_ignore:
   - .ansible
   - .ansible-lint

@@ -115,7 +115,7 @@ class Watcher:
     def _judge(self, found: list[Row] | None, failed: str) -> None:
         """Compare with the previous check; log new findings and those that are gone."""
         if failed and failed != self.failed:
-            log.error("the segment cannot be looked at: %s", failed)
+            log.error("the segment check failed: %s", failed)
         self.failed = failed
         period = plan_segment.period(self.document) or 60.0
         if found is None:
@@ -183,7 +183,7 @@ def command(document: model.Document, seconds: float, *, as_json: bool) -> int:
     try:
         found = check_segments(document, seconds)
     except (ObserveError, OSError) as error:
-        print(f"lvs-agent: the segment cannot be looked at: {error}", file=sys.stderr)
+        print(f"lvs-agent: the segment check failed: {error}", file=sys.stderr)
         return 3
     if as_json:
         print(json.dumps(found, indent=1))

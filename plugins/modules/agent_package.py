@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: agent_package
-short_description: Install lvs-agent on a director, or remove it
+short_description: Install lvs-agent on a director, or remove it (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Installs C(lvs-agent) from this collection on a director. The director needs no network access and no packages
     except C(python3).
   - The archive is sent only if the director has another version. The version is a digest of the content.
@@ -23,12 +24,6 @@ extends_documentation_fragment:
   - lvs.cluster.attributes
   - lvs.cluster.attributes.linux
 options:
-  _digest:
-    description: The digest of the archive. The action plugin sets it.
-    type: str
-  _archive:
-    description: The path of the archive on the host. The action plugin sets it.
-    type: path
   config_file:
     description: The C(keepalived.conf) that the service uses.
     type: path
@@ -43,6 +38,18 @@ options:
     type: str
     choices: [present, absent]
     default: present
+  private_digest:
+    description:
+      - Set by the action plugin; do not set it.
+      - The digest of the archive.
+    aliases: [_digest]
+    type: str
+  private_archive:
+    description:
+      - Set by the action plugin; do not set it.
+      - The path of the archive on the host.
+    aliases: [_archive]
+    type: path
 """
 
 EXAMPLES = r"""
@@ -132,8 +139,9 @@ def main() -> None:
             "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             # Set by the action plugin: the digest of the archive and, if it was copied to the host, its path.
-            "_digest": {"type": "str"},
-            "_archive": {"type": "path"},
+            # Documented under the alias, because ansible-doc lists names with an underscore first.
+            "_digest": {"type": "str", "aliases": ["private_digest"]},
+            "_archive": {"type": "path", "aliases": ["private_archive"]},
         },
         supports_check_mode=True,
     )

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_adopt
-short_description: Write the inventory of an LVS cluster that was set up with other tools
+short_description: Write the inventory of an LVS cluster that was set up with other tools (playbook step)
 version_added: 0.1.0
 description:
+  - A step of the playbook C(lvs.cluster.adopt). Use the playbook instead of this module.
   - Writes C(inventory.yml), C(group_vars) and C(host_vars) on the controller, from what
     M(lvs.cluster.cluster_host_info) found on the hosts.
   - A director that runs keepalived keeps its file unchanged. Files of ldirectord, heartbeat and piranha are

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_findings
-short_description: Find faults in the network of a cluster, from what its hosts see
+short_description: Find faults in the network of a cluster, from what its hosts see (playbook step)
 version_added: 0.1.0
 description:
+  - A step of the playbook C(lvs.cluster.segment). Use the playbook instead of this module.
   - Compares on the controller what M(lvs.cluster.arp_probe) returned on several hosts at the same time.
   - Finds real servers that answer for a virtual address or use it as sender, addresses with two holders and the
     reason, VRRP packets that are lost and in which direction, other routers with the same VRID, unknown hosts that

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_host_info
-short_description: Read the role of a host in an LVS cluster that was set up with other tools
+short_description: Read the role of a host in an LVS cluster that was set up with other tools (playbook step)
 version_added: 0.1.0
 description:
+  - A step of the playbook C(lvs.cluster.adopt). Use the playbook instead of this module.
   - Reads the files of ldirectord, heartbeat, piranha and keepalived, the kernel's IPVS table, addresses, routes,
     and the sysctls for ARP. Finds the scripts and settings that put addresses on C(lo) and on tunnels at boot.
   - Changes nothing and loads no kernel module. The result can contain passwords of health checks, so use C(no_log).

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_announce
-short_description: Let BIRD announce the virtual addresses of an LVS director to its routers
+short_description: Let BIRD announce the virtual addresses of an LVS director to its routers (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Writes the C(bird.conf) for C(announce) of the cluster's description, and lets BIRD 2 run with it. BIRD announces
     the addresses that the agent of the director can serve. It must be installed.
   - A C(bird.conf) that neither this collection nor the distribution's package has written is kept, and the module

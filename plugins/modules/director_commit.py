@@ -7,9 +7,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_commit
-short_description: Change a director's keepalived.conf or engine, and revert the change if service gets worse
+short_description: Change a director, and revert the change if service gets worse (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Does what M(lvs.cluster.keepalived_config) and M(lvs.cluster.director_engine) do, as one change that is watched.
     With O(host), scripts, kernel settings, firewall rules and the version of the agent are part of that change.
   - A change that an earlier play left unconfirmed is reverted first.
@@ -117,33 +118,60 @@ options:
     description: This director's part in a change of the whole cluster. Only the playbooks of this collection set it.
     type: dict
     default: {}
-  _needs:
-    description: The kernel modules, sysctls and firewall rules that the file needs. The action plugin sets it.
+  private_needs:
+    description:
+      - Set by the action plugin; do not set it.
+      - The kernel modules, sysctls and firewall rules that the file needs.
+    aliases: [_needs]
     type: dict
-  _version:
-    description: The version of the agent. The action plugin sets it.
+  private_version:
+    description:
+      - Set by the action plugin; do not set it.
+      - The version of the agent.
+    aliases: [_version]
     type: str
-  _archive:
-    description: The path of the agent's archive on the host. The action plugin sets it.
+  private_archive:
+    description:
+      - Set by the action plugin; do not set it.
+      - The path of the agent's archive on the host.
+    aliases: [_archive]
     type: path
-  _token:
-    description: The name under which the change is confirmed. The action plugin sets it.
+  private_token:
+    description:
+      - Set by the action plugin; do not set it.
+      - The name under which the change is confirmed.
+    aliases: [_token]
     type: str
-  _step:
-    description: The current step of the action plugin.
+  private_step:
+    description:
+      - Set by the action plugin; do not set it.
+      - The current step of the action plugin.
+    aliases: [_step]
     type: str
     choices: [look, apply]
-  _expected:
-    description: What the director should achieve with the new file. The action plugin sets it.
+  private_expected:
+    description:
+      - Set by the action plugin; do not set it.
+      - What the director should achieve with the new file.
+    aliases: [_expected]
     type: dict
-  _digest:
-    description: The digest of the new file, which is compared with that of the current one. The action plugin sets it.
+  private_digest:
+    description:
+      - Set by the action plugin; do not set it.
+      - The digest of the new file, which is compared with that of the current one.
+    aliases: [_digest]
     type: str
-  _source:
-    description: The path of the new file on the host. The action plugin sets it.
+  private_source:
+    description:
+      - Set by the action plugin; do not set it.
+      - The path of the new file on the host.
+    aliases: [_source]
     type: path
-  _contents:
-    description: The contents of the scripts, which are kept out of the host's log. The action plugin sets it.
+  private_contents:
+    description:
+      - Set by the action plugin; do not set it.
+      - The contents of the scripts, which are kept out of the host's log.
+    aliases: [_contents]
     type: str
 """
 
@@ -381,15 +409,16 @@ def main() -> None:
             "state": {"type": "str", "choices": ["present", "previous", "absent", "settled"], "default": "present"},
             "host": {"type": "dict", "options": host},
             "change": {"type": "dict", "default": {}},
-            "_needs": {"type": "dict"},
-            "_version": {"type": "str"},
-            "_archive": {"type": "path"},
-            "_token": {"type": "str", "no_log": False},
-            "_step": {"type": "str", "choices": ["look", "apply"]},
-            "_expected": {"type": "dict"},
-            "_digest": {"type": "str"},
-            "_source": {"type": "path"},
-            "_contents": {"type": "str", "no_log": True},
+            # Documented under the alias, because ansible-doc lists names with an underscore first.
+            "_needs": {"type": "dict", "aliases": ["private_needs"]},
+            "_version": {"type": "str", "aliases": ["private_version"]},
+            "_archive": {"type": "path", "aliases": ["private_archive"]},
+            "_token": {"type": "str", "no_log": False, "aliases": ["private_token"]},
+            "_step": {"type": "str", "choices": ["look", "apply"], "aliases": ["private_step"]},
+            "_expected": {"type": "dict", "aliases": ["private_expected"]},
+            "_digest": {"type": "str", "aliases": ["private_digest"]},
+            "_source": {"type": "path", "aliases": ["private_source"]},
+            "_contents": {"type": "str", "no_log": True, "aliases": ["private_contents"]},
         },
         supports_check_mode=True,
     )

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_engine
-short_description: Run either lvs-agent or keepalived on a director
+short_description: Run either lvs-agent or keepalived on a director (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Enables and starts the unit of one program; stops and disables that of the other one.
   - While the agent is the engine, C(keepalived.service) is an alias of C(lvs-agent.service), so that commands,
     dependencies and drop-ins for keepalived apply to the agent. RV(orders) has it as C(alias) and C(unalias).

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_look
-short_description: Check with one task whether a director needs changes
+short_description: Check with one task whether a director needs changes (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Checks the file, kernel modules and sysctls, firewall, agent and service, for which the role
     P(lvs.cluster.director#role) needs a task each. Changes nothing.
   - The playbook C(lvs.cluster.site) skips directors that need no changes.
@@ -81,8 +82,11 @@ options:
     type: str
     choices: [present, absent]
     default: present
-  _contents:
-    description: The contents of the scripts, which are kept out of the host's log. The action plugin sets it.
+  private_contents:
+    description:
+      - Set by the action plugin; do not set it.
+      - The contents of the scripts, which are kept out of the host's log.
+    aliases: [_contents]
     type: str
 """
 
@@ -209,7 +213,8 @@ def main() -> None:
             "version": {"type": "str", "default": ""},
             "revision": {"type": "str", "default": ""},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-            "_contents": {"type": "str", "no_log": True},
+            # Documented under the alias, because ansible-doc lists names with an underscore first.
+            "_contents": {"type": "str", "no_log": True, "aliases": ["private_contents"]},
         },
         supports_check_mode=True,
     )

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: director_scripts
-short_description: Install check and notify scripts on a director
+short_description: Install check and notify scripts on a director (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Writes all scripts at once. Files that were at their paths before are kept, and O(state=absent) restores them.
   - With O(description), fails if the director would not run one of them, for example because the C(#!) line is
     missing, its C(script_user) may not run it, or C(enable_script_security) forbids it. The previous files are then
@@ -62,8 +63,11 @@ options:
     type: str
     choices: [present, absent]
     default: present
-  _contents:
-    description: The contents of the scripts, which are kept out of the host's log. The action plugin sets it.
+  private_contents:
+    description:
+      - Set by the action plugin; do not set it.
+      - The contents of the scripts, which are kept out of the host's log.
+    aliases: [_contents]
     type: str
 """
 
@@ -144,7 +148,8 @@ def main() -> None:
             "description": {"type": "raw"},
             "config": {"type": "path"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-            "_contents": {"type": "str", "no_log": True},
+            # Documented under the alias, because ansible-doc lists names with an underscore first.
+            "_contents": {"type": "str", "no_log": True, "aliases": ["private_contents"]},
         },
         supports_check_mode=True,
     )

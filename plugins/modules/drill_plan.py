@@ -6,13 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_plan
-short_description: Check the plan of a game day, which is a list of drills
+short_description: Check the plan of a game day, which is a list of drills (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - Reads the plan on the controller and contacts no host. Fails with all mistakes, each with its path and how to fix
     it.
-  - It is a part of the role P(lvs.cluster.drill#role), and uses the variables of that role for options that the plan
-    does not set.
+  - Uses the variables of that role for options that the plan does not set.
 author:
   - lvs.cluster authors (@lvs-cluster)
 extends_documentation_fragment:

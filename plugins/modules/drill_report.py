@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_report
-short_description: Make a report from the log of a drill
+short_description: Make a report from the log of a drill (role step)
 version_added: 0.1.0
 description:
+  - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - Reads the log of M(lvs.cluster.drill_probe) on the controller and writes C(report.json), C(junit.xml) and
     C(report.html) into a folder there. The HTML page needs no other files.
   - Does not fail if a limit was exceeded; RV(verdict) shows it.

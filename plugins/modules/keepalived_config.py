@@ -21,12 +21,6 @@ extends_documentation_fragment:
   - lvs.cluster.attributes
   - lvs.cluster.attributes.linux
 options:
-  _digest:
-    description: The digest of the new file, which is compared with that of the current one. The action plugin sets it.
-    type: str
-  _source:
-    description: The path of the new file on the host. The action plugin sets it.
-    type: path
   content:
     description: The text of the file. O(state=present) requires one of O(content), O(config) and O(description).
     type: str
@@ -71,6 +65,18 @@ options:
     type: str
     choices: [present, absent]
     default: present
+  private_digest:
+    description:
+      - Set by the action plugin; do not set it.
+      - The digest of the new file, which is compared with that of the current one.
+    aliases: [_digest]
+    type: str
+  private_source:
+    description:
+      - Set by the action plugin; do not set it.
+      - The path of the new file on the host.
+    aliases: [_source]
+    type: path
 """
 
 EXAMPLES = r"""
@@ -210,8 +216,9 @@ def main() -> None:
             "engine": {"type": "str", "choices": ["agent", "keepalived"], "default": "agent"},
             "backup": {"type": "bool", "default": False},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-            "_digest": {"type": "str"},
-            "_source": {"type": "path"},
+            # Documented under the alias, because ansible-doc lists names with an underscore first.
+            "_digest": {"type": "str", "aliases": ["private_digest"]},
+            "_source": {"type": "path", "aliases": ["private_source"]},
         },
         supports_check_mode=True,
     )

@@ -43,10 +43,11 @@ def markdown(tables: Tables) -> str:
     lines += ["", "Where lvs-agent deviates on purpose:", ""]
     for why in dict.fromkeys(DEPARTURES.values()):
         lines.append(f"- {', '.join(row for row in DEPARTURES if DEPARTURES[row] == why)}: {why}")
-    for letter, name in SECTIONS.items():
+    sections = {letter: name for letter, name in SECTIONS.items() if any(row[0] == letter for row in rows)}
+    lines += ["", "On this page:", ""]
+    lines += [f"- [{name}](#{name.lower().replace(',', '').replace(' ', '-')})" for name in sections.values()]
+    for letter, name in sections.items():
         some = [row for row in rows if row[0] == letter]
-        if not some:
-            continue
         lines += [
             "",
             f"## {name}",

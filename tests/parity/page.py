@@ -36,6 +36,10 @@ notify scripts with their arguments, mails, exit status, and who is served. `mak
 {count} rows: {same} the same, {different} different. Debian 12 has keepalived {old}, Debian 13 {new}; the agent counts as the same
 if it does what one of the two does.{missing}
 
+On this page:
+
+{contents}
+
 ## What is different
 
 | Row | What happens | keepalived | lvs-agent | Why |
@@ -57,6 +61,7 @@ def render(seen: dict[str, Played]) -> str:
             count=len(seen),
             same=len(seen) - len(unlike),
             missing=_missing(seen),
+            contents="\n".join(_link(title) for title in ("What is different", *SUBJECTS)),
             different=len(unlike),
             old=ENGINES["debian12"].title.split()[-1],
             new=ENGINES["debian13"].title.split()[-1],
@@ -73,6 +78,10 @@ def render(seen: dict[str, Played]) -> str:
         ]
         lines += [_row(seen[row.name]) for row in rows if row.name in seen]
     return "\n".join(lines) + "\n"
+
+
+def _link(title: str) -> str:
+    return f"- [{title}](#{title.lower().replace(',', '').replace(' ', '-')})"
 
 
 def _missing(seen: dict[str, Played]) -> str:

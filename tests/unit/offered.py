@@ -98,8 +98,8 @@ def _options(options: dict[str, object], before: str = "") -> list[str]:
     found = []
     for name, said in options.items():
         path = f"{before}{name}"
-        found += [path, *(f"{before}{each}" for each in said.get("aliases", ()))]
-        found += [f"{path}={each}" for each in said.get("choices", ())]
+        paths = [path, *(f"{before}{each}" for each in said.get("aliases", ()))]
+        found += [*paths, *(f"{one}={each}" for one in paths for each in said.get("choices", ()))]
         for within in ("options", "suboptions", "contains"):
             found += _options(said.get(within) or {}, f"{path}.")
     return found

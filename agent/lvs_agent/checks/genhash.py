@@ -99,15 +99,15 @@ def _address(text: str) -> str:
 
 
 def _parser() -> argparse.ArgumentParser:
-    p = argparse.ArgumentParser(prog="lvs-agent genhash", description="The MD5 digest of a page, for HTTP_GET.")
+    p = argparse.ArgumentParser(prog="lvs-agent genhash", description="Print the MD5 digest of a page, for HTTP_GET.")
     p.add_argument("-s", "--server", type=_address, required=True, help="address of the server")
     p.add_argument("-p", "--port", type=int, required=True, help="port of the server")
     p.add_argument("-u", "--url", required=True, help="path, with its query")
-    p.add_argument("-S", "--use-ssl", action="store_true", help="ask over TLS")
-    p.add_argument("-I", "--use-sni", action="store_true", help="name the virtual host in TLS")
-    p.add_argument("-V", "--use-virtualhost", metavar="NAME", help="Host header")
-    p.add_argument("-P", "--protocol", choices=sorted(_PROTOCOLS), default="1.0", help="HTTP version")
-    p.add_argument("-t", "--timeout", type=float, default=5.0, help="seconds (5)")
-    p.add_argument("-m", "--fwmark", type=int, default=0, help="firewall mark of the packets")
-    p.add_argument("-v", "--verbose", action="store_true", help="show what came")
+    p.add_argument("-S", "--use-ssl", action="store_true", help="connect with TLS")
+    p.add_argument("-I", "--use-sni", action="store_true", help="send the virtual host's name by SNI")
+    p.add_argument("-V", "--use-virtualhost", metavar="NAME", help="the Host header (default: SERVER:PORT)")
+    p.add_argument("-P", "--protocol", choices=sorted(_PROTOCOLS), default="1.0", help="HTTP version (default: 1.0)")
+    p.add_argument("-t", "--timeout", type=float, default=5.0, help="time limit in seconds (default: 5)")
+    p.add_argument("-m", "--fwmark", type=int, default=0, help="firewall mark of the packets (default: none)")
+    p.add_argument("-v", "--verbose", action="store_true", help="print the response too")
     return p

@@ -49,12 +49,15 @@ def check(arguments: list[str], complaint: int = OK) -> int:
     p.add_argument(
         "--as-start",
         action="store_true",
-        help="judge as a start does: mistakes that a start skips, and a reload refuses, are only warnings",
+        help="fail only if a start would fail; mistakes that only a reload refuses become warnings",
     )
-    p.add_argument("--format", choices=("text", "json"), default="text", help="of the findings (default: text)")
+    p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
     p.add_argument("--cluster", action="store_true", help="the files are those of all directors: compare them as well")
     p.add_argument(
-        "-i", "--config-id", metavar="ID", help="the id of @ID lines (the short host name; with --cluster the file's)"
+        "-i",
+        "--config-id",
+        metavar="ID",
+        help="the id of @ID lines (default: the short host name; with --cluster, the file's name)",
     )
     options = p.parse_args(arguments)
     worst, found, configs = OK, [], []

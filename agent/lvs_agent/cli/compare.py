@@ -14,9 +14,9 @@ from .operate import asking, served_file
 
 def diff(arguments: list[str]) -> int:
     """Show what loading FILE would change in the kernel's IPVS table now."""
-    p = asking("diff", "What loading FILE would change in the kernel's IPVS table now.")
+    p = asking("diff", "Show what loading FILE would change in the kernel's IPVS table now.")
     p.add_argument("file", help="a keepalived.conf")
-    p.add_argument("--format", choices=("text", "json"), default="text", help="of the output (default: text)")
+    p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
     config = read(options.file, options.config_id)
@@ -46,10 +46,14 @@ def diff(arguments: list[str]) -> int:
 
 def segment(arguments: list[str]) -> int:
     """Look for hosts that also have the virtual addresses; exit status 1 if there is a fault."""
-    p = asking("segment", "What is wrong on the segments of the addresses.")
-    p.add_argument("file", nargs="?", help="the one that the running agent serves, else keepalived's")
-    p.add_argument("--json", action="store_true", help="the findings as JSON")
-    p.add_argument("--for", dest="seconds", type=float, default=3.3, metavar="SECONDS", help="listen so long (3.3)")
+    p = asking("segment", "Look for other hosts that answer for the virtual addresses, and for lost VRRP packets.")
+    p.add_argument(
+        "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
+    )
+    p.add_argument("--json", action="store_true", help="print the findings as JSON")
+    p.add_argument(
+        "--for", dest="seconds", type=float, default=3.3, metavar="SECONDS", help="how long to listen (default: 3.3)"
+    )
     options = p.parse_args(arguments)
     config = read(options.file or served_file(options.socket))
     if config is None:

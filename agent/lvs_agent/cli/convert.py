@@ -22,19 +22,31 @@ def main(arguments: list[str]) -> int:
     """Print the result to stdout and the findings to stderr. Exit status 0: converted completely, 1: with differences,
     2: refused, as by the old tool, 3: unreadable.
     """
-    p = parser("convert", "Files of other tools for LVS, converted.")
+    p = parser("convert", "Convert files of other LVS tools to a keepalived.conf or to YAML.")
     p.add_argument(
         "file",
         nargs="+",
         help="all files of one site: ldirectord.cf, ha.cf, haresources, ipvsadm -S or a script, lvs.cf;"
         " with --to yaml also the keepalived.conf of each director",
     )
-    p.add_argument("--to", choices=("conf", "yaml"), default="conf", help="keepalived.conf, or group_vars of the roles")
-    p.add_argument("--engine", choices=("agent", "keepalived"), default="agent", help="keepalived: only words it knows")
-    p.add_argument("--node", default="", help="the director whose keepalived.conf it is (the first owner of addresses)")
+    p.add_argument(
+        "--to",
+        choices=("conf", "yaml"),
+        default="conf",
+        help="write a keepalived.conf, or group_vars for the roles (default: conf)",
+    )
+    p.add_argument(
+        "--engine",
+        choices=("agent", "keepalived"),
+        default="agent",
+        help="the program that will run the result; keepalived gets only keywords that it knows (default: agent)",
+    )
+    p.add_argument(
+        "--node", default="", help="the director for which to write the file (default: the first that owns addresses)"
+    )
     p.add_argument("--prove", action="store_true", help="print what the result would change in the kernel's table")
     p.add_argument(
-        "--checks", action="store_true", help="with --prove: make each check of ldirectord and its new one, once"
+        "--checks", action="store_true", help="with --prove: run each old and converted check once, and compare"
     )
     options = p.parse_args(arguments)
     if options.checks and not options.prove:

@@ -37,8 +37,10 @@ _FILE_REMEDIES = {
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent doctor`; exit status 0 no finding, 1 warnings, 2 errors, 3 cannot be examined."""
     parser = asking("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
-    parser.add_argument("file", nargs="?", help="the one that the running agent serves, else keepalived's")
-    parser.add_argument("--json", action="store_true", help="the findings as JSON")
+    parser.add_argument(
+        "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
+    )
+    parser.add_argument("--json", action="store_true", help="print the findings as JSON")
     options = parser.parse_args(arguments)
     if os.geteuid():
         print("lvs-agent: doctor needs root to read the firewall: run it with sudo", file=sys.stderr)

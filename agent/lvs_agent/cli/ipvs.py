@@ -157,8 +157,8 @@ def main(arguments: list[str]) -> int:
     p.add_argument("action", choices=tuple(_ACTIONS), nargs="?", default="list", help="what to do (default: list)")
     p.add_argument("file", nargs="?", default="-", help="restore: the file to read (default: standard input)")
     p.add_argument("--json", action="store_true", help="print JSON (list, stats, rate, conns, save)")
-    p.add_argument("--exact", action="store_true", help="whole numbers (stats, rate)")
-    p.add_argument("--clear", action="store_true", help="restore: remove what the text does not name")
+    p.add_argument("--exact", action="store_true", help="print exact numbers, without K, M or G (stats, rate)")
+    p.add_argument("--clear", action="store_true", help="restore: remove services that the file does not name")
     for view in (*_VIEWS, "timeout", "daemon"):
         p.add_argument(
             f"--{view}", action="store_const", const=view, dest="view", help=f"list: as `ipvsadm -L --{view}`"
@@ -168,7 +168,7 @@ def main(arguments: list[str]) -> int:
         one.add_argument(
             *names, dest=names[0], metavar="MARK" if "-f" in names else "ADDRESS:PORT", help="select this service"
         )
-    one.add_argument("-6", "--ipv6", dest="-6", action="store_const", const="", help="the mark is of an IPv6 service")
+    one.add_argument("-6", "--ipv6", dest="-6", action="store_const", const="", help="with -f: the service is IPv6")
     options = p.parse_args(arguments)
     if options.view and options.action != "list":
         p.error(f"--{options.view} works only with list")

@@ -78,7 +78,7 @@ def dump(arguments: list[str]) -> int:
     """Convert a file to JSON or back; findings go to stderr. Status 2 with errors, 3 if it cannot be read."""
     p = parser("dump", "Print a file as the agent reads it.")
     p.add_argument("file", help="a keepalived.conf, or a .json from this command")
-    p.add_argument("--format", choices=("json", "conf"), default="json", help="of the output (default: json)")
+    p.add_argument("--format", choices=("json", "conf"), default="json", help="output format (default: json)")
     p.add_argument("--mask", action="store_true", help="hide passwords and keys")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)

@@ -61,7 +61,7 @@ def _answer_of(
     try:
         return how(request, path, timeout)
     except PermissionError:
-        print(f"lvs-agent: {path} is for root and the file's socket_group", file=sys.stderr)
+        print(f"lvs-agent: only root and members of socket_group may use {path}", file=sys.stderr)
         return None
     except (TimeoutError, socket.timeout):  # two errors until Python 3.10
         print(f"lvs-agent: the agent behind {path} does not answer; see journalctl -u lvs-agent", file=sys.stderr)
@@ -106,7 +106,7 @@ def _period(text: str) -> float:
     except ValueError:
         seconds = 0.0
     if not 0.1 <= seconds <= 3600:
-        raise argparse.ArgumentTypeError(f"{text} is no number of seconds from 0.1 to 3600")
+        raise argparse.ArgumentTypeError(f"{text} is not a number of seconds from 0.1 to 3600")
     return seconds
 
 

@@ -24,14 +24,14 @@ def main(arguments: list[str]) -> int:
     """Run every check of FILE against simulated faulty servers, and print which ones still succeed."""
     p = argparse.ArgumentParser(
         prog="lvs-agent prove",
-        description="Run every check of FILE against a closed port, a wrong answer or page, no answer and a dripping "
-        "one, on loopback ports, and list those that stay green. No real server is asked; scripts run in a network of "
-        "their own.",
-        epilog="exit status: 0 all fail as they should, 1 some stay green, 2 the file has errors, 3 it cannot be read",
+        description="Find health checks that succeed although the server is broken. Each check of FILE runs against "
+        "simulated servers on loopback ports: a closed port, a wrong answer or page, no answer, and a very slow one. "
+        "No real server is contacted; scripts run in an empty network namespace.",
+        epilog="exit status: 0 all fail as they should, 1 some succeed, 2 the file has errors, 3 it cannot be read",
     )
     p.add_argument("file", help="a keepalived.conf")
-    p.add_argument("--format", choices=("text", "json"), default="text", help="of the output (default: text)")
-    p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (the short host name)")
+    p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
+    p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
     try:
         config = load(options.file, options.config_id)

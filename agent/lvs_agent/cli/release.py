@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent release`."""
-    p = asking("release", "Take FILE's virtual addresses off this host, where no process of the agent serves them.")
+    p = asking("release", "Remove FILE's virtual addresses from this host, unless an agent or keepalived serves here.")
     p.add_argument("file", help="a keepalived.conf")
     options = p.parse_args(arguments)
     config = read(options.file)
@@ -36,7 +36,7 @@ def release(document: model.Document, socket_path: str) -> str:
         engines.alone((True, False))
         engines.place(socket_path, engines.Identity(engines.namespace()), fixed=True)
     except engines.Runs as error:
-        return f"nothing is taken away: {error}"
+        return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)
     if not handover_file.serves("checker", path):
         checker_child.release(handover_file.last_report("checker", path))

@@ -84,15 +84,21 @@ def _parser() -> argparse.ArgumentParser:
     p.add_argument(
         "--event", action="append", default=[], metavar="EVENT", help=f"{FORMS}; repeat it for several, in their order"
     )
-    names = "names for --event and the output"
+    names = "names of servers, for --event and the output"
     p.add_argument("--servers", nargs="+", action="extend", default=[], metavar="NAME=ADDRESS", help=names)
-    p.add_argument("--virtual-server", dest="only", metavar="ADDRESS[:PORT]", help="show only this one (all)")
-    p.add_argument("--clients", type=_clients, default=10_000, metavar="N", help="number of clients (10000)")
     p.add_argument(
-        "--from", dest="network", type=_network, metavar="NETWORK", help="the network of the clients (all addresses)"
+        "--virtual-server", dest="only", metavar="ADDRESS[:PORT]", help="show only this virtual server (default: all)"
     )
-    p.add_argument("--json", action="store_true", help="the figures as JSON")
-    p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (the short host name)")
+    p.add_argument("--clients", type=_clients, default=10_000, metavar="N", help="number of clients (default: 10000)")
+    p.add_argument(
+        "--from",
+        dest="network",
+        type=_network,
+        metavar="NETWORK",
+        help="the network of the clients (default: all addresses)",
+    )
+    p.add_argument("--json", action="store_true", help="print the figures as JSON")
+    p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     return p
 
 

@@ -80,7 +80,7 @@ def render(status: Status, *, colour: bool) -> str:
     if watchers:
         lines += [
             "",
-            screen.paint("Watched through", "head"),
+            screen.paint("Monitoring", "head"),
             *screen.table([_watcher(*row) for row in watchers.items()]),
         ]
     return "\n".join(lines)
@@ -165,7 +165,7 @@ def _drain(row: Mapping[str, Any]) -> list[Any]:
     if "maintenance" in row:
         return [row["server"], f"a file in {row['maintenance']}", ""]
     left, cut = row["connections"], row["seconds_left"]
-    words = "takes nothing new" if left is None else f"{left} connections of {row['clients']} clients left"
+    words = "no new connections" if left is None else f"{left} connections of {row['clients']} clients left"
     end = "no deadline" if cut is None else f"cut off in {duration(cut)}" if cut else "cut off"
     return [row["server"], words, end]
 
@@ -187,7 +187,7 @@ def _table(screen: Screen, checker: Mapping[str, Any]) -> list[str]:
         return []
     repaired, refused = counters.get("repaired", 0), counters.get("refused", 0)
     words = [f"{counters.get('changes', 0)} changes"]
-    words.append(screen.paint(f"{repaired} set right after others changed them", "doubt") if repaired else "no drift")
+    words.append(screen.paint(f"{repaired} repaired after changes by others", "doubt") if repaired else "no drift")
     if refused:
         words.append(screen.paint(f"{refused} refused by the kernel", "bad"))
     lines = ["", f"{screen.paint('Kernel table', 'head')}  {', '.join(words)}"]

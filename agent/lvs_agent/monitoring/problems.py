@@ -37,7 +37,7 @@ def read(status: Mapping[str, Any]) -> list[Problem]:
 def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
     refusal = status["config"]["last_refusal"]
     if refusal:
-        text = f"the last reload was refused, the configuration before it serves: {refusal[0]}"
+        text = f"the last reload was refused, the previous configuration still runs: {refusal[0]}"
         yield Problem("reload-refused", WARNING, "", text)
     for name, process in status["processes"].items():
         if process.get("silent") or not process["pid"]:
@@ -99,18 +99,18 @@ def _of_segment(status: Mapping[str, Any]) -> Iterator[Problem]:
     for row in segment.get("findings", ()):
         yield Problem("segment", CRITICAL, row.get("code", ""), f"segment: {row['what']}; mend: {row['mend']}")
     if segment.get("failed"):
-        yield Problem("segment-watch-failed", WARNING, "", f"the segment cannot be looked at: {segment['failed']}")
+        yield Problem("segment-watch-failed", WARNING, "", f"the segment check failed: {segment['failed']}")
 
 
 def _of_checker(status: Mapping[str, Any]) -> Iterator[Problem]:
     checker = status.get("checker") or {}
     if checker and checker["kernel"] != "ok":
-        yield Problem("no-ipvs", CRITICAL, "", f"the kernel's table is out of reach: {checker['kernel']}")
+        yield Problem("no-ipvs", CRITICAL, "", f"the kernel's IPVS table cannot be used: {checker['kernel']}")
     for text in checker.get("refused", ()):
         yield Problem("kernel-refuses", CRITICAL, "", f"the kernel refuses {text}")
     for router, state in ((checker.get("announced") or {}).get("routers") or {}).items():
         if state != "Established":
-            text = f"the router {router} hears of no address: its BGP session is in state {state}"
+            text = f"the router {router} gets no routes: its BGP session is in state {state}"
             yield Problem("bgp-session-down", CRITICAL, router, f"{text}; birdc show protocols all")
     for service in checker.get("services", ()):
         name, servers = service["name"], service["servers"]

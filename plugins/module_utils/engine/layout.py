@@ -129,7 +129,6 @@ def unit(config_file: str) -> str:
 # Written by the Ansible collection lvs.cluster; changes here are lost (systemctl edit {SERVICE} keeps yours).
 [Unit]
 Description=LVS director (lvs-agent)
-Documentation=https://github.com/lvs-cluster/lvs.cluster
 Wants=network-online.target
 After=network-online.target systemd-modules-load.service systemd-sysctl.service
 # One engine at a time drives the virtual addresses and the IPVS table. While keepalived.service is an alias of this

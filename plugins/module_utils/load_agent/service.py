@@ -39,7 +39,6 @@ _SERVICE = """\
 # Written by the Ansible collection lvs.cluster; changes here are lost (systemctl edit {unit} keeps yours).
 [Unit]
 Description=Tells the directors of LVS clusters the load of this server
-Documentation=https://github.com/lvs-cluster/lvs.cluster
 After=network.target
 
 [Service]

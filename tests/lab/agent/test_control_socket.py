@@ -104,4 +104,4 @@ def test_the_word_for_those_who_stay_outside(agent: Agent) -> None:
     words = ["setpriv", "--reuid=nobody", "--clear-groups", "env", ENVIRONMENT, "/usr/bin/python3", "-m", "lvs_agent"]
     done = subprocess.run([*words, "status", "--socket", agent.socket], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (3, "")
-    assert done.stderr == f"lvs-agent: {agent.socket} is for root and the file's socket_group\n"
+    assert done.stderr == f"lvs-agent: only root and members of socket_group may use {agent.socket}\n"

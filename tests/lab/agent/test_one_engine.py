@@ -90,7 +90,7 @@ def test_a_second_agent_is_refused_and_harms_nobody(d1) -> None:
     assert second.wait(40) == REFUSED
     d1.programs.remove(second)
     assert f"lvs-agent serves here already (process {first.pid}: " in d1.log()
-    assert "nothing is taken away" in d1.run(*d1.agent("release", d1.conf))  # the hook of a unit that was refused
+    assert "nothing is removed" in d1.run(*d1.agent("release", d1.conf))  # the hook of a unit that was refused
     assert d1.serves()
     assert ping()["pid"] == first.pid
     os.unlink(unix.PATH)  # by a careless hand
@@ -107,7 +107,7 @@ def test_an_agent_beside_a_keepalived_is_refused(d1) -> None:
     assert ours.wait(40) == REFUSED
     d1.programs.remove(ours)
     assert "keepalived serves here already" in d1.log()
-    assert "nothing is taken away" in d1.run(*d1.agent("release", d1.conf))
+    assert "nothing is removed" in d1.run(*d1.agent("release", d1.conf))
     assert d1.serves()
 
 

@@ -184,7 +184,7 @@ def test_segment_of_a_file_with_errors_and_of_an_interface_that_is_not_there(tmp
     there = "vrrp_instance A {{\n interface {}\n virtual_router_id 1\n virtual_ipaddress {{\n 192.0.2.80\n }}\n}}\n"
     path.write_text(there.format("nowhere0"))
     assert cli.main(["segment", str(path), "--for", "0.1"]) == 3
-    assert "the segment cannot be looked at: nowhere0: " in capfd.readouterr().err
+    assert "the segment check failed: nowhere0: " in capfd.readouterr().err
 
 
 @pytest.mark.parametrize(

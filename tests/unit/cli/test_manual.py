@@ -20,6 +20,8 @@ def test_every_argument_has_help(name, monkeypatch):
     manual.command_help(name)
     (parser,) = parsers
     assert [action.dest for action in parser._actions if not action.help] == []
+    preset = [action for action in parser._actions if action.nargs != 0 and action.default]
+    assert [action.dest for action in preset if "default: " not in action.help] == []
 
 
 def test_the_man_page_has_every_command_with_its_options(capsys):

@@ -87,7 +87,7 @@ Drained
   192.168.140.137     3 connections of 2 clients left  cut off in 1 min 5 s
   192.168.140.139:80  a file in /etc/lvs/maintenance
 
-Kernel table  12 changes, 2 set right after others changed them
+Kernel table  12 changes, 2 repaired after changes by others
   master sync daemon on eth0, id 51"""
 
 
@@ -115,7 +115,7 @@ def test_what_is_announced_to_which_routers() -> None:
     shown = render(status, colour=False)
     assert shown.endswith("\n\nAnnounced\n  192.0.2.80    announced\n  2001:db8::80  last resort")
     assert troubles(status) == [
-        "the router 2001:db8::1 hears of no address: its BGP session is in state Connect; birdc show protocols all"
+        "the router 2001:db8::1 gets no routes: its BGP session is in state Connect; birdc show protocols all"
     ]
     status["checker"]["announced"]["withdrawn"] = True
     assert "Announced (this director is withdrawn, as asked)" in render(status, colour=False)
@@ -140,7 +140,7 @@ def test_a_picture_fits_the_terminal_and_is_drawn_over_the_one_before() -> None:
         (("processes", "vrrp", "deaths"), 2, "died 2 times"),
         (("processes", "checker", "silent"), True, "does not answer"),
         (("vrrp", "instances", "VI_1", "faults"), ["interface eth0 is down"], "VI_1 is in FAULT: interface eth0"),
-        (("checker", "kernel"), "no IPVS", "out of reach: no IPVS"),
+        (("checker", "kernel"), "no IPVS", "cannot be used: no IPVS"),
         (("checker", "refused"), ["-A -t x"], "refuses -A -t x"),
         (("checker", "services", 0, "quorum_up"), False, "no quorum"),
         (("checker", "services", 0, "servers"), [{**SERVER, "alive": False, "weight": None}], "every server is down"),

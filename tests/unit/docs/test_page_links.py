@@ -4,36 +4,16 @@
 
 from __future__ import annotations
 
-import os
-import re
 from pathlib import Path
 
 import pytest
 
+from .links import broken
+
 ROOT = Path(__file__).parents[3]
-GENERATED = "docs/collection/index"
-"""Made by `make docs` from the modules and roles."""
-PAGES = sorted([*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *(ROOT / "roles").glob("*/README.md")])
-
-
-def headings(path):
-    """The anchors that GitHub and the built manual give the headings of a page."""
-    titles = re.findall(r"^#+ (.*)$", path.read_text(), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
-
-
-def broken(path):
-    """The links of a page to places in this repository that are not there."""
-    text = re.sub(r"```.*?```", "", path.read_text(), flags=re.DOTALL)
-    for link in re.findall(r"\]\(([^)\s]+)\)", text) + re.findall(r"^\[[^\]]+\]: (\S+)", text, re.MULTILINE):
-        if "://" in link:
-            continue
-        name, _hash, heading = link.partition("#")
-        target = Path(os.path.normpath(path.parent / name)) if name else path
-        if target == ROOT / GENERATED:
-            continue
-        if not target.exists() or (heading and heading not in headings(target)):
-            yield link
+PAGES = sorted(
+    [*ROOT.glob("*.md"), *(path for folder in ("docs", "roles", "tests") for path in (ROOT / folder).rglob("*.md"))]
+)
 
 
 @pytest.mark.parametrize("path", PAGES, ids=lambda path: str(path.relative_to(ROOT)))

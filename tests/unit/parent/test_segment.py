@@ -114,8 +114,6 @@ def test_a_look_that_fails_is_told_once_and_changes_nothing(watcher, caplog) -> 
     caplog.clear()
     for _turn in range(2):
         watcher._judge(None, "eth0: No such device")
-    assert [record.getMessage() for record in caplog.records] == [
-        "the segment cannot be looked at: eth0: No such device"
-    ]
+    assert [record.getMessage() for record in caplog.records] == ["the segment check failed: eth0: No such device"]
     assert watcher.status() == {"findings": [ONE], "looks": 1, "age": 100.0, "failed": "eth0: No such device"}
     assert watcher.loop.due == 60
