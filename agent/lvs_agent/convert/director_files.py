@@ -12,11 +12,11 @@ import re
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, read
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import OTHERS
 
 from . import id_lines
-from .source import DIFFERENT, LOST, OPEN, REFUSED, RefusedError, Source
+from .source import DIFFERENT, LOST, OPEN, REFUSED, UNUSED, RefusedError, Source
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import Reading, model
@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     """Gives the opener for the includes of a file."""
 
 UNNAMED = "THIS_DIRECTOR"
+_IGNORED = ("gone-keyword", "zero-ignored", "extra-words")
+"""The findings about words that have no effect, and so are not in the description."""
 _HOST_VARIABLE = re.compile(r"^[^#!\n]*?(\$\{?_(?:ENV|PWD|INSTANCE|RANDOM)\b)", re.MULTILINE)
 
 
@@ -147,6 +149,8 @@ def _director(file: _File, name: str) -> cluster.Director:
             findings.append(_as(finding, WARNING, LOST, f"{finding.message}, so the description lacks its content"))
         elif finding.tolerated:
             findings.append(_as(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
+        elif finding.code in _IGNORED:
+            findings.append(_as(finding, NOTE, UNUSED, f"it is left out: {finding.message}"))
     opener = file.open if file.opener else None
     return cluster.Director(name, reading.served, file.source.file, file.source.text, opener, config_id)
 

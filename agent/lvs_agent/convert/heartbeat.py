@@ -11,7 +11,8 @@ from .names import is_address
 from .source import LOST, MEANING, UNUSED, Source
 
 TIMES = {"keepalive", "deadtime", "warntime", "initdead", "deadping"}
-LISTS = {"node", "ping", "ping6", "ping_group", "bcast", "mcast", "ucast", "ucast6", "mcast6", "serial", "respawn"}
+PINGS = {"ping", "ping6", "ping_group"}
+LISTS = PINGS | {"node", "bcast", "mcast", "ucast", "ucast6", "mcast6", "serial", "respawn"}
 KNOWN = TIMES | LISTS | {
     "auto_failback", "nice_failback", "udpport", "baud", "rds", "tipc", "hbaping", "failfast", "apiauth", "logfacility",
     "logfile", "debugfile", "debug", "use_logd", "rtprio", "realtime", "watchdog", "stonith", "stonith_host", "crm",
@@ -44,6 +45,7 @@ class Cluster:
     pings: list[tuple[str, ...]] = field(default_factory=list)
     """The ping nodes; addresses of one tuple count as one node."""
     ipfail: bool = False
+    """Whether ipfail runs and has ping nodes to compare."""
     failback: bool = True
     lines: dict[str, int] = field(default_factory=dict)
 
@@ -67,7 +69,7 @@ class Group:
 
 def read_cluster(source: Source) -> Cluster:
     """Read ha.cf. Raises RefusedError if heartbeat would not start with it."""
-    found, earlier = Cluster(), False
+    found, earlier, legacy = Cluster(), False, True
     for at, line in enumerate(source.lines, 1):
         words = re.split(r"[ \t,\r]+", line.partition("#")[0].strip())
         word, values = words[0], [value for value in words[1:] if value]
@@ -94,18 +96,34 @@ def read_cluster(source: Source) -> Cluster:
         elif word == "nice_failback":
             if earlier:
                 found.failback = values[0].lower() in FALSE
+            legacy = found.failback
             source.warn(
                 MEANING, at, f"heartbeat takes this for auto_failback {'off' if not found.failback else 'legacy'}",
                 "a later auto_failback would win",
             )  # fmt: skip
         elif word == "auto_failback":
-            earlier, found.failback = True, values[0].lower() not in FALSE
+            earlier, found.failback, legacy = True, values[0].lower() not in FALSE, values[0].lower() == "legacy"
         else:
-            _take(found, word, values)
+            _take(found, at, word, values)
+    _report_idle_pings(source, found, legacy=legacy)
     return found
 
 
-def _take(found: Cluster, word: str, values: list[str]) -> None:
+def _report_idle_pings(source: Source, found: Cluster, *, legacy: bool) -> None:
+    """Ping nodes move addresses only through ipfail, which ends at once with auto_failback legacy, the default."""
+    mend = "to give up the addresses with the gateway, track a vrrp_script that pings it, or use ping_node"
+    if found.pings and not found.ipfail:
+        at = min(found.lines[word] for word in PINGS if word in found.lines)
+        source.warn(MEANING, at, "without ipfail, a ping node moves no address: it is left out", mend)
+    elif found.ipfail and not found.pings:
+        source.note(UNUSED, found.lines["ipfail"], "without a ping node, ipfail does nothing")
+    elif found.ipfail and legacy:
+        message = "ipfail ends at once with auto_failback legacy, which is the default: the ping nodes are left out"
+        source.warn(MEANING, found.lines["ipfail"], message, mend)
+    found.ipfail = found.ipfail and bool(found.pings) and not legacy
+
+
+def _take(found: Cluster, at: int, word: str, values: list[str]) -> None:
     if word == "node":
         found.nodes += [value.lower() for value in values]
     elif word in ("bcast", "udp"):
@@ -119,7 +137,7 @@ def _take(found: Cluster, word: str, values: list[str]) -> None:
     elif word == "ping_group":
         found.pings.append(tuple(values[1:]))
     elif word == "respawn" and values[-1].rsplit("/", 1)[-1] == "ipfail":
-        found.ipfail = True
+        found.ipfail, found.lines["ipfail"] = True, at
 
 
 def _seconds(source: Source, at: int, word: str, value: str) -> float:

@@ -31,6 +31,7 @@ _WITHOUT_EFFECT = re.compile(r"-[nc]*[LlSZhv]\w*|--(?:list|save|zero|help|versio
 _SERVICE = ("-t", "-u", "--sctp-service", "-f", "-6")
 _BEFORE_COMMAND = re.compile(r"sudo|-[EnH]|command|exec|time|nohup|eval|\w+=.*")
 _HOST_COMMANDS = ("ifconfig", "ip", "route", "iptables", "ip6tables", "nft", "sysctl", "arping")
+_SYSCTL_FILE = re.compile(r"(?:>|\btee[ \t])[ \t\"']*/proc/sys/")
 _RUNS_COMMANDS = ("xargs", "sh", "bash", "ssh", "eval", "su", "timeout", "flock", "env", "nsenter", "docker")
 _CHANGES = re.compile(r"\bipvsadm[ \t]+(?:-[AaEeDdCR]|--(?:add|edit|delete|clear|restore))")
 _LIBRARY = re.compile(r".*/(?:(?:init-)?functions|rc\.status|profile|vars\.sh|sysconfig/network)")
@@ -101,7 +102,8 @@ def _report_the_rest(source: Source, commands: list[Command], followed: set[int]
         if at not in followed and re.search(ADDS, line.partition(" #")[0]) and not line.lstrip().startswith("#"):
             source.warn(LOST, at, "a call with start does not run this command, so it is not converted")
     for command in commands:
-        if any(word.rpartition("/")[2] in _HOST_COMMANDS for word in command.words[:2]):
+        writes_sysctl = _SYSCTL_FILE.search(source.lines[command.line - 1].partition(" #")[0])
+        if writes_sysctl or any(word.rpartition("/")[2] in _HOST_COMMANDS for word in command.words[:2]):
             help_text = "a virtual address belongs into vrrp_instances or the host's network settings"
             source.warn(LOST, command.line, "addresses, routes, filter rules and sysctls are not converted", help_text)
 

@@ -8,6 +8,7 @@ value that belongs to one director is kept under by_director, so that the roles 
 
 from __future__ import annotations
 
+from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import (
@@ -32,6 +33,7 @@ _OWN_KEYS = (
     "neighbor_ip", "peers", "src",
 )  # fmt: skip
 """The keywords and parts whose value is an address of this director or of its peers."""
+_VIRTUAL_KEYS = ("virtual_ipaddress", "virtual_ipaddress_excluded")
 _ADD = "add the values of the other directors, or convert the files of all directors together"
 
 
@@ -41,7 +43,8 @@ def describe(document: model.Document, found: dict[str, Any], name: str, ask: As
     if any(one.priority is not None or one.state == "MASTER" for one in document.vrrp_instances):
         _priorities(document, routers, name, ask)
     _unicast(routers, ask)
-    described: dict[str, Any] = _keep_own(found, (), name, ask)
+    lines = (line for one in routers for key in _VIRTUAL_KEYS for line in one.get(key, ()))
+    described: dict[str, Any] = _keep_own(found, (), name, ask, {_canonical(line["address"]) for line in lines})
     return described
 
 
@@ -103,16 +106,24 @@ def _unicast(routers: list[dict[str, Any]], ask: Ask) -> None:
         ask(("vrrp_instances", number, "unicast_peer"), message, "set lvs_address of each director to its address here")
 
 
-def _keep_own(value: Any, steps: tuple[str | int, ...], name: str, ask: Ask) -> Any:
+def _canonical(address: str) -> str:
+    try:
+        return str(ip_address(address))
+    except ValueError:
+        return address
+
+
+def _keep_own(value: Any, steps: tuple[str | int, ...], name: str, ask: Ask, virtual: set[str]) -> Any:
+    """The value with this director's own addresses under by_director. virtual: the addresses that all share."""
     if isinstance(value, list):
-        return [_keep_own(item, (*steps, number), name, ask) for number, item in enumerate(value)]
+        return [_keep_own(item, (*steps, number), name, ask, virtual) for number, item in enumerate(value)]
     if not isinstance(value, dict) or BY_DIRECTOR in value:
         return value
     kept = {}
     for key, item in value.items():
-        if key in _OWN_KEYS and item != PEERS:
+        if key in _OWN_KEYS and item != PEERS and not (key == "src" and _canonical(item) in virtual):
             kept[key] = {BY_DIRECTOR: {name: item}}
             ask((*steps, key), f"{key} is kept for {name} only: another director has another value", _ADD)
         else:
-            kept[key] = _keep_own(item, (*steps, key), name, ask)
+            kept[key] = _keep_own(item, (*steps, key), name, ask, virtual)
     return kept

@@ -17,6 +17,8 @@ from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 
 METHODS = {"nat": "NAT", "direct": "DR", "tunnel": "TUN"}
 ROUTER_ID = 51
+REENTRY = 180
+"""piranha's default, in seconds."""
 NUMBERS = {
     "port", "fwmark", "timeout", "reentry", "weight", "persistent", "active", "use_regex", "quiesce_server", "deadtime",
     "backup_active", "syncdaemon", "tcp_timeout", "tcpfin_timeout", "udp_timeout",
@@ -165,7 +167,8 @@ def _router(source: Source, whole: Block, addresses: list[str]) -> dict[str, Any
     found["advert_int"] = max(1, int(whole.number("deadtime", 5) / 3.5))
     directors = [words[word] for word in ("primary", "backup") if words.get(word) not in (None, "", "0.0.0.0")]
     if whole.has("backup_active") and len(directors) > 1:
-        found["directors"] = directors
+        # A primary that returns leaves an active backup alone.
+        found.update(directors=directors, nopreempt=True, state="BACKUP")
     found["virtual_ipaddress"] = addresses
     for word, name in (("active_cmd", "notify_master"), ("inactive_cmd", "notify_backup")):
         if words.get(word):
@@ -194,9 +197,12 @@ def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> 
         found["inhibit_on_failure"] = True
     if words.get("sorry_server"):
         found["sorry_server"] = f"{words['sorry_server'].split()[0]} {found.get('port', 0)}"
-    for word in ("load_monitor", "reentry"):
-        if words.get(word) not in (None, "none"):
-            source.warn(LOST, block.lines[word], f"nothing here does what {word} does")
+    if words.get("load_monitor", "none") != "none":
+        source.warn(LOST, block.lines["load_monitor"], "nothing here does what load_monitor does")
+    reentry = block.number("reentry", REENTRY)
+    if reentry > timeout:
+        message = f"a server returns at its first good check, not after {reentry} s of good checks (reentry)"
+        source.warn(LOST, block.lines.get("reentry", block.line), message)
     if words.get("send_program"):
         message = "piranha compares what the program prints; here its exit status counts"
         source.warn(DIFFERENT, block.lines["send_program"], message, "wrap it in a script that compares")
@@ -237,14 +243,16 @@ def _check(source: Source, block: Block, server: tuple[str, int], *, keepalived:
         if not send.startswith("GET") or expect.count(" ") > 1:
             source.warn(DIFFERENT, at, "the page is asked for by GET, and only the status code is compared")
         return {"HTTP_GET": {**times, "urls": [url]}}
-    if not send and not expect:
+    if not expect:
+        if send:
+            source.warn(DIFFERENT, at, "without expect, piranha reads no answer: the check connects and sends nothing")
         return {"TCP_CHECK": times}
     if keepalived:
         source.warn(
             LOST, at, "only a connection is tried, where piranha compared the answer", "a MISC_CHECK can do more"
         )
         return {"TCP_CHECK": times}
-    receive = "." if expect in ("", "*") else expect if block.has("use_regex") else "^" + re.escape(expect)
+    receive = "." if expect == "*" else expect if block.has("use_regex") else "^" + re.escape(expect)
     return {"SIMPLETCP_CHECK": {**({"request": send} if send else {}), "receive": receive, **times}}
 
 

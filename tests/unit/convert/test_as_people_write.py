@@ -14,6 +14,9 @@ NAMES = Names(lambda *_name: None, lambda name, _protocol: {"ftp": 21, "http": 8
 WEB = "virtual=192.0.2.80:80\n\treal=192.0.2.11:80 gate\n\tchecktype=connect\n"
 MARK = "virtual=1\n\treal=192.0.2.11 gate\n\tprotocol=fwm\n\tchecktype=connect\n"
 PAGE = 'send = "GET /ok HTTP/1.0\\r\\n\\r\\n"\n'
+PAIR = "primary = 192.0.2.1\nbackup = 192.0.2.2\nbackup_active = 1\n"
+NODES, GROUP = "bcast eth0\nnode a b\n", "a 192.0.2.80/24/eth0\n"
+PING, IPFAIL = "ping 192.0.2.254\n", "respawn hacluster /usr/lib/heartbeat/ipfail\n"
 ADD = "ipvsadm -A -t 192.0.2.80:80 -s rr\nipvsadm -a -t 192.0.2.80:80 -r 192.0.2.11 -g\n"
 
 
@@ -62,6 +65,11 @@ def convert(*texts: str, names: Names = NAMES) -> conversion.Conversion:
         ([piranha('port = 25\nexpect = "220 .*ESMTP"\nuse_regex = 1')], 1, '"220 .*ESMTP"', ""),
         ([piranha(PAGE + 'expect = "HTTP"\nport = 81\nfwmark = 5')], 1, "connect_port 81", ""),
         ([piranha("protocol = udp\nsend = x\nsheduler = rr")], 1, "weight 1 } }", "'sheduler' is not known"),
+        ([piranha('port = 21\nsend = "\\n"')], 1, "TCP_CHECK", "reads no answer"),
+        ([piranha("port = 21")], 1, "TCP_CHECK", "after 180 s of good checks"),
+        ([PAIR + piranha("port = 21")], 1, "nopreempt", ""),
+        ([ADD + "echo 1 >/proc/sys/net/ipv4/ip_forward\n"], 1, "192.0.2.80", "sysctls are not converted"),
+        ([ADD + "echo 1 | tee /proc/sys/net/ipv4/ip_forward\n"], 1, "192.0.2.80", "sysctls are not converted"),
         ([ADD + "ipvsadm --set 900 0 60\n"], 1, "lvs_timeouts tcp 900 udp 60", ""),
         ([ADD.replace("11 -g", "11:8080 -g")], 1, "real_server 192.0.2.11 80 ", "takes 80 for 8080"),
         ([f"if [ -e /run/x ]; then\n{ADD}fi\n"], 1, "real_server 192.0.2.11 80", "whether line 1 lets"),
@@ -76,6 +84,25 @@ def test_a_file_keeps_its_meaning_and_passes_check(texts: list, status: int, res
     assert finding in reported
     remaining = [one for one in strictly(read(found.conf(), "made.conf").findings) if one.level != "note"]
     assert [one.render() for one in remaining if one.level == "error" or "check" in one.code] == []
+
+
+@pytest.mark.parametrize(
+    ("lines", "tracked", "finding"),
+    [
+        (PING + IPFAIL + "auto_failback on\n", True, ""),
+        (PING + "auto_failback on\n", False, "without ipfail"),
+        ("ping_group routers 192.0.2.253 192.0.2.254\n", False, "without ipfail"),
+        (IPFAIL + "auto_failback on\n", False, "without a ping node"),
+        (IPFAIL + PING, False, "auto_failback legacy"),
+        (IPFAIL + PING + "auto_failback legacy\n", False, "auto_failback legacy"),
+        (IPFAIL + PING + "nice_failback on\n", False, "auto_failback legacy"),
+    ],
+)
+def test_ping_nodes_are_tracked_where_ipfail_worked_and_else_named(lines: str, tracked: bool, finding: str) -> None:
+    found = convert(lines + NODES, GROUP)
+    assert ("track_script" in found.conf()) == tracked
+    reported = [one.message for one in found.findings if (one.file, one.line) == ("file0", 1)]
+    assert [finding in one for one in reported] == [True] * bool(finding)
 
 
 def test_the_interface_comes_from_the_route_where_it_is_known() -> None:

@@ -181,3 +181,23 @@ def test_the_command(tmp_path, capfd) -> None:
     file.write_text("vrrp_instance V {\n  virtual_router_id 999\n}\n")
     assert cli.main(["convert", "--to", "yaml", str(file)]) == 1
     assert "2:21: warning[carried-differently]: a start passes over this: " in capfd.readouterr().err
+
+
+def describe(text: str) -> conversion.Conversion:
+    return conversion.convert([("d1.conf", text)], NOWHERE, describe=True)
+
+
+@pytest.mark.parametrize(("source", "own"), [("192.0.2.80", False), ("2001:db8:0::80", False), ("192.0.2.1", True)])
+def test_a_virtual_address_as_the_source_of_a_route_is_the_same_on_all_directors(source: str, own: bool) -> None:
+    network = "2001:db8:1::/64" if ":" in source else "198.51.100.0/24"
+    found = describe(
+        "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n192.0.2.80/24\n}\n"
+        f"virtual_ipaddress_excluded {{\n2001:db8::80\n}}\nvirtual_routes {{\n{network} dev eth0 src {source}\n}}\n}}\n"
+    )
+    assert ("by_director" in found.yaml(), found.status) == (own, int(own))
+
+
+@pytest.mark.parametrize("line", ["lvs_id one", "vrrp_garp_interval 0", "smtp_connect_timeout 30 s"])
+def test_what_keepalived_ignores_is_left_out_with_a_note(line: str) -> None:
+    found = describe(f"global_defs {{\n{line}\n}}\n")
+    assert [(one.level, one.code, one.line) for one in found.findings] == [("note", "old-unused", 2)]
