@@ -14,7 +14,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, inventory, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    check,
+    director_needs,
+    inventory,
+    render,
+    yaml_numbers_io,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 
 
@@ -42,6 +48,7 @@ class ActionModule(ActionBase):
         directors: dict[str, Any] = {}
         if args["directors"] is None:
             out = check.check_all(known)
+            out.odd.extend(yaml_numbers_io.find_in_inventory(known))
             if not out.errors:
                 memberships, unknown = check.all_memberships(out.documents, known)
                 out.errors.extend(unknown)
@@ -59,6 +66,8 @@ class ActionModule(ActionBase):
                 for host, config in args["directors"].items()
             }
             out = check.check(made, args["engines"])
+            configs = self._task.args["directors"]  # validation can drop the positions of the values
+            out.odd.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
         found = [line for lines in out.warnings.values() for line in lines] + out.odd
         if out.errors:
             result.update(failed=True, msg="\n".join([*out.errors, *found]))

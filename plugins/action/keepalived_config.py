@@ -12,7 +12,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, inventory, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    director_needs,
+    inventory,
+    render,
+    yaml_numbers_io,
+)
 
 PATH = CONFIG_FILE
 
@@ -42,6 +47,7 @@ class ActionModule(ActionBase):
             if not passed:
                 return result
             result["findings"] = [*made.notes, *result["findings"]]
+            result["warnings"] = [*made.notes, *result["warnings"]]
             args["_digest"] = digest(octets(text))
         args = without_texts(args)
         answer: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
@@ -86,8 +92,13 @@ class ActionModule(ActionBase):
         if whole is not None:
             host, known = str(task_vars["inventory_hostname"]), inventory.of_task(task_vars)
             name = "director_config" if "director_config" in task_vars else "lvs_cluster"
-            return render.of_host(inventory.plain(whole), host, known, name)
-        return render.described(inventory.plain(content if config is None else config), "config")
+            made = render.of_host(inventory.plain(whole), host, known, name)
+            # Before ansible-core 2.19, only the variable has the positions, not an argument that refers to it.
+            given = [(name, whole), (name, task_vars.get(name))]
+        else:
+            made = render.described(inventory.plain(content if config is None else config), "config")
+            given = [("config", config)]
+        return made._replace(notes=[*made.notes, *yaml_numbers_io.find_changed_numbers(given)])
 
     def _check(
         self, made: render.Described, path: str, engine: str, task_vars: dict[str, Any]

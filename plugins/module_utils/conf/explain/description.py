@@ -37,8 +37,8 @@ directors, or it has another lvs_cluster_name.
 
 @ read-as-number
 YAML reads a value without quotes as a number if it looks like one, and that can change it: 01234567 becomes 342391,
-1.10 becomes 1.1, and 1_000 becomes 1000. The description cannot tell what was written. In a password, a name or a
-file mode each character counts, so put the value in quotes.
+1.10 becomes 1.1, and 1_000 becomes 1000. In a password, a name or a file mode each character counts, so put the value
+in quotes. A number with a leading zero is octal, so virtual_router_id: 051 is 41; the warning then names its line.
 - vrrp_instances:
 -   - name: VI_1
 -     interface: eth0
