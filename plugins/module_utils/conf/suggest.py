@@ -6,11 +6,14 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
+NO_SUCH_VARIABLE = "no such variable is defined; beside other characters its name needs braces: ${NAME}"
 _LONGEST = 64
+_HIGHEST_PORT = 65535
 _UNIT = re.compile(r"(\d+(?:\.\d+)?)(us|ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)\Z", re.IGNORECASE)
 _IN_SECONDS = {"u": 0.000001, "s": 1, "m": 60, "h": 3600, "d": 86400}
 _IPV4 = re.compile(r"(?:(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(?:\.(?!\Z)|\Z)){4}\Z")
@@ -78,24 +81,31 @@ def odd_character(text: str) -> SuspectCharacter | None:
     return None
 
 
-def instead_of_number(word: str, wanted: str, scale: float = 0) -> str:
-    """A help text for a word that is not a number. wanted: the range. scale: the number of units in a second, for
-    times."""
+def instead_of_number(word: str, wanted: str, scale: float = 0, limits: tuple[float, float] = (0, math.inf)) -> str:
+    """A help text for a word that is not a number. wanted: the range as text. limits: the range, in seconds for times.
+    scale: the number of units in a second, for times."""
+
+    def fits(number: float) -> bool:
+        return limits[0] <= round(number / (scale or 1), 6) <= limits[1]
+
     if word.startswith("="):
         return f"no '=' belongs here: {wanted}"
     unit = _UNIT.match(word)
     if unit and scale:
         name = unit.group(2).lower()
         each = 0.001 if name == "ms" else _IN_SECONDS[name[0]]
-        return f"write {float(unit.group(1)) * each * scale:.10g}, without a unit: {wanted}"
+        number = float(unit.group(1)) * each * scale
+        if fits(number):
+            plain = f"{number:.6f}".rstrip("0").rstrip(".")
+            return f"write {plain}, without a unit: {wanted}"
     if unit:
         return f"without a unit: {wanted}"
     if re.match(r"[1-9]\d{0,2},\d{3}\Z", word):  # the comma can separate thousands or decimals
         return f"without a comma: {wanted}"
-    if re.match(r"\d+,\d+\Z", word) and scale:
+    if re.match(r"\d+,\d+\Z", word) and scale and fits(float(word.replace(",", "."))):
         return f"write {word.replace(',', '.')}"
     digits = word.rstrip(";,")
-    return f"write {digits}" if digits != word and digits.isdigit() else wanted
+    return f"write {digits}" if digits != word and digits.isdecimal() and fits(float(digits)) else wanted
 
 
 def instead_of_keyword(word: str) -> str:
@@ -110,7 +120,7 @@ def instead_of_keyword(word: str) -> str:
 def instead_of_address(word: str, *, with_port: bool = False) -> str:
     """A help text for a word that looks like an address but is not valid. with_port: a port can follow it."""
     if word.startswith("$"):
-        return "no such variable is defined; beside other characters its name needs braces: ${NAME}"
+        return NO_SUCH_VARIABLE
     bracketed = _BRACKETS.match(word)
     if bracketed:
         where, port = bracketed.groups()
@@ -123,6 +133,8 @@ def instead_of_address(word: str, *, with_port: bool = False) -> str:
         return "no names are looked up: write the address"
     where, colon, port = word.partition(":")
     if colon and _IPV4.match(where):
+        if with_port and not (port.isdecimal() and float(port) <= _HIGHEST_PORT):
+            return f"the port is a number up to {_HIGHEST_PORT}"
         return f"write {where} {port}, the port is a word of its own" if with_port else f"write {where}, without a port"
     where = word.partition("/")[0]
     if where != word and (_IPV4.match(where) or _IPV6.match(where)):

@@ -96,9 +96,10 @@ class _Deriving:
     def whole(self, description: Block, path: str) -> Block:
         config = dict(description)
         self.groups = _groups(description)
-        for word in ("vrrp_instance", "vrrp_instances", "virtual_server", "virtual_servers"):
-            if config.get(word) and isinstance(config[word], dict):
-                config[word] = [config[word]]
+        for key, block in (("vrrp_instance", model.VrrpInstance), ("virtual_server", model.VirtualServer)):
+            for word in (key, f"{key}s"):
+                if config.get(word) and isinstance(config[word], dict) and not habits.is_by_name(block, config[word]):
+                    config[word] = [config[word]]
         if isinstance(config.setdefault("global_defs", {}), dict):
             config["global_defs"] = {"router_id": self.host, **self._with_peers(config["global_defs"], path)}
         if "announce" in config:
@@ -190,7 +191,7 @@ class _Deriving:
 
     def _real_servers(self, service: Block, said: Any, path: str, checks: Block) -> Any:
         alone = isinstance(said, (str, dict)) and habits.truth(said) is not False
-        if not alone and not isinstance(said, (list, tuple)):
+        if habits.is_by_name(model.RealServer, said) or not (alone or isinstance(said, (list, tuple))):
             return said
         found: list[Any] = []
         for number, item in enumerate([said] if alone else said):

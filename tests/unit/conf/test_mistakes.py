@@ -597,7 +597,7 @@ def test_what_the_mistakes_are_put_into_is_sound(text: str) -> None:
         (server("", real="  real_server [2001:db8::1]:80 {\n  }"), "write 2001:db8::1 80, without brackets"),
         (server("", real="  real_server web1 80 {\n  }"), "no names are looked up: write the address"),
         (instance("", vip="10.000.0.1"), "write 10.0.0.1, without leading zeros"),
-        (instance("", vip="10.0.0.1 netmask 255.0.0.0"), "the length of the prefix follows the address: 10.0.0.1/24"),
+        (instance("", vip="10.0.0.1 netmask 255.0.0.0"), "the length of the prefix follows the address: 10.0.0.1/8"),
         (instance("  advert_int 2m"), "write 120, without a unit: 0.01..255 s"),
         (instance("  advert_int 500ms"), "write 0.5, without a unit: 0.01..255 s"),
         ("global_defs {\n  vrrp_rlimit_rttime 5s\n}\n", "without a unit: a number from 1 to 4294967295"),

@@ -199,7 +199,7 @@ def one_master_is_meant(cluster: Cluster) -> None:
             message = (
                 f"{meant[0].instance.name} starts as MASTER, but {best.director.name} has priority {high} above {low}"
             )
-            help_text = "state MASTER belongs to the highest priority"
+            help_text = "write state BACKUP; MASTER belongs to the highest priority"
             cluster.warning("master-not-highest", meant[0].director, meant[0].path("state"), message, help_text)
 
 

@@ -52,14 +52,26 @@ def _length(where: str, length: str) -> int:
         ) from None
 
 
-def _as_length(mask: str, most: int) -> str:
-    """A help text: the prefix length for this netmask, or the range of prefix lengths."""
+def _mask_length(mask: str) -> int | None:
+    """The prefix length of a netmask. None for any other word."""
     parts = mask.split(".")
     if len(parts) == 4 and all(part.isdigit() and len(part) < 4 for part in parts):
         bits = "".join(f"{int(part):08b}" for part in parts)
         if "01" not in bits and len(bits) == 32:
-            return f"write /{bits.count('1')} for the netmask {mask}"
-    return f"0 to {most}"
+            return bits.count("1")
+    return None
+
+
+def _as_length(mask: str, most: int) -> str:
+    """A help text: the prefix length for this netmask, or the range of prefix lengths."""
+    length = _mask_length(mask) if most == 32 else None
+    return f"0 to {most}" if length is None else f"write /{length} for the netmask {mask}"
+
+
+def _as_prefix(where: str, mask: str) -> str:
+    """A help text for a netmask or prefix length that is given as an option."""
+    length = mask if mask.isdigit() else _mask_length(mask)
+    return f"the length of the prefix follows the address: {where}/{'LENGTH' if length is None else length}"
 
 
 def read_network(word: str) -> tuple[str, Any]:
@@ -106,7 +118,7 @@ class AddressLines(Lines):
             found = read_options(words, 1, self.table)
         except InvalidValue as bad:
             if bad.code == "unknown-option" and words[bad.word] in ("netmask", "mask", "prefix", "prefixlen"):
-                raise _other_help(bad, f"the length of the prefix follows the address: {where}/24") from None
+                raise _other_help(bad, _as_prefix(where, "".join(words[bad.word + 1 : bad.word + 2]))) from None
             if bad.code == "unknown-option" and _valid(words[bad.word].partition("/")[0]):
                 raise _other_help(bad, "one address a line") from None
             raise

@@ -82,7 +82,7 @@ def integer(word: str, low: int, high: int) -> int:
     if not _INTEGER.match(word) or len(word) > 21:
         wanted = f"a number from {low} to {high}"
         raise InvalidValue(
-            f"'{word}' is not a whole number", lambda: _number_instead(word, wanted), code="not-a-number"
+            f"'{word}' is not a whole number", lambda: _number_instead(word, wanted, (low, high)), code="not-a-number"
         )
     number = int(word)
     if not low <= number <= high:
@@ -90,10 +90,10 @@ def integer(word: str, low: int, high: int) -> int:
     return number
 
 
-def _number_instead(word: str, wanted: str, scale: float = 0) -> str:
+def _number_instead(word: str, wanted: str, limits: tuple[float, float], scale: float = 0) -> str:
     from ..suggest import instead_of_number  # noqa: PLC0415 - only a mistake needs it
 
-    return instead_of_number(word, wanted, scale)
+    return instead_of_number(word, wanted, scale, limits)
 
 
 def _address_instead(word: str, with_port: bool) -> str:
@@ -186,9 +186,9 @@ class Seconds(Kind):
     def read(self, words: Sequence[str]) -> Any:
         word = one(words, "a number of seconds")
         if not _DECIMAL.match(word) or len(word) > 30:
-            scale, wanted = self.scale, self.shape
+            scale, wanted, limits = self.scale, self.shape, (self.low, self.high)
             raise InvalidValue(
-                f"'{word}' is not a duration", lambda: _number_instead(word, wanted, scale), code="not-a-number"
+                f"'{word}' is not a duration", lambda: _number_instead(word, wanted, limits, scale), code="not-a-number"
             )
         number = round(float(word) / self.scale, 6)
         if self.zero_is_default and not number:
@@ -350,6 +350,8 @@ def _instead(word: str, choices: tuple[str, ...]) -> str:
     from ..suggest import nearest  # noqa: PLC0415 - only a mistake needs it
 
     meant = nearest(word, choices)
+    if meant and len(word) < 3 and meant.lower() != word.lower():  # half of such a word is no resemblance
+        meant = None
     known = f"one of {', '.join(choices)}"
     return f"did you mean '{meant}'? ({known})" if meant else known
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cache
+from functools import cache, partial
 from typing import Any
 
 from ...text import octets, printable, printable_lines
@@ -20,6 +20,7 @@ from ..kinds.scalars import Flag, HexBytes, OnOff, OptionalWord
 from ..model.spec import GONE, Entry, homes, spec
 from ..syntax.words import quoted
 from . import habits
+from .help_texts import convert_value_help
 from .values import InvalidPart, key_of, shape_of, text_of, unknown_key, value_of
 
 _MEMBERS = MemberLines()
@@ -221,7 +222,7 @@ class MappingReader:
         """The value of a keyword, which can be a single value, a block, or a tuple of them."""
         before = len(self.findings)
         value = self._read(keyword, item, path)
-        misleading = None if keyword.secret else habits.misleading(keyword.kind, item)
+        misleading = None if keyword.secret else habits.misleading(keyword.kind, item, partial(_accepts, keyword))
         if misleading is not None:  # it is the cause of any other finding about this text
             if any(finding.level == ERROR for finding in self.findings[before:]):
                 misleading.level = ERROR
@@ -239,6 +240,9 @@ class MappingReader:
         if isinstance(kind, Block):
             if not keyword.many:
                 return self.block(kind, item, path)
+            if kind.block and habits.is_by_name(kind.block, item):
+                self._bad(habits.by_name(kind.block, item), path)
+                return ()
             blocks = [self.block(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
             return tuple(one for one in blocks if one is not None)
         if keyword.many or kind.listed:
@@ -257,13 +261,13 @@ class MappingReader:
                 self._fits(kind.write(value))
             return value
         except SuspectValue as odd:
-            self._bad(odd, path)
+            self._bad(odd, path, convert_value_help(kind, item, odd))
             return odd.value
         except InvalidPart as bad:
             self._bad(bad.bad, path + bad.part)
             return getattr(bad.bad, "value", None)
         except InvalidValue as bad:
-            self._bad(bad, path)
+            self._bad(bad, path, convert_value_help(kind, item, bad))
             return None
 
     def _report_habits(self, kind: Any, item: Any, path: str) -> None:
@@ -338,13 +342,19 @@ class MappingReader:
         help_text = bad.help if bad.help.startswith("did") else ""
         self._bad(InvalidValue(bad.message, help_text, code="unknown-keyword"), path)
 
-    def _bad(self, bad: InvalidValue, path: str) -> None:
-        self.findings.append(PathFinding(bad.level, bad.code, bad.message, bad.help, path))
+    def _bad(self, bad: InvalidValue, path: str, help_text: str = "") -> None:
+        self.findings.append(PathFinding(bad.level, bad.code, bad.message, help_text or bad.help, path))
 
     @property
     def failed(self) -> bool:
         """Whether there is an error."""
         return any(finding.level == ERROR for finding in self.findings)
+
+
+def _accepts(keyword: Keyword, item: Any) -> bool:
+    reader = MappingReader()
+    reader.value(keyword, item, "")
+    return not reader.failed
 
 
 def _writable(name: str) -> str:

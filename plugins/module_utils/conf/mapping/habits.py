@@ -10,14 +10,16 @@ from __future__ import annotations
 import json
 import re
 from functools import cache
-from typing import Any
+from typing import Any, Callable
 
 from ..findings import ERROR, WARNING, InvalidValue
 from ..kinds import scalars
 from ..kinds.blocks import Block, Checks
+from ..kinds.fields import head_names
 from ..kinds.items import MemberLines
 from ..kinds.lines import AddressPortLine, HostPortLine, ScriptLine
 from ..kinds.vrrp_lines import PeerKeyLine
+from ..model.spec import spec
 
 TRUE = ("true", "on", "yes")
 FALSE = ("false", "off", "no")
@@ -26,6 +28,7 @@ WITH_PORT = (AddressPortLine, HostPortLine, MemberLines)
 _TEXTS = (scalars.Word, scalars.Words, scalars.HexBytes, PeerKeyLine)
 _LIKE_TRUTH = ("y", "n", "none", "null", "enable", "enabled", "disable", "disabled")
 _SEPARATOR = re.compile(r"\s*[,\n]\s*")
+_ADDRESS_START = re.compile(r"\d+\.\d+\.|.*:.*:")
 _ENDPOINT = re.compile(r"(?:\[([0-9A-Fa-f:.]+)\]|([^\s:\[\]]+))(?::([0-9]+))?|(\S+)\s+([0-9]+)")
 
 
@@ -92,8 +95,8 @@ def false_default(word: str, opposite: str) -> InvalidValue:
     return _warning(f"false only leaves {word} out, which does not switch it off", f"write {opposite}: true")
 
 
-def misleading(kind: scalars.Kind, item: object) -> InvalidValue | None:
-    """The warning for a text that does not mean what it seems to say, or None."""
+def misleading(kind: scalars.Kind, item: object, accepts: Callable[[Any], bool]) -> InvalidValue | None:
+    """The warning for a text that does not mean what it seems to say, or None. accepts: whether a value is valid."""
     if not isinstance(item, str):
         return None
     if isinstance(kind, ScriptLine):
@@ -103,7 +106,8 @@ def misleading(kind: scalars.Kind, item: object) -> InvalidValue | None:
     elif kind.listed or kind.names or isinstance(kind, scalars.Words):
         parts = [part for part in _SEPARATOR.split(item.strip()) if part]
         if len(parts) > 1 and not item.startswith("["):
-            return _warning("this is one text, not a list", f"write {json.dumps(parts)}")
+            help_text = f"write {json.dumps(parts)}" if accepts(parts) else "a list has one item for each value"
+            return _warning("this is one text, not a list", help_text)
     elif item.strip().lower() in _LIKE_TRUTH and stands_alone(kind) and _is_valid(kind, item.strip()):
         return _warning(f"'{item.strip()}' is taken as a name, which switches it on", "write true or false")
     return None
@@ -156,6 +160,34 @@ def with_port_apart(block: dict[str, Any]) -> dict[str, Any]:
     if block.get("port") is not None and str(block["port"]) != port:
         return block
     return {**block, "address": host, "port": int(port)}
+
+
+def is_by_name(block: type, item: object) -> bool:
+    """Whether the item is a mapping of names to blocks, as other roles have them, and not one block."""
+    if not isinstance(item, dict) or not item:
+        return False
+    of = spec(block)
+    keys = {*head_names(block), *of.words, *(keyword.attribute for keyword in of.keywords), "group", "host"}
+    return keys.isdisjoint(item) and all(part is None or isinstance(part, dict) for part in item.values())
+
+
+def by_name(block: type, item: dict[Any, Any]) -> InvalidValue:
+    """The error for such a mapping."""
+    shown = []
+    for name in map(str, list(item)[:2]):
+        key = _key_for_name(head_names(block), name)
+        shown.append(f"{{{key}: {json.dumps(name)}, ...}}" if key else "{...}")
+    more = ", ..." if len(item) > len(shown) else ""
+    return InvalidValue("a list belongs here, not a mapping by name", f"write [{', '.join(shown)}{more}]")
+
+
+def _key_for_name(heads: tuple[str, ...], name: str) -> str:
+    """The key under which a block has this name. Empty if the name is only a label."""
+    if "address" not in heads:
+        return "name" if "name" in heads else ""
+    if _ADDRESS_START.match(name):
+        return "address"
+    return "" if "fwmark" in heads else "host"
 
 
 def as_list(item: Any) -> list[Any]:

@@ -22,6 +22,7 @@ from ..syntax.positions import Positions
 from ..syntax.tree import Builder
 from ..syntax.words import split
 from .blocks import MappingReader, PathFinding
+from .help_texts import convert_rule_help
 from .values import key_of
 
 if TYPE_CHECKING:
@@ -60,9 +61,8 @@ class Origins(NamedTuple):
     def moved(self, finding: Finding) -> PathFinding:
         """The finding with a path in the mapping instead of a line."""
         path = self.path(finding.line, finding.column, finding.source_line)
-        return PathFinding(
-            finding.level, finding.code, self._with_paths(finding.message), self._with_paths(finding.help), path
-        )
+        help_text = self._with_paths(convert_rule_help(finding.help))
+        return PathFinding(finding.level, finding.code, self._with_paths(finding.message), help_text, path)
 
     def _with_paths(self, text: str) -> str:
         return _LINE.sub(lambda found: self._named(int(found.group(1))) or found.group(), text)

@@ -23,7 +23,7 @@ def shared_addresses_can_be_served(context: RuleContext) -> None:
             continue
         if not (glob.peers and glob.peer_key):
             message = "the directors divide the clients over the link between them, and this file has none"
-            help_text = "in global_defs: @lvs_agent peer ADDRESS for each other director, and @lvs_agent peer_key"
+            help_text = "in global_defs: @lvs_agent peer ADDRESS for each other director, and @lvs_agent peer_key KEY"
             context.error("shared-without-link", message, instance, "active_active", help_text=help_text)
         why = _obstacle(instance)
         if why:

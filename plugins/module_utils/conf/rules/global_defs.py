@@ -56,7 +56,11 @@ def peers_have_a_key(context: RuleContext) -> None:
     if glob.ping_nodes and not glob.peers:
         message = "ping nodes are compared with another director's, and there is none"
         context.warning(
-            "ping-node-alone", message, glob, "ping_nodes", help_text="@lvs_agent peer ADDRESS, and peer_key"
+            "ping-node-alone",
+            message,
+            glob,
+            "ping_nodes",
+            help_text="@lvs_agent peer ADDRESS, and @lvs_agent peer_key KEY",
         )
 
 

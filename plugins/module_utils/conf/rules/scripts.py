@@ -46,7 +46,8 @@ def packets_can_be_dropped(context: RuleContext) -> None:
         return
     for block in dropping:
         message = f"{block.name} would stay in FAULT: packets to its addresses are dropped by nft, which is not here"
-        context.warning("no-packet-filter", message, block, help_text="install nftables, or write accept")
+        help_text = "install nftables, or remove no_accept" if block.no_accept else "install nftables, or write accept"
+        context.warning("no-packet-filter", message, block, help_text=help_text)
 
 
 def owner(glob: model.GlobalDefs, block: Any) -> model.UserGroup | None:

@@ -46,7 +46,7 @@ def nopreempt_keeps_a_broken_master(context: RuleContext) -> None:
             continue
         for attribute, position, name, _weight in weighted(context.document, instance):
             message = f"when {name} fails, this director keeps the addresses: with nopreempt nobody takes over from it"
-            help_text = "weight 0: then the instance goes to FAULT, and a backup takes over"
+            help_text = "weight 0, so that the instance goes to FAULT, and a backup takes over"
             context.warning(
                 "nopreempt-weight", message, instance, attribute, help_text=help_text, item=position, word=0
             )
@@ -128,7 +128,7 @@ def _refused(context: RuleContext, server: model.VirtualServer) -> None:
         if empty or (real.checks and effective.inhibit_on_failure(server, real)):
             when = "has weight 0" if empty else "fails and stays with weight 0"
             message = f"clients that {server.lvs_sched} gives to {real.address} are refused while it {when}"
-            context.warning("hash-without-fallback", message, real, help_text=f"write {flag} behind lvs_sched")
+            context.warning("hash-without-fallback", message, real, help_text=f"write {flag} in the virtual server")
             return
 
 

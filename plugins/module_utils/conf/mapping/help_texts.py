@@ -1,0 +1,114 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Converts help texts from the syntax of keepalived.conf to that of a description in YAML."""
+
+from __future__ import annotations
+
+import json
+import re
+from functools import cache
+from typing import TYPE_CHECKING
+
+from .. import model
+from ..findings import ERROR, InvalidValue
+from ..kinds import scalars
+from ..kinds.blocks import Checks
+from ..model.spec import spec
+from ..suggest import NO_SUCH_VARIABLE
+from ..syntax.words import quoted, split
+from . import habits
+from .values import InvalidPart, value_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+_PREFIX = "@lvs_agent "
+_KEYWORD = re.compile(r"(?<![\w'/.-])([A-Za-z][\w-]*)(?= \{ ([^}]*) \}| ([\w.-]+)|)")
+_BLOCK = re.compile(r"(?<=\w:) \{ ([^}]*) \}")
+_BEFORE_SWITCH = re.compile(r"(?:^|\b(?:write|both|and|or|with) |@lvs_agent )\Z")
+_VALUE = re.compile(r"[^a-z]+|\w*\d")
+"""A word that is not English: a number, an address, a placeholder, or a name such as eth0."""
+_WORD_PROPOSAL = re.compile(r"write (?!preference N)([^\[].*?)((?:,| for the) .*)?|did you mean '([^']*)'\?.*")
+_QUOTED = re.compile(r"'([^']+)'")
+_PLAIN = re.compile(r"[\w/][\w/. -]*")
+_OF_FILES = {
+    NO_SUCH_VARIABLE: "a description has the variables of Ansible, not those of keepalived.conf",
+    "take the line away": "remove the key",
+}
+
+
+def convert_rule_help(text: str) -> str:
+    """The help of a rule with its keywords as keys: `write state BACKUP` becomes `write state: BACKUP`."""
+    return _BLOCK.sub(r" [\1]", _KEYWORD.sub(_as_key, text)).replace(_PREFIX, "")
+
+
+def _as_key(found: re.Match[str]) -> str:
+    word, items, following = found.groups()
+    kinds, key = _kinds().get(word, ()), word.replace("-", "_")
+    if not kinds:
+        return word
+    if items or (following and any(_is_value(kind, following) for kind in kinds)):
+        return f"{key}:"
+    proposed = _BEFORE_SWITCH.search(found.string, 0, found.start())
+    return f"{key}: true" if proposed and all(map(habits.stands_alone, kinds)) else key
+
+
+def _is_value(kind: scalars.Kind, word: str) -> bool:
+    return not kind.block and bool(_VALUE.fullmatch(word) or word in getattr(kind, "choices", ()))
+
+
+@cache
+def _kinds() -> dict[str, list[scalars.Kind]]:
+    """The kinds that each keyword has, in all blocks."""
+    found: dict[str, list[scalars.Kind]] = {}
+    for block in set(_blocks(model.Document)):
+        for keyword in spec(block).keywords:
+            found.setdefault(keyword.word, []).append(keyword.kind)
+    return found
+
+
+def _blocks(block: type) -> Iterator[type]:
+    yield block
+    for keyword in spec(block).keywords:
+        for inner in model.CHECKS if isinstance(keyword.kind, Checks) else filter(None, [keyword.kind.block]):
+            yield from _blocks(inner)
+
+
+def convert_value_help(kind: scalars.Kind, item: object, bad: InvalidValue) -> str:
+    """The help for a wrong value. Where it proposes another word, it shows the whole value, if that is accepted."""
+    text = bad.help
+    for of_file, of_description in _OF_FILES.items():
+        text = text.replace(of_file, of_description)
+    found = _WORD_PROPOSAL.fullmatch(text)
+    mended = _mend(kind, item, bad, found[1] or found[3]) if found and isinstance(item, str) else None
+    if found is None or mended is None:
+        return text
+    try:
+        value_of(kind, mended)
+    except InvalidPart:
+        return text
+    except InvalidValue as again:
+        if again.level == ERROR:
+            return f"{mended} would be wrong too: {again.message}"
+    if found[3]:
+        return text.replace(f"'{found[3]}'", f"'{mended}'", 1)
+    return f"write {mended if _PLAIN.fullmatch(mended) else json.dumps(mended)}{found[2] or ''}"
+
+
+def _mend(kind: scalars.Kind, item: str, bad: InvalidValue, proposal: str) -> str | None:
+    """The item with the proposal in place of what is wrong. None if the item has no such word."""
+    words = [] if kind.raw or isinstance(kind, scalars.Word) else split(item)
+    at = bad.word if kind.listed else bad.word - 1  # the line of a list has no keyword
+    if not 0 <= at < len(words):
+        return None
+    wrong = _QUOTED.search(bad.message)
+    if proposal.startswith("/"):  # a prefix length
+        proposal = words[at].partition("/")[0] + proposal
+    elif wrong and wrong[1] in words[at]:
+        proposal = words[at].replace(wrong[1], proposal, 1)
+    try:
+        return " ".join([*map(quoted, words[:at]), proposal, *map(quoted, words[at + 1 :])])
+    except ValueError:
+        return None
