@@ -101,7 +101,7 @@ def instead_of_number(word: str, wanted: str, scale: float = 0, limits: tuple[fl
     if unit:
         return f"without a unit: {wanted}"
     if re.match(r"[1-9]\d{0,2},\d{3}\Z", word):  # the comma can separate thousands or decimals
-        return f"without a comma: {wanted}"
+        return f"without a comma: {wanted}" if scale or fits(int(word.replace(",", ""))) else wanted
     if re.match(r"\d+,\d+\Z", word) and scale and fits(float(word.replace(",", "."))):
         return f"write {word.replace(',', '.')}"
     digits = word.rstrip(";,")

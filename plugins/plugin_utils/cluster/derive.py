@@ -32,9 +32,9 @@ import ipaddress
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, mapping, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, mapping, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
 
@@ -150,6 +150,9 @@ class _Deriving:
     def _router(self, router: Block, path: str) -> Block | None:
         if "directors" in router and router["directors"] is None:
             self._empty(f"{path}.directors")
+        elif router.get("directors") in ([], ()):
+            message, help_text = "no director runs this instance", "name its directors, or remove the key for all"
+            self.findings.append(mapping.PathFinding(WARNING, "empty-value", message, help_text, f"{path}.directors"))
         order = self._order(router.pop("directors", None), f"{path}.directors")
         if self.host not in order:
             return None
@@ -184,6 +187,10 @@ class _Deriving:
     def _service(self, service: Block, path: str) -> Block:
         service = dict(habits.with_port_apart(service))
         checks = {word: service.pop(word) for word in CHECKS if word in service}
+        for key in [key for key in service if str(key).upper().replace("-", "_") in CHECKS]:
+            del service[key]
+            bad = unknown_key(key, CHECKS)
+            self.findings.append(mapping.PathFinding(ERROR, "unknown-keyword", bad.message, bad.help, f"{path}.{key}"))
         for word in ("real_server", "real_servers"):
             if word in service:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
@@ -200,7 +207,13 @@ class _Deriving:
                 at = f"{path}[{len(found)}]"
                 self.places[at] = where
                 self.places.update({f"{at}.{word}": place for word, place in places.items()})
-                found.append(_with_checks(server, checks) if isinstance(server, dict) else server)
+                whole = _with_checks(server, checks) if isinstance(server, dict) else server
+                if isinstance(server, dict):
+                    inherited = [word for word in whole if word not in server]
+                    if "port" in service and not _has_port(item) and "port" not in places:
+                        inherited.append("port")
+                    self.places.update({f"{at}.{word}": f"{path.rpartition('.')[0]}.{word}" for word in inherited})
+                found.append(whole)
         return found
 
     def _servers_of_item(self, service: Block, item: Any, path: str) -> list[tuple[Any, dict[str, str]]]:
@@ -280,6 +293,12 @@ def _with_checks(server: Block, checks: Block) -> Block:
         ]
         checks = {**checks, "checks": kept}
     return {**server, **{word: check for word, check in checks.items() if word not in own}}
+
+
+def _has_port(item: t.Any) -> bool:
+    """Whether an item of real_servers has a port of its own."""
+    text = item.get("address", "") if isinstance(item, dict) else item
+    return (isinstance(item, dict) and "port" in item) or habits.split_endpoint(str(text))[1] is not None
 
 
 def _groups(description: Block) -> dict[str, Block]:

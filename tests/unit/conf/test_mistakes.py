@@ -179,7 +179,7 @@ MISTAKES = [
     ("not-a-number", T, server("  delay_loop ¶six")),
     ("not-a-number", T, real("    weight ¶0x10")),
     ("too-many-decimals", W, instance("  preempt_delay ¶1.0000001")),
-    ("zero-ignored", W, "global_defs {\n  vrrp_garp_interval ¶0\n}\n"),
+    ("zero-ignored", "note", "global_defs {\n  vrrp_garp_interval ¶0\n}\n"),
     ("zero-ignored", W, "global_defs {\n  vrrp_garp_master_repeat ¶0\n}\n"),
     ("zero-ignored", W, instance("  garp_master_refresh_repeat ¶0")),
     ("not-a-truth-value", T, "global_defs {\n  vrrp_strict ¶maybe\n}\n"),
@@ -434,10 +434,10 @@ MISTAKES = [
     ("server-is-service", W, server("", real="  real_server ¶10.0.0.1 8080 {\n  }")),
     ("useless-option", W, server("", head="fwmark 3", proto="protocol ¶TCP", real="  real_server 10.1.0.1 {\n  }")),
     # checks
-    ("timeout-above-interval", W, check("TCP_CHECK", "      delay_loop 3\n      connect_timeout ¶5")),
+    ("timeout-above-interval", "note", check("TCP_CHECK", "      delay_loop 3\n      connect_timeout ¶5")),
     (
         "timeout-above-interval",
-        W,
+        "note",
         SECURE + check("MISC_CHECK", "      misc_path /bin/x\n      delay_loop 3\n      misc_timeout ¶5"),
     ),
     ("family-mismatch", E, check("TCP_CHECK", "      bindto ¶fe80::1")),

@@ -148,6 +148,15 @@ def test_a_habit_means_the_same_as_the_plain_form(habit: dict, plain: dict) -> N
         ({"top": "global_defs: {notification_email: 'a@b, c@d'}"}, 'help: write ["a@b", "c@d"]'),
         ({"router": 'notify_master: "/bin/a\\n/bin/b\\n"'}, "notify_master: error[misleading-value]"),
         ({"router": 'notify_master: "/bin/a\\nb\\n"'}, "notify_master: warning[misleading-value]"),
+        ({"top": "vrrp_scripts: [{name: c, script: curl -s localhost | grep ok}]"}, "warning[script-without-shell]"),
+        ({"router": "notify_master: [/bin/x, 2>/dev/null]"}, "warning[script-without-shell]"),
+        ({"router": "directors: []"}, "directors: warning[empty-value]"),
+        ({"service": "HTTP_GET: {path: /}"}, "virtual_servers[0].HTTP_GET.path: error[misplaced-keyword]"),
+        ({"service": "HTTP_GET: {url: /up}"}, "help: a mapping of keywords, such as path"),
+        ({"service": "tcp_check: {}"}, "help: did you mean 'TCP_CHECK'?"),
+        ({"service": "port: '80,443'"}, "help: a number from 0 to 65535"),
+        ({"service": "real_servers: [{port: 80}]"}, "it is missing\n  help: write address"),
+        ({"router": "virtual_ipaddress: 192.0.2.80 192.0.2.81"}, "help: one address in each item of the list"),
         ({"service": "TCP_CHECK: []"}, "TCP_CHECK: warning[empty-value]"),
         ({"router": "priority: {d1: 150, d2: 100}"}, "by_director"),
         ({"router": "priority: {by_director: {dl: 150, others: 100}}"}, "warning[unknown-director]: dl is no"),
@@ -162,6 +171,11 @@ def test_what_may_not_be_meant_is_reported(keys: dict, finding: str) -> None:
     reported = findings(run(**keys))
     assert finding in reported
     assert "342391" not in reported
+
+
+def test_a_mistake_in_what_servers_inherit_is_reported_once_where_it_is_written() -> None:
+    paths = [error.partition(":")[0] for error in run(service="port: http, TCP_CHECK: {retry: x}").errors]
+    assert sorted(paths) == ["lvs_cluster.virtual_servers[0].TCP_CHECK.retry", "lvs_cluster.virtual_servers[0].port"]
 
 
 def test_an_ipv6_address_with_a_port() -> None:

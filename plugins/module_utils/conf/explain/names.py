@@ -330,7 +330,8 @@ script could become root.
 + }
 
 @ timeout-above-interval
-The timeout is longer than the interval, so a script may still be running when it is due again.
+The timeout is longer than the interval, so a script may still be running when it is due again. For a health check
+it is a note: the next check only starts later.
 - vrrp_script chk {
 -     script "/usr/bin/pgrep nginx"
 -     interval 2

@@ -32,6 +32,16 @@ address of an instance that tracks it. Scripts, files and BFD sessions have thei
 + @lvs_agent     unit nginx
 + @lvs_agent }
 
+@ script-without-shell
+keepalived and the agent start a script directly, not through a shell. A |, && or > is passed to the first program as
+an argument, so the later commands do not run and the result is not theirs.
+- vrrp_script web {
+-     script "/usr/bin/curl -s http://localhost/ | grep -q ok"
+- }
++ vrrp_script web {
++     script "/bin/sh -c 'curl -s http://localhost/ | grep -q ok'"
++ }
+
 @ no-packet-filter
 vrrp_strict, strict_mode and no_accept drop packets to the virtual addresses on a director that does not own them.
 The agent needs nft for that, from the package nftables, which is not installed on this machine. Its instances stay

@@ -193,9 +193,11 @@ class Seconds(Kind):
         number = round(float(word) / self.scale, 6)
         if self.zero_is_default and not number:
             # The file that distributions install contains this 0. keepalived refuses it, and its default is no delay.
-            raise SuspectValue(
+            odd = SuspectValue(
                 None, "keepalived does not take 0", "take the line away: none is the default", code="zero-ignored"
             )
+            odd.level = "note"
+            raise odd
         if not self.low <= number <= self.high:
             raise InvalidValue(f"{word} is out of range", f"{self.shape}", code="out-of-range")
         if len(word.partition(".")[2]) > 6:

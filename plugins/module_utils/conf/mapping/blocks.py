@@ -91,7 +91,8 @@ class MappingReader:
         if "address" in kind.head and isinstance(item, str):
             item = {"address": item}
         if block is None or not isinstance(item, dict):
-            self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a mapping of keywords"), path)
+            help_text = "a mapping of keywords" + (f", such as {_keys(block).shown[0]}" if block else "")
+            self._bad(InvalidValue(f"{shape_of(item)} does not belong here", help_text), path)
             return None
         keys = _keys(block)
         heads: dict[str, Any] = {}
@@ -139,10 +140,8 @@ class MappingReader:
             return found
         if first is None:
             wanted = [name for name in names if name not in ("port", "members")]
-            self._bad(
-                InvalidValue("it is missing", f"one of {', '.join(wanted)}", code="missing-keyword"),
-                join(path, wanted[0]),
-            )
+            help_text = f"write {' or '.join(wanted)}"
+            self._bad(InvalidValue("it is missing", help_text, code="missing-keyword"), join(path, wanted[0]))
             return None
         for name in empty:
             self._bad(habits.empty_value(None), join(path, name))

@@ -35,6 +35,7 @@ _QUOTED = re.compile(r"'([^']+)'")
 _PLAIN = re.compile(r"[\w/][\w/. -]*")
 _OF_FILES = {
     NO_SUCH_VARIABLE: "a description has the variables of Ansible, not those of keepalived.conf",
+    "one address a line": "one address in each item of the list",
     "take the line away": "remove the key",
 }
 

@@ -23,18 +23,18 @@ _DIGEST = re.compile(r"[0-9a-fA-F]{32}\Z")
 
 
 def timeouts_fit(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:
-    """A check must not take longer than the interval between checks."""
+    """A check that takes longer than the interval only delays the next one, so this is a note."""
     for check in real.checks:
         if isinstance(check, model.ConnectOptions) and isinstance(check, model.Check):
             loop = effective.delay_loop(server, real, effective.timed(check))
             if check.connect_timeout is not None and check.connect_timeout > loop:
                 message = f"connect_timeout {check.connect_timeout:g} s is above the delay_loop of {loop:g} s"
-                context.warning("timeout-above-interval", message, check, "connect_timeout")
+                context.note("timeout-above-interval", message, check, "connect_timeout")
         elif isinstance(check, model.MiscCheck) and check.misc_timeout is not None:
             loop = effective.timing(server, real, check).delay_loop
             if check.misc_timeout > loop:
                 message = f"misc_timeout {check.misc_timeout:g} s is above the delay_loop of {loop:g} s"
-                context.warning("timeout-above-interval", message, check, "misc_timeout")
+                context.note("timeout-above-interval", message, check, "misc_timeout")
 
 
 def data_paths_lead_somewhere(context: RuleContext, server: model.VirtualServer, real: model.RealServer) -> None:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from .. import model
@@ -15,6 +16,8 @@ from .machine import Machine, Refusal
 
 if TYPE_CHECKING:
     from .context import RuleContext
+
+_SHELL_OPERATOR = re.compile(r"\|\|?|&&|[12&]?>>?(?:&[12]|/\S*)?")
 
 
 def scripts_run_here(context: RuleContext) -> None:
@@ -39,6 +42,16 @@ def scripts_run_here(context: RuleContext) -> None:
         context.warning("unusable-script", message, glob, "script_user")
 
 
+def scripts_need_no_shell(context: RuleContext) -> None:
+    """A script is started without a shell, so a pipe or a redirection is an argument, and what follows does not run."""
+    for block, word, script in scripts(context.document):
+        found = next(filter(_SHELL_OPERATOR.fullmatch, script.argv[1:]), None) if script else None
+        if script and found:
+            message = f"no shell runs this command: '{found}' and what follows are arguments of {script.argv[0]}"
+            help_text = "put the commands into a script, or pass them as one argument to /bin/sh -c"
+            context.warning("script-without-shell", message, block, word, help_text=help_text)
+
+
 def packets_can_be_dropped(context: RuleContext) -> None:
     """Without nft, instances that must drop packets to their addresses stay in FAULT."""
     dropping = [each for each in context.document.vrrp_instances if not effective.accept(context.document, each)]
@@ -57,4 +70,4 @@ def owner(glob: model.GlobalDefs, block: Any) -> model.UserGroup | None:
     return glob.script_user
 
 
-RULES = (scripts_run_here, packets_can_be_dropped)
+RULES = (scripts_run_here, scripts_need_no_shell, packets_can_be_dropped)
