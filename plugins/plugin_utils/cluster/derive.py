@@ -295,7 +295,7 @@ def _with_checks(server: Block, checks: Block) -> Block:
     return {**server, **{word: check for word, check in checks.items() if word not in own}}
 
 
-def _has_port(item: t.Any) -> bool:
+def _has_port(item: Any) -> bool:
     """Whether an item of real_servers has a port of its own."""
     text = item.get("address", "") if isinstance(item, dict) else item
     return (isinstance(item, dict) and "port" in item) or habits.split_endpoint(str(text))[1] is not None

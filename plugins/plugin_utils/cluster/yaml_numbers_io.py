@@ -9,9 +9,10 @@ ansible-core 2.19 and newer know the position of each value. Older ones know tha
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple
 
 import yaml
 from ansible.errors import AnsibleError
@@ -19,7 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import WARNING, m
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, fwmarks
 
-if t.TYPE_CHECKING:
+if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 try:
@@ -36,7 +37,7 @@ _ODD_NUMBER = re.compile(r"(?<![\w.:/\"'-])[-+]?(?:0\w+|\d+(?:[:_]\d+)+|\d*\.\d*
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
-class _Position(t.NamedTuple):
+class _Position(NamedTuple):
     """line and column count from 1."""
 
     file: str
@@ -44,14 +45,14 @@ class _Position(t.NamedTuple):
     column: int
 
 
-class _File(t.NamedTuple):
+class _File(NamedTuple):
     """The nodes of a file's values, by their own positions and by those of their keys."""
 
     values: dict[_Position, yaml.Node]
     of_keys: dict[_Position, yaml.Node]
 
 
-def find_changed_numbers(variables: t.Iterable[tuple[str, object]]) -> list[str]:
+def find_changed_numbers(variables: Iterable[tuple[str, object]]) -> list[str]:
     """The warnings about these variables, one for each place in a file.
 
     variables: names and values as Ansible has them. A number whose file is unknown, unreadable or encrypted gets none.

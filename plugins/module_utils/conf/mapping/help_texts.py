@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING
 
 from .. import model
 from ..findings import ERROR, InvalidValue
@@ -20,9 +20,6 @@ from ..suggest import NO_SUCH_VARIABLE
 from ..syntax.words import quoted, split
 from . import habits
 from .values import InvalidPart, value_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _PREFIX = "@lvs_agent "
 _KEYWORD = re.compile(r"(?<![\w'/.-])([A-Za-z][\w-]*)(?= \{ ([^}]*) \}| ([\w.-]+)|)")
