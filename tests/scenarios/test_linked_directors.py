@@ -75,7 +75,9 @@ class Director:
         self.callers = {other: self.stream(other) for other, _port in others}
         streams = SimpleNamespace(find_stream=self.callers.get, keeps_link=bool, configure=bool, reconnect=bool)
         plan = Plan(others, 1, b"key", "same", checked=True, quiet=TakeoverFilter(), nodes=(("a",), ("b",)))
-        host = directors.Host(streams, Exchange(loop), nodes, mock.Mock(), mock.Mock)
+        host = directors.Host(
+            streams, Exchange(loop), nodes, mock.Mock(), mock.Mock, SimpleNamespace(run=lambda work, done: done(work()))
+        )
         self.peers = directors.Directors(loop, self.tell, mock.Mock(), host, plan)
         self.peers.configure(plan)
         self.peers.on_states({self.name: self.router.state.value})

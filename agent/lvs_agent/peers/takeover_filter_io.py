@@ -6,11 +6,9 @@ from __future__ import annotations
 
 import contextlib
 import logging
-import os
-import subprocess
 from typing import TYPE_CHECKING
 
-from ..paths import SYSTEM_SEARCH_PATH
+from ..system.programs_io import run_program
 
 if TYPE_CHECKING:
     from .partition_guard import PartitionGuard
@@ -18,7 +16,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
-COMMAND_TIMEOUT = 5.0
 _RESTORE: tuple[tuple[str, str], ...] = (
     ("iptables-restore", "ip6tables-restore"),
     ("iptables-legacy-restore", "ip6tables-legacy-restore"),
@@ -34,36 +31,40 @@ class Rules:
         """The programs that may have set rules."""
         self._failing: set[str] = set()
         """The programs that refused the rules while another one worked."""
+        self._warned = False
 
-    def set(self, wanted: TakeoverFilter | PartitionGuard) -> None:
-        """Set the rules. If no program works, log that connections a few seconds old may break at the switch."""
+    def set(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
+        """Set the rules, and return whether that worked. If not, log once that young connections may break."""
         self.remove()
         self._wanted = wanted
-        if not wanted.addresses:
-            return
-        if self._set(("nft", wanted.nft())):
-            return
-        for programs in _RESTORE:
-            texts = [wanted.iptables(wide=wide) for wide in (False, True)]
-            if all(not text or self._set((program, "--noflush"), text) for program, text in zip(programs, texts)):
-                return
-        self._failing.clear()
-        log.warning("neither nft nor iptables works here: connections that began in this moment may break")
+        worked = not wanted.addresses or self._set(("nft", wanted.nft())) or self._set_by_iptables(wanted)
+        if not worked:
+            self._failing.clear()
+            if not self._warned:
+                log.warning("neither nft nor iptables works here: connections that began in this moment may break")
+        self._warned = not worked
+        return worked
+
+    def _set_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
+        texts = [wanted.iptables(wide=wide) for wide in (False, True)]
+        return any(
+            all(not text or self._set((program, "--noflush"), text) for program, text in zip(programs, texts))
+            for programs in _RESTORE
+        )
 
     def _set(self, words: tuple[str, ...], text: str = "") -> bool:
         worked = False if words[0] in self._failing else _run(words, text)
         if worked is False:
             self._failing.add(words[0])
-        else:
+        elif words[0] not in self._by:
             self._by += words[:1]
         return bool(worked)
 
-    def remove(self) -> None:
-        """Remove the rules."""
-        by, self._by = self._by, ()
-        for program in by:
-            if self._wanted is not None:
-                _remove(program, self._wanted)
+    def remove(self) -> bool:
+        """Remove the rules. Return False if a program took too long, so that some may be left."""
+        if self._wanted is not None:
+            self._by = tuple(program for program in self._by if _remove(program, self._wanted) is None)
+        return not self._by
 
     def remove_leftovers(self, *kinds: TakeoverFilter | PartitionGuard) -> None:
         """Remove rules of these kinds that a killed process may have left."""
@@ -74,11 +75,10 @@ class Rules:
                     _remove(program, kind)
 
 
-def _remove(program: str, kind: TakeoverFilter | PartitionGuard) -> None:
+def _remove(program: str, kind: TakeoverFilter | PartitionGuard) -> bool | None:
     if program == "nft":
-        _run(("nft", kind.nft_removal()))
-    else:
-        _run((program, "--noflush"), kind.iptables_removal())
+        return _run(("nft", kind.nft_removal()))
+    return _run((program, "--noflush"), kind.iptables_removal())
 
 
 def _find_legacy_programs() -> list[str]:
@@ -92,19 +92,7 @@ def _find_legacy_programs() -> list[str]:
 
 def _run(words: tuple[str, ...], text: str = "") -> bool | None:
     """Whether the program succeeded; None if it took too long, so that this is not known."""
-    try:
-        done = subprocess.run(
-            words,
-            input=text.encode(),
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
-            timeout=COMMAND_TIMEOUT,
-            check=False,
-            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{SYSTEM_SEARCH_PATH}"},
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        log.debug("%s: %s", words[0], error)
-        return False if isinstance(error, OSError) else None
-    if done.returncode:
-        log.debug("%s: %s", words[0], done.stderr.decode(errors="replace").strip())
-    return done.returncode == 0
+    worked, reason = run_program(words, text)
+    if not worked:
+        log.debug("%s: %s", words[0], reason)
+    return worked

@@ -17,12 +17,14 @@ from ..peers import reach, returning, two_masters
 from ..peers.returning import Peer
 from ..peers.takeover_filter_io import Rules
 from . import samples, wire
+from .background_filter import BackgroundFilter
 from .exchange import Exchange
 from .handover import Cluster, Handover
 from .nodes_io import Nodes
 from .sharing import Link, Sharing
 from .sharing_io import Kernel
 from .streams import Streams
+from .worker_io import Worker
 
 if TYPE_CHECKING:
     from ..ipc.direct_io import DirectLine
@@ -49,11 +51,13 @@ class Host:
     nodes: Nodes
     kernel: Kernel
     rules: Callable[[], Rules]
+    worker: Worker
+    """Sets and removes those rules."""
 
     @classmethod
     def open(cls, loop: Loop) -> Host:
         """Those of this host."""
-        return cls(Streams(loop), Exchange(loop), Nodes(loop), Kernel(loop), Rules)
+        return cls(Streams(loop), Exchange(loop), Nodes(loop), Kernel(loop), Rules, Worker(loop))
 
 
 class Directors:
@@ -63,8 +67,17 @@ class Directors:
         """Nothing is sent before `configure`."""
         self.loop, self._send, self.host = loop, send, host
         self.cluster = Cluster(plan)
-        self.handover = Handover(loop, self.cluster, host.streams, host.exchange, host.rules, send)
-        link = Link(self._find_answering, self._send_reports, lambda: self.handover.fetch(self._find_answering()))
+        self.handover = Handover(
+            loop,
+            self.cluster,
+            host.streams,
+            host.exchange,
+            lambda: BackgroundFilter(loop, host.worker, host.rules()),
+            send,
+        )
+        link = Link(
+            self._find_answering, self._send_reports, lambda done: self.handover.fetch(self._find_answering(), done)
+        )
         self.sharing = Sharing(loop, host.kernel, line, link)
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
         self.reach = reach.Reach()
@@ -113,6 +126,8 @@ class Directors:
         self.handover.close()
         self.host.nodes.close()
         self.host.exchange.close()
+        self.host.kernel.close()
+        self.host.worker.close()
 
     # messages of this director's other processes
 
@@ -197,7 +212,7 @@ class Directors:
 
     def _expect_report(self, name: str) -> float:
         """When a director's silence becomes an interruption."""
-        return max(self.cluster.peers[name].heard, self._started_at, self.handover.blocked_until) + INTERRUPTION
+        return max(self.cluster.peers[name].heard, self._started_at) + INTERRUPTION
 
     def _compare_reach(self, now: float) -> None:
         """Check whether another director reaches more ping nodes."""

@@ -10,7 +10,7 @@ from __future__ import annotations
 import functools
 import logging
 import math
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Callable
 
@@ -23,8 +23,8 @@ from .exchange import TransferProgress
 
 if TYPE_CHECKING:
     from ..loop import Loop
-    from ..peers.takeover_filter_io import Rules
     from ..plan.peers import Plan
+    from .background_filter import BackgroundFilter
     from .exchange import Exchange
     from .streams import Streams
 
@@ -60,7 +60,7 @@ class Handover:
         cluster: Cluster,
         streams: Streams,
         exchange: Exchange,
-        rules: Callable[[], Rules],
+        make_filter: Callable[[], BackgroundFilter],
         send: messages.Send,
     ) -> None:
         self._loop, self._cluster, self._streams, self._exchange, self._send = loop, cluster, streams, exchange, send
@@ -69,17 +69,17 @@ class Handover:
         self.waits: tuple[str, ...] = ()
         self.outdated: set[str] = set()
         """The directors that may have connections which the sync daemon could not bring here."""
-        self.blocked_until = -math.inf
-        """When this process last waited for a program that sets rules, and so could hear no other director."""
-        self._filter, self._guard = rules(), rules()
+        self._filter, self._guard = make_filter(), make_filter()
+        self._is_permitting = False
+        """Whether the permission to take over waits for the filter."""
         self._takeover = takeover.State.UNKNOWN
         self._guarded = PartitionGuard()
         self._switched_at = self._extended_at = -math.inf
 
     def close(self) -> None:
         """Remove the packet filters."""
-        self._filter.remove()
-        self._guard.remove()
+        self._filter.close()
+        self._guard.close()
 
     def find_daemon(self) -> None:
         """Update the state of this host's sync daemon."""
@@ -90,7 +90,7 @@ class Handover:
     def on_held(self) -> bool:
         """The VRRP process reports that it delays its takeover; return whether that begins a return."""
         now, cluster = self._loop.now(), self._cluster
-        if self._step_gate(gate.Event.HELD) is not gate.Effect.BEGIN:
+        if self._is_permitting or self._step_gate(gate.Event.HELD) is not gate.Effect.BEGIN:
             return False
         self._exchange.restart()
         cluster.peers = {name: replace(peer, given=False, refused="") for name, peer in cluster.peers.items()}
@@ -154,22 +154,41 @@ class Handover:
             log.info("%d connections of %s are here%s%s", taken.connections, name, lacking, refused and f"; {refused}")
         if serving:
             self._switch(serving)
-        self._send(messages.Returned(switch=bool(serving), held_back=self.find_held_back()))
+            self._is_permitting = True
+            self._filter.when_applied(functools.partial(self._send_permission, switch=True))
+        else:
+            self._send_permission(switch=False)
+
+    def _send_permission(self, *, switch: bool) -> None:
+        self._is_permitting = False
+        self._send(messages.Returned(switch=switch, held_back=self.find_held_back()))
 
     # switches and partitions
 
-    def fetch(self, names: Collection[str]) -> None:
+    def fetch(self, names: Collection[str], on_protected: Callable[[], None] = lambda: None) -> None:
         """Clients of these directors come here: get their newest connections, and protect them meanwhile."""
         if names and self._cluster.plan.syncs:
             self.find_daemon()
             self._switch(names)
+        self._filter.when_applied(on_protected)
 
-    def _switch(self, names: Iterable[str], event: takeover.Event = takeover.Event.SWITCH) -> None:
+    def _switch(self, names: Collection[str], event: takeover.Event = takeover.Event.SWITCH) -> None:
         if self._loop.now() - self._switched_at > takeover.REFETCH_DELAYS[-1]:
             self._step_takeover(event)
-            self._switched_at = self._loop.now()
-            settled_at = self._switched_at + takeover.SWITCH_DURATION
-            self._loop.wake("settled", settled_at, lambda _now: self._step_takeover(takeover.Event.SETTLED))
+            self._switched_at = math.inf
+            self._loop.wake("settled", None, self._on_settled)
+            self._filter.when_applied(self._on_switched)
+        self._refetch(names)  # a failover does not wait for the filter
+        self._filter.when_applied(functools.partial(self._refetch, names))
+
+    def _on_switched(self) -> None:
+        self._switched_at = self._loop.now()
+        self._loop.wake("settled", self._switched_at + takeover.SWITCH_DURATION, self._on_settled)
+
+    def _on_settled(self, _now: float) -> None:
+        self._step_takeover(takeover.Event.SETTLED)
+
+    def _refetch(self, names: Collection[str]) -> None:
         now = self._loop.now()
         for name in names:
             for seconds in takeover.REFETCH_DELAYS:
@@ -213,13 +232,11 @@ class Handover:
         if effect is takeover.Effect.SET_FILTER:
             self._filter.set(self._cluster.plan.quiet)
         elif effect is takeover.Effect.REMOVE_FILTER:
-            self._filter.remove()
+            self._filter.set(None)
         elif effect is takeover.Effect.SET_GUARD:
             self._set_guard()
         elif effect is takeover.Effect.REMOVE_GUARD:
-            self._guard.remove()
-        if effect is not None:
-            self.blocked_until = self._loop.now()
+            self._guard.set(None)
 
     # requests
 

@@ -12,15 +12,16 @@ from typing import TYPE_CHECKING, Callable
 
 from ..peers.returning import SILENCE
 from ..shares import machine
-from ..shares.agreement import CELLS, ShareState
 from ..shares.beacon import Beacon
 from ..shares.fallback import Election
 from ..shares.machine import Inputs, Phase, Share
 from ..shares.rules import LEASE
+from .share_rules import ShareRules, State
 
 if TYPE_CHECKING:
     from ..loop import Loop
     from ..plan.shares import Shared
+    from ..shares.agreement import ShareState
     from .sharing_io import Kernel
 
 log = logging.getLogger("peers")
@@ -37,6 +38,8 @@ RETRY_INTERVAL = 5.0
 """Seconds between two attempts to set rules that failed."""
 ANNOUNCE_PERIOD, ANNOUNCE_INTERVAL = 3.0, 5.0
 """The leader announces the addresses at each renewal for so long after an agreement, and then at this interval."""
+PROTECTION_TIMEOUT = 1.0
+"""The most seconds for which new clients wait for the filter that protects their youngest connections."""
 MAX_SENDERS = 64
 
 
@@ -51,13 +54,21 @@ class Context:
 
 
 class SharedAddress:
-    """`on_change` asks for an update; `on_gain` is called before clients of another director come here."""
+    """`on_change` asks for an update; `on_gain` is called before clients of another director come here, and calls back
+    when they may.
+    """
 
     def __init__(
-        self, loop: Loop, kernel: Kernel, plan: Shared, on_change: Callable[[], None], on_gain: Callable[[], None]
+        self,
+        loop: Loop,
+        kernel: Kernel,
+        plan: Shared,
+        on_change: Callable[[], None],
+        on_gain: Callable[[Callable[[], None]], None],
     ) -> None:
         self._loop, self._kernel, self._on_change, self._on_gain = loop, kernel, on_change, on_gain
         self.plan, self.share, self.election = plan, Share(), Election()
+        self.rules = ShareRules(kernel, self._on_nft_ended)
         self.error = ""
         """Why the kernel cannot be set."""
         self.leader_at = -math.inf
@@ -65,6 +76,11 @@ class SharedAddress:
         self._sent = Beacon(plan.key)
         self._dirty = True
         """Whether an earlier process may have left rules or addresses."""
+        self._is_established = False
+        """Whether the rules have accepted all cells of the share since they were installed."""
+        self._is_leading = False
+        self._gain_at: float | None = None
+        """When the rules accept the cells that the share has gained."""
         self._active_since = self._listening_since = math.inf
         self._renewed_at = self._heard_at = self._failed_at = self._announced_at = self._changed_at = -math.inf
 
@@ -91,17 +107,24 @@ class SharedAddress:
         if due:
             self._renewed_at = now
         self._send_beacon(context, due=due)
-        if self.share.phase is Phase.LEADING and self.share.agreed:
-            self._announce(before, now, due=due)
+        was_leading = self._is_leading
+        self._is_leading = self.share.phase is Phase.LEADING and self.share.agreed and self._is_established
+        if self._is_leading:
+            self._announce(now, due=due, changed=not was_leading)
+
+    def is_served(self, now: float) -> bool:
+        """Whether all clients are served, or will be in a moment."""
+        return self._is_established and self.share.is_served(now)
 
     def reset(self, configured: Collection[str] | None = None) -> None:
         """Accept nobody. A MASTER leaves its addresses, or those still `configured`, to the VRRP process."""
         texts = self.plan.rules.addresses
         kept = () if self.election.state != "MASTER" else texts if configured is None else configured
-        self._kernel.leave(self.plan, tuple(one for one, text in zip(self.plan.addresses, texts) if text not in kept))
+        self.rules.remove(self.plan, tuple(one for one, text in zip(self.plan.addresses, texts) if text not in kept))
         if self.share.phase is not Phase.ABSENT:
             log.info("%s: this director does not share it any more", self.plan.key)
         self.share, self._dirty = machine.withdraw(self.share), False
+        self._is_established, self._gain_at = False, None
 
     def close(self, context: Context, configured: Collection[str] = ()) -> None:
         """Remove all that was set, and let the others know that they can take the clients."""
@@ -132,8 +155,14 @@ class SharedAddress:
             return
         error = self._kernel.listen(self.plan, self._on_beacon) if self.election.state in ("MASTER", "BACKUP") else ""
         if self.error and not error:
-            error = self._kernel.probe(self.plan)
+            self._failed_at = math.inf  # until the result is there
+            self._kernel.probe(self.plan, self._on_nft_ended)
+        else:
+            self._set_error(error)
+
+    def _on_nft_ended(self, error: str) -> None:
         self._set_error(error)
+        self._on_change()
 
     def _collect(self, context: Context, others: Mapping[str, ShareState], now: float, *, willing: bool) -> Inputs:
         if self.election.state not in ("MASTER", "BACKUP"):
@@ -150,7 +179,7 @@ class SharedAddress:
             context.process,
             self.election,
             weight=0 if self.error or self._is_deaf(now) else self.plan.weight,
-            willing=willing and now - self._active_since >= STEADY_PERIOD,
+            willing=willing and now - self._active_since >= STEADY_PERIOD and not self.rules.is_slow(now),
             others=others,
             leader_at=self.leader_at,
             unlinked_claim=starting or any(each.claims for each in unlinked),
@@ -167,32 +196,37 @@ class SharedAddress:
 
     def _apply(self, before: Share, others: Mapping[str, ShareState], now: float, *, renew: bool) -> bool:
         """Make the kernel match the share; return whether it does."""
-        share, plan, kernel = self.share, self.plan, self._kernel
+        share = self.share
         if share.phase is Phase.ABSENT or self.error:  # with an error, rules would answer ARP for a deaf director
             if before.phase is not Phase.ABSENT:
                 self.reset()
             self.share = replace(share, phase=Phase.ABSENT)
             return True
-        moved = share.cells is not before.cells and share.cells != before.cells
-        if moved and others and not share.cells <= before.cells:
-            self._on_gain()
-        error = ""
-        if before.phase is Phase.ABSENT:
-            error, renew = kernel.install(plan, share.cells), True
-        elif moved:
-            error = kernel.accept(plan, share.cells) and kernel.install(plan, share.cells)
-            renew = True
-        if self._loop.now() - now >= LEASE:  # the decision is out of date
-            self._set_error(error)
-            return False
-        if renew and not error and kernel.renew(plan):  # another program may have removed the rules
-            error = kernel.install(plan, share.cells) or kernel.renew(plan)
-        if renew and before.phase is Phase.ABSENT:
-            self._renewed_at = now
-        if moved and not error:
-            log.info("%s: accepts %.1f %% of the clients", plan.key, 100 * len(share.cells) / CELLS)
+        cells = self._select_cells(now, alone=not others)
+        error = self.rules.apply(self.plan, cells, now, renew=renew)
+        self._is_established = self.rules.state is State.WORKING and (self._is_established or cells is share.cells)
         self._set_error(error)
-        return not error
+        return not error and self._loop.now() - now < LEASE  # else the decision is out of date
+
+    def _select_cells(self, now: float, *, alone: bool) -> frozenset[int]:
+        """The cells of the share, without those of other directors whose connections are not protected yet."""
+        wanted, accepted = self.share.cells, self.rules.cells
+        if alone or wanted is accepted or wanted <= accepted:
+            self._gain_at = None
+            return wanted
+        if self._gain_at is None:
+            self._gain_at = now + PROTECTION_TIMEOUT
+            self._on_gain(self._on_protected)
+        if now < self._gain_at:
+            return wanted & accepted
+        if self.rules.state in (State.INSTALLED, State.WORKING):
+            self._gain_at = None
+        return wanted
+
+    def _on_protected(self) -> None:
+        if self._gain_at is not None:
+            self._gain_at = -math.inf
+            self._on_change()
 
     def _set_error(self, error: str) -> None:
         if error and error != self.error:
@@ -210,9 +244,9 @@ class SharedAddress:
             self._kernel.send_beacon(self.plan, beacon)
         self._sent = beacon
 
-    def _announce(self, before: Share, now: float, *, due: bool) -> None:
+    def _announce(self, now: float, *, due: bool, changed: bool) -> None:
         """Neighbours may have a director's own MAC address from a fallback, here or in another partition."""
-        if before.phase is not Phase.LEADING or not before.agreed:
+        if changed:
             self._changed_at, due = now, True
         if due and (now - self._changed_at < ANNOUNCE_PERIOD or now - self._announced_at >= ANNOUNCE_INTERVAL):
             self._announced_at = now

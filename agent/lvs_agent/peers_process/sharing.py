@@ -34,7 +34,8 @@ class Link:
 
     answering: Callable[[], Collection[str]]
     send_reports: Callable[[], None]
-    fetch_connections: Callable[[], None]
+    fetch_connections: Callable[[Callable[[], None]], None]
+    """Calls back when the connections that are still missing are protected."""
 
 
 class Sharing:
@@ -149,7 +150,7 @@ class Sharing:
                 others,
                 willing=self.ready and not (self._impaired or self._is_drained(one)),
             )
-        served = frozenset(key for key, one in self.addresses.items() if one.share.is_served(now))
+        served = frozenset(key for key, one in self.addresses.items() if one.is_served(now))
         self._line.send(SharesReport(self._loop.now(), served))
         reports = {key: one.share.report for key, one in self.addresses.items() if one.share.report is not None}
         if due or reports != self.reports:
@@ -180,7 +181,7 @@ class Sharing:
             total = sum(weights.values())
             status[key] = {
                 "instance": one.plan.instance,
-                "share": 1.0 if one.election.plain else round(len(share.cells) / CELLS, 4),
+                "share": 1.0 if one.election.plain else round(len(one.rules.cells) / CELLS, 4),
                 "directors": {name: round(weight / total, 4) for name, weight in sorted(weights.items())},
                 "agreed": share.agreed,
                 "drained": self._is_drained(one),

@@ -6,19 +6,18 @@ from __future__ import annotations
 
 import contextlib
 import logging
-import os
 import select
 import socket
 import struct
-import subprocess
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Callable
 
 from ..link.netlink_io import Netlink, batch
-from ..paths import SYSTEM_SEARCH_PATH
 from ..shares import beacon, lease_io
 from ..shares.rules import shared_mac
+from ..system.programs_io import run_program
 from ..vrrp import announce
+from .worker_io import Worker
 
 if TYPE_CHECKING:
     from ..link.state import Address
@@ -27,7 +26,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
-COMMAND_TIMEOUT = 5.0
 FRAMES_PER_TURN = 64
 _SOL_PACKET, _ADD_MEMBERSHIP, _MR_UNICAST = 263, 1, 3
 
@@ -36,8 +34,12 @@ class Kernel:
     """The kernel of this host. A method that returns text returns why it failed, or ''."""
 
     def __init__(self, loop: Loop) -> None:
-        self._loop = loop
+        self._loop, self._worker = loop, Worker(loop)
         self._sockets: dict[str, socket.socket] = {}
+
+    def close(self) -> None:
+        """Wait for nft, if it runs."""
+        self._worker.close()
 
     def listen(self, one: Shared, on_beacon: Callable[[bytes, beacon.Beacon], None]) -> str:
         """Receive frames to the shared MAC address, unless it does so already. on_beacon gets the sender's MAC too."""
@@ -86,17 +88,18 @@ class Kernel:
             with contextlib.suppress(OSError):  # as a lost frame: the next one follows
                 sock.send(destination + sock.getsockname()[4] + rest)
 
-    def probe(self, one: Shared) -> str:
-        """Find out whether the rules can be set, and leave none."""
-        return _run_nft(f"{one.rules.commands()}\n{one.rules.removal()}")
+    def probe(self, one: Shared, done: Callable[[str], None]) -> None:
+        """Begin to find out whether the rules can be set, and leave none. `done` gets why not, or ''."""
+        self._worker.run(lambda: _run_nft(f"{one.rules.commands()}\n{one.rules.removal()}"), done)
 
-    def install(self, one: Shared, cells: frozenset[int]) -> str:
-        """Set the rules. They accept these cells from the next `renew`."""
-        return _run_nft(f"{one.rules.commands()}\n{one.rules.accept(cells)}")
+    def install(self, one: Shared, done: Callable[[str], None]) -> None:
+        """Begin to set the rules, which accept nobody yet. `done` gets why that failed, or ''."""
+        self._worker.run(lambda: _run_nft(one.rules.commands()), done)
 
     def accept(self, one: Shared, cells: frozenset[int]) -> str:
         """Accept exactly the clients of these cells."""
-        return _run_nft(one.rules.accept(cells))
+        error = lease_io.send_batch(one.rules.accept(cells))
+        return error and f"nftables: {error}"
 
     def renew(self, one: Shared) -> str:
         """Accept clients for some more seconds, and set the addresses. The rules come first, so that no neighbour hears
@@ -132,19 +135,8 @@ def _set_addresses(addresses: tuple[Address, ...], interface: str, *, remove: bo
 
 
 def _run_nft(commands: str) -> str:
-    try:
-        done = subprocess.run(
-            ("nft", "-f", "-"),
-            input=commands.encode(),
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
-            timeout=COMMAND_TIMEOUT,
-            check=False,
-            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{SYSTEM_SEARCH_PATH}"},
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        return f"nft: {error}"
-    return "nft: " + done.stderr.decode(errors="replace").strip().partition("\n")[0] if done.returncode else ""
+    worked, reason = run_program(("nft", "-f", "-"), commands)
+    return "" if worked else "nft: " + reason.partition("\n")[0]
 
 
 def receive_too(interface: str, mac: bytes) -> socket.socket:

@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import socket
 
 from . import lease
 
 TIMEOUT = 5.0
-_NETLINK_NETFILTER = 12
+_NETLINK_NETFILTER, _SO_SNDBUFFORCE = 12, 32
 
 
 def send_batch(batch: bytes) -> str:
@@ -18,6 +19,8 @@ def send_batch(batch: bytes) -> str:
     try:
         with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETLINK_NETFILTER) as sock:
             sock.settimeout(TIMEOUT)
+            with contextlib.suppress(OSError):  # the usual buffer is large enough
+                sock.setsockopt(socket.SOL_SOCKET, _SO_SNDBUFFORCE, len(batch) + 4096)
             sock.send(batch)
             return next((os.strerror(number) for number in lease.outcome(sock.recv(65536)) if number), "")
     except OSError as error:

@@ -12,12 +12,13 @@ take its clients then.
 
 from __future__ import annotations
 
+import struct
 from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import ip_address
 
 from .agreement import CELLS
-from .lease import renewal
+from .lease import renewal, replacement
 
 LEASE = 2.5
 """Seconds for which the rules accept clients without being renewed: less than the silence after which the others take
@@ -83,11 +84,9 @@ class Rules:
             )
         )
 
-    def accept(self, cells: Iterable[int]) -> str:
-        """Commands to accept exactly the clients of these cells."""
-        own = f"netdev {self.table}"
-        text = ", ".join(map(str, sorted(cells)))
-        return f"flush set {own} cells" + (f"\nadd element {own} cells {{ {text} }}" if text else "")
+    def accept(self, cells: Iterable[int]) -> bytes:
+        """The netlink message to accept exactly the clients of these cells. A mark has the host's byte order."""
+        return replacement(self.table, "cells", [struct.pack("=I", cell) for cell in sorted(cells)])
 
     def renew(self) -> bytes:
         """The netlink message to accept clients for another LEASE seconds."""

@@ -18,7 +18,7 @@ from netns import Host, bridge, plug, wait
 from sharing import CLIENTS, VIP, front, guest_interface
 
 from lvs_agent.peers_process.sharing_io import receive_too
-from lvs_agent.shares import lease
+from lvs_agent.shares import lease, lease_io
 from lvs_agent.shares.agreement import divide
 from lvs_agent.shares.rules import Rules, shared_mac
 
@@ -53,7 +53,7 @@ class Director(Host):
 
     def accept(self, weights: dict[str, int]) -> None:
         with self:
-            _run("nft", "-f", "-", text=RULES.accept(divide(weights)[self.address]))
+            assert not lease_io.send_batch(RULES.accept(divide(weights)[self.address]))
 
     def close(self) -> None:
         self.receiver.close()

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import os
 import re
 import signal
@@ -74,6 +75,21 @@ def no_client_answered_twice(segment: Segment):
     assert "DUP" not in log.read_text()
 
 
+@contextlib.contextmanager
+def holding_nft():
+    """The agents' nft waits until the end of this block."""
+    program = Path("/run/front/nft")
+    program.parent.mkdir(exist_ok=True)
+    program.write_text('#!/bin/sh\nflock -s /run/front /bin/true\nexec /usr/sbin/nft "$@"\n')
+    program.chmod(0o755)
+    lock = os.open(program.parent, os.O_RDONLY)
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    try:
+        yield
+    finally:
+        os.close(lock)
+
+
 @pytest.mark.parametrize(("first", "second"), [("d2", "d1"), ("d1", "d2")])
 def test_the_key_is_changed_one_director_at_a_time(segment: Segment, first: str, second: str) -> None:
     with no_client_answered_twice(segment):
@@ -100,6 +116,19 @@ def test_the_peers_process_of_the_master_is_stuck(segment: Segment) -> None:
                 os.kill(pid, signal.SIGCONT)
         segment.settle("d1", "d2")
         segment.await_answers(CLIENTS, "d1", "d2")
+
+
+def test_a_slow_nft_holds_up_nothing(segment: Segment) -> None:
+    """The clients of the director that waits for nft go to the other one, which keeps its own."""
+    d1, d2 = segment.directors["d1"], segment.directors["d2"]
+    logged = len(d1.log())
+    with no_client_answered_twice(segment), holding_nft():
+        d2.run("/usr/sbin/nft", "flush", "ruleset")
+        segment.settle("d1")
+        segment.await_answers(CLIENTS, "d1")
+        assert d2.shares()["agreed"]
+    segment.await_answers(CLIENTS, "d1", "d2")
+    assert "10.0.0.2 answers" not in d1.log()[logged:], "it was never silent"
 
 
 def test_the_switch_floods_to_nobody(segment: Segment) -> None:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
 
-from .machine import KEY
+from .machine import KEY, NFT_SECONDS
 
 SPLIT_DURATION = 5.0
 """Seconds after a fault of the segment in which two masters, and two groups of directors, find each other."""
@@ -131,6 +131,12 @@ def no_nft(world, name, _other):
     return lambda: setattr(kernel, "nft_error", "")
 
 
+def slow_nft(world, name, _other):
+    kernel = world.machines[name].kernel
+    kernel.nft_seconds = 3.5
+    return lambda: setattr(kernel, "nft_seconds", NFT_SECONDS)
+
+
 def flushed_rules(world, name, _other):
     world.machines[name].kernel.cells = None
 
@@ -182,6 +188,6 @@ def takeover(world, name, _other):
 RETURNS = (power_cut, stop, cable, partition, pause, standby, takeover, restart)
 """One of these at a time loses no connection that another director has."""
 LINK = (link_cut, one_link_cut, other_key, missing_key, stuck_peers, dead_peers, killed_peers, stuck_parent)
-OTHERS = (one_way_loss, loss, delay, stuck_vrrp, killed_vrrp, lost_ping_node)
+OTHERS = (one_way_loss, loss, delay, stuck_vrrp, killed_vrrp, lost_ping_node, slow_nft)
 SHARES = (no_flooding, no_flooding_to_one, no_nft, flushed_rules, other_weight)
 BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES)}

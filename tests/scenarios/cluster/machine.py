@@ -30,6 +30,7 @@ from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
 from .network import Line, Process
 
 VIP, SHARED_MAC, KEY = "192.0.2.80", "shared", b"key"
+NFT_SECONDS = 0.02
 
 
 class Kernel:
@@ -38,6 +39,7 @@ class Kernel:
     def __init__(self, world, name):
         self.world, self.name = world, name
         self.has_address, self.cells, self.lease = False, None, -math.inf
+        self.nft_seconds = NFT_SECONDS
         self.listener, self.nft_error, self.connections, self.filters = None, "", set(), set()
 
     @property
@@ -61,17 +63,23 @@ class Kernel:
     def announce(self, _one):
         self.world.announce(self.name, SHARED_MAC)
 
-    def probe(self, _one):
-        return self.nft_error
+    def probe(self, _one, done):
+        self.worker.run(lambda: self.nft_error, done)
 
-    def install(self, _one, cells):
-        if not self.nft_error:
-            self.cells, self.lease = cells, -math.inf
-        return self.nft_error
+    def install(self, _one, done):
+        def work():
+            if not self.nft_error:
+                self.cells, self.lease = frozenset(), -math.inf
+            return self.nft_error
+
+        self.worker.run(work, done)
+
+    def close(self):
+        self.worker.close()
 
     def accept(self, one, cells):
-        if self.nft_error or self.cells is None:
-            return self.nft_error or "nft: no such table"
+        if self.cells is None:
+            return "nftables: no such table"
         self.cells = cells
         self.world.check_answers()
         return ""
@@ -102,6 +110,31 @@ class Kernel:
         self.has_address = self.has_address and not addresses
 
 
+class Worker:
+    """Each piece of work is a run of nft, which dies with the process."""
+
+    def __init__(self, loop, kernel):
+        self._loop, self._kernel, self._pending = loop, kernel, []
+
+    def run(self, work, done):
+        self._pending.append((work, done))
+        if len(self._pending) == 1:
+            self._begin()
+
+    def _begin(self):
+        self._loop.wake(self, self._loop.now() + self._kernel.nft_seconds, self._finish)
+
+    def _finish(self, _now=0.0):
+        work, done = self._pending.pop(0)
+        if self._pending:
+            self._begin()
+        done(work())
+
+    def close(self):
+        while self._pending:
+            self._finish()
+
+
 class Filter:
     def __init__(self, kernel):
         self._kernel, self._kind = kernel, None
@@ -110,9 +143,11 @@ class Filter:
         self._kind = type(wanted)
         if not self._kernel.nft_error:
             self._kernel.filters.add(self._kind)
+        return not self._kernel.nft_error
 
     def remove(self):
         self._kernel.filters.discard(self._kind)
+        return True
 
     def remove_leftovers(self, *_kinds):
         self._kernel.filters -= {PartitionGuard, TakeoverFilter}
@@ -200,7 +235,9 @@ class Machine:
         world, loop = self.world, self._make_process()
         nodes = SimpleNamespace(since=world.now + nodes_io.LATELY, configure=len, close=tuple)
         nodes.reached = lambda: world.reached[self.name]
-        host = Host(Streams(loop), Transfer(loop, self.kernel), nodes, self.kernel, lambda: Filter(self.kernel))
+        kernel = self.kernel
+        kernel.worker = Worker(loop, kernel)
+        host = Host(Streams(loop), Transfer(loop, kernel), nodes, kernel, lambda: Filter(kernel), Worker(loop, kernel))
         self.peers = Directors(loop, self.send, self.lines[1], host, self._plan_link())
         self.reload()
         if self.name in world.routers:

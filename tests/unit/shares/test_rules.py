@@ -10,12 +10,13 @@ import pytest
 
 from lvs_agent.shares import lease
 from lvs_agent.shares.rules import Rules
+from lvs_agent.system import netlink
 
 RULES = Rules(51, "eth0", ("10.0.0.100", "10.0.0.101"))
 
 
 def test_only_our_own_tables_are_touched() -> None:
-    text = "\n".join((RULES.commands(), RULES.accept({1, 2}), RULES.accept(()), RULES.removal()))
+    text = f"{RULES.commands()}\n{RULES.removal()}"
     assert set(re.findall(r"lvs_agent\w+", text)) == {"lvs_agent_share_0a000064"}
     assert "flush ruleset" not in text
     assert all("lvs_agent_share_0a000064" in line for line in text.splitlines())
@@ -29,7 +30,12 @@ def test_no_chain_has_a_name_that_older_nft_reserves() -> None:
 
 def test_new_rules_accept_nobody() -> None:
     assert "element" not in RULES.commands()
-    assert RULES.accept(()) == "flush set netdev lvs_agent_share_0a000064 cells"
+
+
+@pytest.mark.parametrize(("count", "additions"), [(0, 0), (1024, 1), (1025, 2), (8192, 8)])
+def test_cells_are_replaced_in_one_transaction(count: int, additions: int) -> None:
+    kinds = [each.kind for each in netlink.messages(RULES.accept(range(count)))]
+    assert kinds == [0x10, 0xA0E, *[0xA0C] * additions, 0x11]
 
 
 def test_a_renewal_is_what_linux_takes() -> None:

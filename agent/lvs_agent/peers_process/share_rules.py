@@ -1,0 +1,84 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules of one shared address in the kernel. Only their installation needs nft, and nothing waits for that."""
+
+from __future__ import annotations
+
+import enum
+import logging
+import math
+from typing import TYPE_CHECKING, Callable
+
+from ..shares.agreement import CELLS
+
+if TYPE_CHECKING:
+    from ..link.state import Address
+    from ..plan.shares import Shared
+    from .sharing_io import Kernel
+
+log = logging.getLogger("peers")
+
+SLOW_INSTALLATION = 0.5
+"""Seconds of an installation after which other directors should serve this one's clients until it has ended."""
+
+
+class State(enum.Enum):
+    """How far the installation is."""
+
+    ABSENT = "there are no rules"
+    INSTALLING = "nft runs"
+    CANCELLED = "nft runs, and its rules are to be removed"
+    INSTALLED = "they accept nobody yet"
+    WORKING = "they accept `cells`"
+
+
+class ShareRules:
+    """`on_result` is called when nft has ended, with why it failed, or ''."""
+
+    def __init__(self, kernel: Kernel, on_result: Callable[[str], None]) -> None:
+        self._kernel, self._on_result = kernel, on_result
+        self.state = State.ABSENT
+        self.cells: frozenset[int] = frozenset()
+        self._began_at = math.inf
+
+    def is_slow(self, now: float) -> bool:
+        """Whether nft has been running for SLOW_INSTALLATION."""
+        return now - self._began_at >= SLOW_INSTALLATION
+
+    def apply(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool) -> str:
+        """Accept exactly these cells, or none while the rules are being installed. Return an error, or ''."""
+        if self.state in (State.INSTALLED, State.WORKING):
+            error = self._fill(plan, cells, renew=renew or self.state is State.INSTALLED)
+            if not error:
+                self.state = State.WORKING
+            elif self.state is State.INSTALLED:
+                return error
+            else:  # another program may have removed a part of the rules
+                self.remove(plan, ())
+        if self.state is State.ABSENT:
+            self.state, self._began_at = State.INSTALLING, now
+            self._kernel.install(plan, lambda error: self._on_installed(plan, error))
+        return ""
+
+    def remove(self, plan: Shared, addresses: tuple[Address, ...]) -> None:
+        """Remove the rules, and these of the addresses."""
+        self._kernel.leave(plan, addresses)
+        self.state = State.CANCELLED if self.state in (State.INSTALLING, State.CANCELLED) else State.ABSENT
+        self.cells = frozenset()
+
+    def _fill(self, plan: Shared, cells: frozenset[int], *, renew: bool) -> str:
+        if cells is not self.cells and cells != self.cells:
+            error = self._kernel.accept(plan, cells)
+            if error:
+                return error
+            log.info("%s: accepts %.1f %% of the clients", plan.key, 100 * len(cells) / CELLS)
+            renew = True
+        self.cells = cells
+        return self._kernel.renew(plan) if renew else ""
+
+    def _on_installed(self, plan: Shared, error: str) -> None:
+        failed = error or self.state is State.CANCELLED
+        self.state, self._began_at = State.INSTALLED, math.inf
+        if failed:
+            self.remove(plan, ())
+        self._on_result(error)
