@@ -4,18 +4,20 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 from typing import TYPE_CHECKING
 
-from ..checker_process import child as checker_child
 from ..ipc import handover_file
 from ..parent import engines_io as engines
-from ..vrrp_process import child as vrrp_child
-from ..vrrp_process import sysctls
-from .check import OK, UNREADABLE, read
-from .operate import asking
+from .operate import DONE, UNREADABLE, asking
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+NICENESS = -10
+"""The service manager starts the next agent only after this command, and another director may have the addresses."""
+_SERVES = "a process of the agent serves on and gives its addresses back itself"
 
 
 def main(arguments: list[str]) -> int:
@@ -23,25 +25,42 @@ def main(arguments: list[str]) -> int:
     p = asking("release", "Remove FILE's virtual addresses from this host, unless an agent or keepalived serves here.")
     p.add_argument("file", help="a keepalived.conf")
     options = p.parse_args(arguments)
+    with contextlib.suppress(OSError):
+        os.setpriority(os.PRIO_PROCESS, 0, NICENESS)
+    reason = _find_reason_to_keep(options.socket)
+    if reason and os.access(options.file, os.R_OK):  # the children of a killed parent wait only 10 s for the next one
+        print(reason)
+        return DONE
+    from .check import read  # noqa: PLC0415 - the language and pyroute2 take nine tenths of the time
+
     config = read(options.file)
-    if config is None or config.document is None:
+    if reason or config is None or config.document is None:
         return UNREADABLE
-    print(release(config.document, options.socket))
-    return OK
+    _release_vrrp(config.document, handover_file.path_of(options.socket))
+    print("nothing of it is left on this host")
+    return DONE
 
 
-def release(document: model.Document, socket_path: str) -> str:
-    """Remove a document's addresses, routes and rules, unless an agent serves here; return a text about the result."""
+def _find_reason_to_keep(socket_path: str) -> str:
+    """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves."""
     try:  # a start refused because another engine serves must not remove its addresses
         engines.alone((True, False))
         engines.place(socket_path, engines.Identity(engines.namespace()), fixed=True)
     except engines.Runs as error:
         return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)
-    if not handover_file.serves("checker", path):
-        checker_child.release(handover_file.last_report("checker", path))
-    if handover_file.serves("vrrp", path):
-        return "a process of the agent serves on and gives its addresses back itself"
+    report = {} if handover_file.serves("checker", path) else handover_file.last_report("checker", path)
+    if report:
+        from ..checker_process import child as checker_child  # noqa: PLC0415 - see main
+
+        checker_child.release(report)
+    return _SERVES if handover_file.serves("vrrp", path) else ""
+
+
+def _release_vrrp(document: model.Document, path: str) -> None:
+    """Remove a document's addresses, routes and rules, and restore the sysctls. path: the handover file."""
+    from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see main
+    from ..vrrp_process import sysctls  # noqa: PLC0415 - see main
+
     vrrp_child.release(document)
     sysctls.restore(handover_file.last_report("vrrp", path))
-    return "nothing of it is left on this host"

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable
 
@@ -12,8 +12,11 @@ from ..plan.parent import ParentSettings
 
 if TYPE_CHECKING:
     from ..config.load import Config
+    from ..loop import Loop
     from ..plan.checks import Service
     from .child import ChildKind
+
+WatchSuccessors = Callable[["Loop", Any, Callable[[Sequence[str]], None]], Callable[[], None]]
 
 
 @dataclass(frozen=True)
@@ -37,5 +40,8 @@ class Callbacks:
     """The group that may use the control socket besides root."""
     life: Callable[[Any], ParentSettings] = lambda _document: ParentSettings()
     """A document's settings for the parent process itself."""
+    watch_successors: WatchSuccessors = lambda _loop, _document, _on_released: lambda: None
+    """While no VRRP child runs, removes the addresses of a document's virtual routers that another director has taken
+    over, and calls back with their names. Returns the function that ends this."""
     prepare_table: Callable[[Config], None] | None = None
     """Writes the table of an accepted configuration for the next start. It may take seconds."""

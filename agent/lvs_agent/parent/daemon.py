@@ -85,7 +85,13 @@ class Parent:
         self.dumps = Dumps(self.status, lambda: self.config.document, callbacks.services, options.status_file)
         self.handover = Handover(self.loop, path_of(options.socket_path), self.children, lambda: self.config.sha256)
         hooks = Hooks(
-            lambda: self.config.document, callbacks.sweep, self._after_fork, self._on_message, self._on_end, self.stop
+            lambda: self.config.document,
+            callbacks.sweep,
+            self._after_fork,
+            self._on_message,
+            self._on_end,
+            self.stop,
+            callbacks.watch_successors,
         )
         facts = (
             messages.Journal(options.journal),
@@ -303,7 +309,7 @@ class Parent:
         """Children that do not end in time (`life.patience`) are killed."""
         for child in self.children.values():
             if which(child.kind):
-                child.stop(keep=child.name in self.options.keep)
+                self.supervisor.stop(child, keep=child.name in self.options.keep)
         self.loop.wake("patience", self.loop.now() + self.life.patience, lambda _now: self._kill())
 
     def _kill(self) -> None:

@@ -28,6 +28,7 @@ def after_death(record: Respawn, now: float) -> tuple[Respawn, float]:
 
     After the first deaths the child restarts at once, before the peer's timers expire; after further ones the pause
     doubles. As with keepalived, its addresses and table stay in the kernel meanwhile, and the next child adopts them.
+    Only addresses that another director takes over are removed.
     """
     ran = now - record.last - _pause(record.row)
     row = 1 if ran >= SOUND else record.row + 1

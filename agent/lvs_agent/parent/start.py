@@ -8,7 +8,7 @@ import gc
 import logging
 import os
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable
 
@@ -37,6 +37,7 @@ if TYPE_CHECKING:
 
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ..loop import Loop
     from ..plan import checks as plan_checks
 
 log = logging.getLogger("lvs-agent")
@@ -155,6 +156,7 @@ def _callbacks(chosen: Options, planner: _Planner) -> Callbacks:
     return Callbacks(
         kinds=children.kinds(chosen, lambda: planner.last),
         sweep=_release,
+        watch_successors=_watch_successors,
         places=table_diff.places,
         metrics=_metrics,
         services=services,
@@ -206,6 +208,15 @@ def _release(document: model.Document, but: model.Document | None, told: Mapping
     vrrp_child.release(document, but)
     if but is None:
         sysctls.restore(told)
+
+
+def _watch_successors(
+    loop: Loop, document: model.Document, on_released: Callable[[Sequence[str]], None]
+) -> Callable[[], None]:
+    from ..plan import vrrp as plan_vrrp  # noqa: PLC0415 - see children.py
+    from ..vrrp_process.leftovers_io import SuccessorWatch  # noqa: PLC0415 - see children.py
+
+    return SuccessorWatch(loop, plan_vrrp.plan(document), on_released).close
 
 
 def _metrics(document: model.Document) -> tuple[str, int] | None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import logging
 import os
 import signal
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable
@@ -20,6 +20,7 @@ from .respawn import FREE, after_death
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from .callbacks import WatchSuccessors
     from .child import Child
     from .handover import Handover
     from .options import Options
@@ -43,6 +44,8 @@ class Hooks:
     """Called with the name of a child that has ended."""
     stop: Callable[[], None]
     """Stops the agent."""
+    watch_successors: WatchSuccessors
+    """As Callbacks.watch_successors."""
 
 
 class Supervisor:
@@ -60,6 +63,8 @@ class Supervisor:
         self._loop, self._options, self._children = loop, options, children
         self._handover, self._hooks = handover, hooks
         self._facts: dict[type, messages.Fact] = {type(fact): fact for fact in facts}
+        self._watches: dict[str, Callable[[], None]] = {}
+        """By child in its pause: what ends the watch for other masters."""
 
     def apply(self, document: Any) -> None:
         """Start the children that a document needs, stop those that it does not need, reload the others."""
@@ -70,13 +75,22 @@ class Supervisor:
             elif child.wanted:
                 child.reload(document)  # one that is not needed any more handles its parts as removed from the file
                 if not wanted:
-                    child.stop()
+                    self.stop(child)
+
+    def stop(self, child: Child, *, keep: bool = False) -> None:
+        """Stop a child gracefully, or remove what it has left if it is dead. keep: that stays in the kernel."""
+        is_dead = child.wanted and not child.pid
+        child.stop(keep=keep)
+        self._end_watch(child)
+        if is_dead and not keep:
+            self._sweep(child, child.served)
 
     def _start(self, child: Child, *, resume: bool = False) -> None:
         """If the previous process is still stopping, `_on_end` starts the new one."""
         child.wanted = True
         if child.leaving:
             return
+        self._end_watch(child)
         child.ready, child.started = False, self._loop.now()
         child.kind.prepare()
         carried = dict(child.states) if resume else self._handover.take_over_from(child.kind)
@@ -169,8 +183,30 @@ class Supervisor:
         log.error(events.CHILD_DIED, child.name, _how(status), f"in {pause:g} s" if pause else "at once")
         if pause:
             self._loop.wake(child, now + pause, lambda _now: self._start(child, resume=True))
+            self._begin_watch(child)
         else:
             self._start(child, resume=True)
+
+    def _begin_watch(self, child: Child) -> None:
+        """The pause may be longer than the other directors wait for an advert."""
+        if child.kind.advertises:
+            try:
+                on_released = partial(self._on_released, child)
+                self._watches[child.name] = self._hooks.watch_successors(self._loop, child.served, on_released)
+            except Exception as error:  # noqa: BLE001 - it may be what the child dies of
+                tell_bug("parent", error)
+
+    def _end_watch(self, child: Child) -> None:
+        if child.name in self._watches:
+            self._watches.pop(child.name)()
+
+    def _on_released(self, child: Child, names: Sequence[str]) -> None:
+        masters = [name for name in names if child.states.get(name) == "MASTER"]
+        if masters:
+            log.warning("%s: another director has taken over, so the addresses are removed here", ", ".join(masters))
+            child.states = {**child.states, **dict.fromkeys(masters, "FAULT")}
+            self._handover.write_handover()
+            self._publish_states(child, send=True)
 
     def _sweep(self, child: Child, document: Any) -> None:
         """Remove what a document set whose VRRP child has ended, except what the present document sets too."""

@@ -8,7 +8,6 @@ no new one takes over. SIGKILL and an unhandled exception leave everything in th
 
 from __future__ import annotations
 
-import contextlib
 import gc
 import logging
 import os
@@ -22,7 +21,6 @@ from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..link import filter_io as packet_filter
 from ..link import state as link
-from ..link.netlink_io import Monitor, Netlink, batch
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
@@ -33,6 +31,7 @@ from ..realtime import real_time
 from ..system import open_files_io
 from ..system.title_io import rename
 from . import problems, status
+from .leftovers_io import remove_objects
 from .planned_stop import hand_over
 from .routers import Routers
 from .shared_addresses import PlainService, SharedAddresses
@@ -135,14 +134,7 @@ def release(document: model.Document, but: model.Document | None = None) -> None
     gone = [thing for thing in _objects_of(plan) if thing not in stays]
     shared = {address for one in plan_shares.plan(but) for address in one.addresses} if but is not None else set()
     gone += [each for one in plan_shares.plan(document) for each in one.addresses if each not in {*stays, *shared}]
-    addresses = [thing for thing in gone if isinstance(thing, link.Address)]
-    monitor, netlink = Monitor(), Netlink()
-    with contextlib.closing(monitor), contextlib.closing(netlink):
-        links: link.Links = {}
-        for message in monitor.dump():
-            links = link.apply(links, message)
-        for failure in netlink.apply(batch(gone, link.places(links, addresses), remove=True)):
-            log.error("the kernel kept %s", failure)
+    remove_objects(gone)
     if plan.guard.addresses and but is None:
         packet_filter.run(plan.guard.removal())
 

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import signal
 import sys
@@ -13,6 +12,8 @@ from typing import TYPE_CHECKING
 
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
+
+from lvs_agent.control import unix
 
 if TYPE_CHECKING:
     import subprocess
@@ -70,11 +71,14 @@ class Pair:
             self.program.send_signal(signal.SIGHUP)
             assert wait(lambda: self.status()["reloads"] == reloads + 1, 10) is not None, self.log()[-2000:]
         if rival:
-            theirs = self.folder(self.theirs)
-            (theirs / "conf").write_text(rival)
-            pids = ("-p", f"{theirs}/pid", "-r", f"{theirs}/vrrp.pid")
-            command = ("keepalived", "-n", "-l", "-D", "-P", "-f", f"{theirs}/conf", *pids)
-            self.rival = self.theirs.start(*command, log=f"{theirs}/log")
+            self.start_rival(rival)
+
+    def start_rival(self, text: str) -> None:
+        theirs = self.folder(self.theirs)
+        (theirs / "conf").write_text(text)
+        pids = ("-p", f"{theirs}/pid", "-r", f"{theirs}/vrrp.pid")
+        command = ("keepalived", "-n", "-l", "-D", "-P", "-f", f"{theirs}/conf", *pids)
+        self.rival = self.theirs.start(*command, log=f"{theirs}/log")
 
     def end(self) -> None:
         if self.rival is not None:
@@ -84,7 +88,7 @@ class Pair:
         self.program = self.rival = None
 
     def status(self) -> dict:
-        return json.loads(self.ours.run(*self.agent, "status", "--json", *self.socket))["vrrp"]
+        return unix.ask({"command": "status"}, self.socket[1], 30)["status"]["vrrp"]
 
     def begun(self) -> int:
         """How often an agent began here, by its own words: it takes seconds on a busy machine."""

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import os
+import re
 import signal
 import time
 from pathlib import Path
@@ -11,6 +13,8 @@ from pathlib import Path
 import pytest
 from netns import wait
 from vrrp_pair import VIP, Pair, instance
+
+from lvs_agent.control import unix
 
 pytestmark = pytest.mark.netns(limit=300)
 
@@ -68,6 +72,68 @@ def test_release_finds_the_address_on_a_renamed_interface(pair) -> None:
         assert not pair.ours.has(VIP)
     finally:
         pair.ours.batch("link set lan0 name eth0")
+
+
+def find_vrrp_process(pair) -> int | None:
+    return unix.ask({"command": "status"}, pair.socket[1], 30)["status"]["processes"]["vrrp"]["pid"]
+
+
+def kill_until_a_pause(pair, seconds: int) -> None:
+    """Kill the VRRP process whenever it starts, until the parent makes a pause of so many seconds."""
+    logged, killed = len(pair.log()), set()
+
+    def kill() -> bool:
+        log = pair.log()[logged:]
+        running = {first, *map(int, re.findall(r"vrrp child.*?(\d+)$", log, re.MULTILINE))} - killed
+        for pid in running:
+            os.kill(pid, signal.SIGKILL)
+            killed.add(pid)
+        return f"again in {seconds} s" in log
+
+    first = find_vrrp_process(pair)
+    assert wait(kill, 30, 0.002) is not None, pair.log()[-2000:]
+
+
+def test_a_crashing_vrrp_process_leaves_its_address_only_to_another_master(pair) -> None:
+    pair.play(instance(110))
+    assert wait(lambda: pair.ours.has(VIP), 15) is not None
+    kill_until_a_pause(pair, 4)
+    assert pair.ours.has(VIP), "the last director keeps serving"
+    pair.program.send_signal(signal.SIGSTOP)  # the pause lasts until the other one is master
+    pair.start_rival(instance(100))
+    try:
+        assert wait(lambda: pair.theirs.has(VIP), 15) is not None
+    finally:
+        pair.program.send_signal(signal.SIGCONT)
+    assert wait(lambda: "another director has taken over" in pair.log(), 15) is not None
+    assert wait(lambda: "starts on" in pair.log().partition("has taken over")[2], 15) is not None, "it found no address"
+    pair.moved(pair.ours, 15)
+
+
+def test_a_stop_during_the_pause_of_the_vrrp_process_leaves_no_address(pair) -> None:
+    pair.play(instance(110))
+    assert wait(lambda: pair.ours.has(VIP), 15) is not None
+    kill_until_a_pause(pair, 2)
+    pair.end()
+    assert not pair.ours.has(VIP)
+
+
+def test_release_reads_no_file_while_the_vrrp_process_serves(pair) -> None:
+    """It delays the next parent, for which that process waits only 10 s."""
+    pair.play(instance(110))
+    assert wait(lambda: pair.ours.has(VIP), 15) is not None
+    pair.program.kill()
+    pair.program.wait()
+    try:
+        conf = f"{pair.folder(pair.ours)}/conf"
+        output = pair.ours.run("env", "PYTHONPROFILEIMPORTTIME=1", *pair.agent, "release", *pair.socket, conf)
+        assert "serves on" in output
+        assert not re.findall(r"pyroute2|module_utils.conf", output)
+        assert pair.ours.has(VIP)
+    finally:
+        pair.ours.kill()
+        pair.ours.run("ip", "addr", "del", f"{VIP}/32", "dev", "eth0", check=False)
+        pair.program = None
 
 
 def test_flushed_addresses_are_a_farewell(pair) -> None:
