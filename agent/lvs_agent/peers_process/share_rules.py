@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 import enum
+import errno
 import logging
 import math
+import os
 from typing import TYPE_CHECKING, Callable
 
 from ..shares.agreement import CELLS
@@ -20,6 +22,8 @@ log = logging.getLogger("peers")
 
 SLOW_INSTALLATION = 0.5
 """Seconds of an installation after which other directors should serve this one's clients until it has ended."""
+REFILL_INTERVAL = 5.0
+"""Seconds after which the same cells are set again: another program, or the nft of a killed process, may empty them."""
 
 
 class State(enum.Enum):
@@ -39,7 +43,7 @@ class ShareRules:
         self._kernel, self._on_result = kernel, on_result
         self.state = State.ABSENT
         self.cells: frozenset[int] = frozenset()
-        self._began_at = math.inf
+        self._began_at, self._filled_at = math.inf, -math.inf
 
     def is_slow(self, now: float) -> bool:
         """Whether nft has been running for SLOW_INSTALLATION."""
@@ -48,12 +52,12 @@ class ShareRules:
     def apply(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool) -> str:
         """Accept exactly these cells, or none while the rules are being installed. Return an error, or ''."""
         if self.state in (State.INSTALLED, State.WORKING):
-            error = self._fill(plan, cells, renew=renew or self.state is State.INSTALLED)
+            error = self._fill(plan, cells, now, renew=renew or self.state is State.INSTALLED)
             if not error:
                 self.state = State.WORKING
-            elif self.state is State.INSTALLED:
+            elif self.state is State.INSTALLED or not error.endswith(os.strerror(errno.ENOENT)):
                 return error
-            else:  # another program may have removed a part of the rules
+            else:  # another program has removed a part of the rules
                 self.remove(plan, ())
         if self.state is State.ABSENT:
             self.state, self._began_at = State.INSTALLING, now
@@ -66,15 +70,17 @@ class ShareRules:
         self.state = State.CANCELLED if self.state in (State.INSTALLING, State.CANCELLED) else State.ABSENT
         self.cells = frozenset()
 
-    def _fill(self, plan: Shared, cells: frozenset[int], *, renew: bool) -> str:
-        if cells is not self.cells and cells != self.cells:
+    def _fill(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool) -> str:
+        moved = cells is not self.cells and cells != self.cells
+        if moved or (renew and now - self._filled_at >= REFILL_INTERVAL):
             error = self._kernel.accept(plan, cells)
             if error:
                 return error
+            self._filled_at = now
+        if moved:
             log.info("%s: accepts %.1f %% of the clients", plan.key, 100 * len(cells) / CELLS)
-            renew = True
         self.cells = cells
-        return self._kernel.renew(plan) if renew else ""
+        return self._kernel.renew(plan) if renew or moved else ""
 
     def _on_installed(self, plan: Shared, error: str) -> None:
         failed = error or self.state is State.CANCELLED

@@ -12,8 +12,8 @@ take its clients then.
 
 from __future__ import annotations
 
+import functools
 import struct
-from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import ip_address
 
@@ -30,6 +30,12 @@ _ERRORS = "{ destination-unreachable, time-exceeded, parameter-problem }"
 def shared_mac(vrid: int) -> bytes:
     """The MAC address that all directors of a virtual router give for its addresses: locally administered, unicast."""
     return bytes((0x02, 0x4C, 0x56, 0x53, 0x04, vrid))
+
+
+@functools.lru_cache(maxsize=16)
+def _encode_cells(table: str, cells: frozenset[int]) -> bytes:
+    """A mark has the host's byte order."""
+    return replacement(table, "cells", [struct.pack("=I", cell) for cell in sorted(cells)])
 
 
 @dataclass(frozen=True)
@@ -84,9 +90,9 @@ class Rules:
             )
         )
 
-    def accept(self, cells: Iterable[int]) -> bytes:
-        """The netlink message to accept exactly the clients of these cells. A mark has the host's byte order."""
-        return replacement(self.table, "cells", [struct.pack("=I", cell) for cell in sorted(cells)])
+    def accept(self, cells: frozenset[int]) -> bytes:
+        """The netlink message to accept exactly the clients of these cells."""
+        return _encode_cells(self.table, cells)
 
     def renew(self) -> bytes:
         """The netlink message to accept clients for another LEASE seconds."""

@@ -4,23 +4,17 @@
 
 from __future__ import annotations
 
-import ctypes
-import functools
 import os
-import signal
 import subprocess
 from collections.abc import Sequence
 
 COMMAND_TIMEOUT = 10.0
 _PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
-_PR_SET_PDEATHSIG = 1
 
 
 def run_program(words: Sequence[str], text: str = "") -> tuple[bool | None, str]:
     """Run a program with `text` as its input. Return whether it succeeded (None: it took too long, so that this is not
     known), and why not.
-
-    It dies with this process, because rules that it set later would undo those of the next process.
     """
     try:
         done = subprocess.run(
@@ -31,7 +25,6 @@ def run_program(words: Sequence[str], text: str = "") -> tuple[bool | None, str]
             timeout=COMMAND_TIMEOUT,
             check=False,
             env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
-            preexec_fn=functools.partial(ctypes.CDLL(None).prctl, _PR_SET_PDEATHSIG, int(signal.SIGKILL), 0, 0, 0),
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return (False if isinstance(error, OSError) else None), str(error)

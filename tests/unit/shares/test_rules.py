@@ -34,7 +34,7 @@ def test_new_rules_accept_nobody() -> None:
 
 @pytest.mark.parametrize(("count", "additions"), [(0, 0), (1024, 1), (1025, 2), (8192, 8)])
 def test_cells_are_replaced_in_one_transaction(count: int, additions: int) -> None:
-    kinds = [each.kind for each in netlink.messages(RULES.accept(range(count)))]
+    kinds = [each.kind for each in netlink.messages(RULES.accept(frozenset(range(count))))]
     assert kinds == [0x10, 0xA0E, *[0xA0C] * additions, 0x11]
 
 
