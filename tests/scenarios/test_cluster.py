@@ -10,7 +10,7 @@ from .cluster import guarantees, schedule
 from .cluster.defects import DEFECTS
 from .cluster.schedule import Fault, Schedule
 
-SEEDS = 120
+SEEDS = 300
 
 
 def one_fault(kind, director="d1", count=2, duration=12.0, **options):
@@ -24,6 +24,7 @@ REVEALED_BY = {
     "no-partition-guard": one_fault("partition", duration=11.6, keeps_connections=True, advert_int=0.5),
     "unlinked-claims-are-ignored": one_fault("link_cut", shared=True),
     "backup-without-link-takes-all": one_fault("power_cut", count=3, shared=True, advert_int=2.0),
+    "keyless-director-serves-nobody": one_fault("missing_key", duration=80.0, shared=True),
     "shared-mac-is-not-announced": one_fault("dead_peers", shared=True),
 }
 

@@ -29,6 +29,16 @@ def _change_inputs(**changes):
     return mock.patch.object(machine, "step", lambda share, inputs, now: step(share, replace(inputs, **changes), now))
 
 
+def _serve_nobody_without_key():
+    """Without a key the peers process does nothing, and reports that all is served."""
+    update = SharedAddress.update
+    return mock.patch.multiple(
+        SharedAddress,
+        update=lambda self, context, *rest, **more: context.has_key and update(self, context, *rest, **more),
+        is_served=lambda self, now: not self.election.state or self.share.is_served(now),
+    )
+
+
 def _skip(owner, name):
     return mock.patch.object(owner, name, return_value=None)
 
@@ -42,6 +52,7 @@ DEFECTS = {
     "backup-without-link-takes-all": lambda: mock.patch.dict(
         machine.TABLE, {(machine.Phase.HOLDING, machine.Situation.ELECTION): (machine.Phase.HOLDING, _take_all)}
     ),
+    "keyless-director-serves-nobody": _serve_nobody_without_key,
     "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),
 }
 

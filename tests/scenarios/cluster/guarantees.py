@@ -12,9 +12,8 @@ from lvs_agent.vrrp.router import State
 
 from . import faults
 from .machine import SHARED_MAC, VIP
-from .world import CLIENTS, BrokenGuaranteeError, Cluster, simulated_sockets
+from .world import CLIENTS, STEP, BrokenGuaranteeError, Cluster, simulated_sockets
 
-STEP = 0.5
 SERVICE_BOUND = 10.0
 """Seconds after a fault began or ended in which all clients are served again, even if faults last."""
 CONVERGENCE_BOUND = 15.0

@@ -79,14 +79,14 @@ class Kernel:
 
     def accept(self, one, cells):
         if self.cells is None:
-            return "nftables: no such table"
+            return "nftables: No such file or directory"
         self.cells = cells
         self.world.check_answers()
         return ""
 
     def renew(self, _one):
         if self.cells is None:
-            return "nftables: no such table"
+            return "nftables: No such file or directory"
         self.lease, self.has_address = self.world.now + LEASE, True
         self.world.check_answers()
         return ""
@@ -111,7 +111,7 @@ class Kernel:
 
 
 class Worker:
-    """Each piece of work is a run of nft, which dies with the process."""
+    """Each piece of work is a run of nft."""
 
     def __init__(self, loop, kernel):
         self._loop, self._kernel, self._pending = loop, kernel, []
@@ -192,6 +192,8 @@ class Machine:
         self.lines = Line(), Line()
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
         self.parent = self._make_process()
+        self.surprised_at = self._permitted_at = -math.inf
+        """When it last became master without the permission of a return, and when it last got that permission."""
         self.settled_at = world.now + world.random.uniform(0, 3)
 
     @property
@@ -281,6 +283,10 @@ class Machine:
 
     def send(self, message):
         """Through the parent."""
+        if isinstance(message, messages.Returned) and message.switch:
+            self._permitted_at = self.world.now
+        elif message == messages.VrrpStates({self.name: "MASTER"}) and self.world.now - self._permitted_at > 2:
+            self.surprised_at = self.world.now
         self.parent.soon(lambda: self._relay(message))
 
     def _relay(self, message):

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import logging
 import math
 from unittest import mock
@@ -13,16 +14,22 @@ from lvs_agent.ipc import messages
 from lvs_agent.peers.partition_guard import DELAY, PartitionGuard
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import streams, wire
+from lvs_agent.shares import agreement
 from lvs_agent.vrrp.events import AdvertReceived, Announce, RemoveAddresses, SetAddresses, TimerExpired
 from lvs_agent.vrrp.router import Settings, State
 
 from ..segment import World, packed
 from . import network
-from .machine import KEY, SHARED_MAC, VIP, Machine
+from .machine import KEY, NFT_SECONDS, SHARED_MAC, VIP, Machine
 
 CLIENTS = range(0, 8192, 331)
 """The cells of the clients that are watched."""
+STEP = 0.5
+"""Seconds between two looks of the clients."""
 SYNC_DELAY = 1.0
+_are_disjoint = functools.lru_cache(maxsize=256)(frozenset.isdisjoint)
+_divide = functools.lru_cache(maxsize=256)(agreement._divide.__wrapped__)
+"""The agent remembers the divisions of one cluster; this, those of all schedules."""
 
 
 class BrokenGuaranteeError(AssertionError):
@@ -35,6 +42,7 @@ def simulated_sockets():
     with contextlib.ExitStack() as stack:
         stack.enter_context(mock.patch.multiple(streams, Caller=network.Caller, Listener=network.Listener))
         stack.enter_context(mock.patch.multiple(wire, encode=lambda one: one, decode=lambda one: one, GREETING=()))
+        stack.enter_context(mock.patch.object(agreement, "_divide", _divide))
         logging.disable(logging.CRITICAL)
         stack.callback(logging.disable, logging.NOTSET)
         yield
@@ -152,7 +160,7 @@ class Cluster(World):
         for name, machine in self.machines.items():
             if self.is_reachable(name) and name not in self.unflooded:
                 for other, cells in taken.items():
-                    if not cells.isdisjoint(machine.kernel.accepted):
+                    if not _are_disjoint(cells, machine.kernel.accepted):
                         raise BrokenGuaranteeError(f"twice: {name} and {other} answer a client at {self.now:.3f}")
                 taken[name] = machine.kernel.accepted
 
@@ -171,8 +179,14 @@ class Cluster(World):
         for number, cell in list(self.connections.items()):
             for name in answering[cell]:
                 reset = self._is_reset(name, number) and self.connections.pop(number, None) is not None
-                if reset and any(number in each.kernel.connections for each in self.machines.values()):
+                known = reset and any(number in each.kernel.connections for each in self.machines.values())
+                if known and not self._is_unprotected(name, number):
                     self.lost.append((self.now, name))
+
+    def _is_unprotected(self, name, number):
+        """A limit in docs/guarantees.md: the sync daemon has not sent it yet, and nft is still setting the filter."""
+        is_young = (self._count_opened - number) * STEP <= SYNC_DELAY
+        return is_young and self.now - self.machines[name].surprised_at < NFT_SECONDS + 0.002
 
     def _sync(self, kernel, number):
         if not self.is_reachable(kernel.name) or self.machines[kernel.name].kernel is not kernel:
