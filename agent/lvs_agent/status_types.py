@@ -7,7 +7,7 @@ They are typed dictionaries, because the status travels as JSON and its keys are
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 
 
@@ -81,6 +81,193 @@ class Vrrp(TypedDict):
     reloads: int
 
 
+class _Check(TypedDict):
+    check: str
+    target: str
+    up: bool
+    has_run: bool
+    failures: int
+    next: float
+
+
+class Check(_Check, total=False):
+    """One check of a server. The keys of its last result are missing until there is one."""
+
+    ok: bool
+    text: str
+    age: float
+    took: float
+
+
+class Load(TypedDict):
+    """What follows from the answers of a server's load agent. Shares are in percent of the configured weight."""
+
+    weight: int
+    share: int
+    moving_to: int
+    drained: bool
+    most_connections: int | None
+    dry_run: bool
+
+
+class _Server(TypedDict):
+    name: str
+    alive: bool
+    held: bool
+    slow_start: bool
+    configured_weight: int
+    weight: int | None
+    checks: list[Check]
+
+
+class Server(_Server, total=False):
+    """A real server. `weight` is the one wanted in the table, None if it is not to be there."""
+
+    load: Load
+
+
+SorryServer = TypedDict("SorryServer", {"name": str, "in": bool})
+
+
+class Pool(TypedDict):
+    """A virtual server without its real servers."""
+
+    name: str
+    quorum: int
+    hysteresis: int
+    quorum_up: bool
+    weight_sum: int
+    sorry_server: SorryServer | None
+
+
+class Service(Pool):
+    """A virtual server."""
+
+    servers: list[Server]
+
+
+class _Drain(TypedDict):
+    server: str
+
+
+class Drain(_Drain, total=False):
+    """A drained server: by a file in the folder `maintenance`, or by a request, which has the other keys."""
+
+    maintenance: str
+    since: float
+    deadline: float | None
+    seconds_left: float | None
+    connections: int | None
+    clients: int | None
+
+
+class Counters(TypedDict):
+    """Of the checker, since its start."""
+
+    changes: int
+    refused: int
+    reconciles: int
+    repaired: int
+    checks: int
+    not_made: dict[str, int]
+    lateness: float
+
+
+class Pipe(TypedDict):
+    """A notify FIFO."""
+
+    path: str
+    dropped: int
+
+
+class SyncDaemon(TypedDict):
+    """One of the kernel's sync daemons."""
+
+    role: str
+    interface: str
+    id: int
+    group: str
+    port: int
+    ttl: int
+    maxlen: int
+
+
+class Announced(TypedDict):
+    """The routes for routers. routers: the state of each BGP session."""
+
+    table: int
+    withdrawn: bool
+    refused: str
+    routers: Mapping[str, str]
+    addresses: dict[str, str]
+
+
+class _CheckerHost(TypedDict):
+    counters: Counters
+    drains: list[Drain]
+    pipes: list[Pipe]
+    refused: list[str]
+    sync_daemons: list[SyncDaemon]
+    kernel: str
+
+
+class CheckerHost(_CheckerHost, total=False):
+    """The part of the checker without its services. `kernel` is "ok", or why the table is out of reach."""
+
+    announced: Announced
+
+
+class Checker(CheckerHost):
+    """The part of the checker."""
+
+    services: list[Service]
+
+
+class Director(TypedDict):
+    """Another director, as the link shows it."""
+
+    answers: bool
+    trouble: str
+    master: bool
+    returning: bool
+    settled: bool
+    services: str
+    syncid: int
+    reached: int
+    revision: str
+    both_master: Sequence[str]
+    same_services: bool
+    other_revision_seconds: float
+    connections_taken: int
+
+
+class Share(TypedDict):
+    """A shared address. Parts of the clients are from 0 to 1."""
+
+    instance: str
+    share: float
+    directors: dict[str, float]
+    agreed: bool
+    drained: bool
+    trouble: str
+
+
+class Peers(TypedDict):
+    """The part of the peers process. `port` and `key` are "ok", or what is wrong."""
+
+    directors: dict[str, Director]
+    waits_for: list[str]
+    missing_share: float | None
+    ping_nodes: int
+    reached: int
+    gives_way: bool
+    handed_over_again: int
+    shown_out: int
+    port: str
+    key: str
+    shares: dict[str, Share]
+
+
 class Own(TypedDict):
     """The part of the parent."""
 
@@ -97,6 +284,6 @@ class Status(Own, total=False):
 
     problems: list[dict[str, str]]
     vrrp: Vrrp | None
-    checker: Mapping[str, Any] | None
-    peers: Mapping[str, Any] | None
+    checker: Checker | None
+    peers: Peers | None
     segment: Mapping[str, Any] | None

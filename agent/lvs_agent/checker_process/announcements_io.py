@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
     from ..plan.checks import Service
     from ..pool import state
+    from ..status_types import Announced
 
 log = logging.getLogger("checker")
 
@@ -179,7 +180,7 @@ class Announcements:
                 each.close()
         self._changes = self._routes = None
 
-    def status(self) -> dict[str, Any] | None:
+    def status(self) -> Announced | None:
         """Ready for JSON; None without announce_table."""
         if self.table is None:
             return None

@@ -69,6 +69,7 @@ if TYPE_CHECKING:
     from ..ipc.channel import Channel
     from ..ipc.events import Happened
     from ..ipvs.table import Entry, Table
+    from ..status_types import CheckerHost
     from .announcements_io import Announcements
     from .ha_suspend import Presence
 
@@ -465,9 +466,12 @@ class Checker:
 
     def status(self) -> str:
         """The status of all checks and pools, as JSON."""
-        rest: dict[str, Any] = {
+        rest: CheckerHost = {
             "counters": {
-                **self.table.counters,
+                "changes": self.table.counters["changes"],
+                "refused": self.table.counters["refused"],
+                "reconciles": self.table.counters["reconciles"],
+                "repaired": self.table.counters["repaired"],
                 "checks": self.runner.context.runs,
                 "not_made": dict(self.runner.context.not_made),
                 "lateness": round(self.loop.lateness, 4),

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from ..ipvs.table import Destination, Entry
     from ..loop import Loop
     from ..plan.checks import Service
+    from ..status_types import Drain
 
 log = logging.getLogger("checker")
 
@@ -193,7 +194,7 @@ class Drains:
 
     def status(
         self, connections: Iterable[Connection] = (), stats: Callable[[], Iterable[ServiceStats]] = tuple
-    ) -> list[dict[str, Any]]:
+    ) -> list[Drain]:
         """All drains; given the kernel's connections, also how many are left and from how many clients.
 
         With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
@@ -203,24 +204,27 @@ class Drains:
         many = sum(one.active + one.inactive + one.persistent for one in servers) > QUICK
         listed = list(itertools.islice(connections, QUICK + 1)) if self.drains and not many else []
 
-        def left(each: drain.Drain) -> dict[str, int | None]:
+        def left(each: drain.Drain) -> tuple[int | None, int | None]:
             if many or len(listed) > QUICK:
                 count = sum(one.active + one.inactive for one in servers if each.names(*one.destination.key))
-                return {"connections": count, "clients": None}
+                return count, None
             if not listed:
-                return {"connections": None, "clients": None}
+                return None, None
             own = [
                 one.client for one in listed if one.client_port and each.names(one.destination, one.destination_port)
             ]
-            return {"connections": len(own), "clients": len(set(own))}
+            return len(own), len(set(own))
 
-        return [
+        requested: list[Drain] = [
             {
                 "server": each.text,
                 "since": each.since,
                 "deadline": each.deadline,
                 "seconds_left": None if each.deadline is None else round(max(0.0, each.deadline - now), 3),
-                **left(each),
+                "connections": count,
+                "clients": clients,
             }
-            for each in self.drains
-        ] + [{"server": name, "maintenance": self.folder} for name in sorted(self.files)]
+            for each, (count, clients) in zip(self.drains, map(left, self.drains))
+        ]
+        by_file: list[Drain] = [{"server": name, "maintenance": self.folder or ""} for name in sorted(self.files)]
+        return requested + by_file

@@ -16,6 +16,7 @@ from ..pool import weights
 
 if TYPE_CHECKING:
     from ..plan.checks import Service
+    from ..status_types import Load
 
 log = logging.getLogger("checker")
 
@@ -85,7 +86,7 @@ class Loads:
         log.info(events.SERVER_WEIGHT, server, service.name, weight)
         return pool_state.with_load(state, server, applied)
 
-    def status(self, service: Service, server: str) -> dict[str, Any] | None:
+    def status(self, service: Service, server: str) -> Load | None:
         """The weight that a server has by its agent, its share in percent of the configured one, and the target of that
         share; None without an agent. In a dry run it is the weight that the server would have.
         """

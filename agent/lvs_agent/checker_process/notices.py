@@ -21,6 +21,7 @@ from ..pool import state as pool_state
 if TYPE_CHECKING:
     from ..notify.mail import Mail
     from ..plan.checks import Service
+    from ..status_types import Pipe
 
 SCRIPT_LIMIT = 300.0
 """Seconds a notify or quorum script may run."""
@@ -131,7 +132,7 @@ class Notices:
             pipe.close()
         self._pipes.clear()
 
-    def status(self) -> list[dict[str, object]]:
+    def status(self) -> list[Pipe]:
         """Ready for JSON."""
         return [{"path": pipe.path, "dropped": pipe.dropped} for pipe in self._pipes.values()]
 

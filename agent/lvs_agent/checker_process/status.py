@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from ..checks.scheduler import State
     from ..checks.task import Last
     from ..plan.checks import Service
+    from ..status_types import CheckerHost, Pool
     from .loads import Loads
 
 _WORDS = {True: "true", False: "false"}
@@ -30,12 +31,12 @@ def report(
     pools: Iterable[tuple[Service, pool_state.State]],
     results: Iterable[tuple[Any, State, Last | None]],
     loads: Loads,
-    rest: Mapping[str, Any],
+    rest: CheckerHost,
     *,
     now: float,
     moment: float,
 ) -> str:
-    """The whole status as JSON. Ages and times are in seconds; `weight` is the one wanted in the table, null if absent.
+    """The JSON of status_types.Checker.
 
     rest: the keys besides `services`. moment: the time for which slow-start weights were last computed.
 
@@ -68,13 +69,13 @@ def _service(
             f"{_load(service, str(key), loads)}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
-    head = {
+    head: Pool = {
         "name": service.name,
         "quorum": pool.quorum,
         "hysteresis": pool.hysteresis,
         "quorum_up": state.quorum_up,
         "weight_sum": state.sum,
-        "sorry_server": None if pool.sorry is None else {"name": pool.sorry, "in": state.sorry_in},
+        "sorry_server": None if pool.sorry is None else {"name": str(pool.sorry), "in": state.sorry_in},
     }
     return f'{_json(head)[:-1]},"servers":[{",".join(servers)}]}}'
 

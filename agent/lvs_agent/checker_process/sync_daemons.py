@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipvs.netlink_io import Ipvs
+    from ..status_types import SyncDaemon
 
 log = logging.getLogger("checker")
 
@@ -131,7 +132,7 @@ class SyncDaemons:
         if self.asked:
             self._change(ipvs, tuple(daemon.state for daemon in ipvs.daemons()), ())
 
-    def status(self) -> list[dict[str, object]]:
+    def status(self) -> list[SyncDaemon]:
         """The running daemons, ready for JSON."""
         return [
             {

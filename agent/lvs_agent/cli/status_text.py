@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from ..monitoring import problems, status_tracking
 
 if TYPE_CHECKING:
-    from ..status_types import Group, Instance, Request, Status
+    from ..status_types import Announced, Checker, Drain, Group, Instance, Request, Server, Service, Share, Status
 
 _COLOURS = {"good": "32", "bad": "1;31", "doubt": "33", "quiet": "2", "head": "1"}
 CLEAR, RESTORE = "\033[?1049h\033[?25l", "\033[?25h\033[?1049l"
@@ -63,7 +63,8 @@ def render(status: Status, *, colour: bool) -> str:
         lines += ["", screen.paint("VRRP", "head"), *screen.table(rows)]
         tracked = status_tracking.list_rows(vrrp["instances"])
         lines += ["", screen.paint("Tracked", "head"), *screen.table(tracked)] if tracked else []
-    shares = (status.get("peers") or {}).get("shares") or {}
+    peers = status.get("peers")
+    shares = peers.get("shares") if peers else None
     if shares:
         rows = [_share(address, each) for address, each in shares.items()]
         lines += ["", screen.paint("Shared with other directors", "head"), *screen.table(rows)]
@@ -136,7 +137,7 @@ def _instance(name: str, instance: Instance, request: Request | None) -> list[An
     ]
 
 
-def _share(address: str, share: Mapping[str, Any]) -> list[Any]:
+def _share(address: str, share: Share) -> list[Any]:
     """The part of the clients that this director accepts, and what each director is to have."""
     parts = ", ".join(f"{name} {100 * part:.0f} %" for name, part in share["directors"].items())
     here = (f"{100 * share['share']:.1f} % of the clients here", "good" if share["share"] else "doubt")
@@ -161,7 +162,7 @@ def _watcher(name: str, one: Mapping[str, str]) -> list[Any]:
     return [name, (state, "doubt" if state in ("away", "refused", "starting") else "good"), one.get("where", "")]
 
 
-def _drain(row: Mapping[str, Any]) -> list[Any]:
+def _drain(row: Drain) -> list[Any]:
     if "maintenance" in row:
         return [row["server"], f"a file in {row['maintenance']}", ""]
     left, cut = row["connections"], row["seconds_left"]
@@ -170,7 +171,7 @@ def _drain(row: Mapping[str, Any]) -> list[Any]:
     return [row["server"], words, end]
 
 
-def _announced(screen: Screen, announced: Mapping[str, Any] | None) -> list[str]:
+def _announced(screen: Screen, announced: Announced | None) -> list[str]:
     """The addresses that the routers know from this director."""
     if not announced:
         return []
@@ -180,11 +181,9 @@ def _announced(screen: Screen, announced: Mapping[str, Any] | None) -> list[str]
     return ["", screen.paint(heading, "head"), *screen.table(rows)]
 
 
-def _table(screen: Screen, checker: Mapping[str, Any]) -> list[str]:
+def _table(screen: Screen, checker: Checker) -> list[str]:
     """The changes to the kernel's table, including repairs after changes by others, and the sync daemons."""
-    counters = checker.get("counters") or {}
-    if not counters:
-        return []
+    counters = checker["counters"]
     repaired, refused = counters.get("repaired", 0), counters.get("refused", 0)
     words = [f"{counters.get('changes', 0)} changes"]
     words.append(screen.paint(f"{repaired} repaired after changes by others", "doubt") if repaired else "no drift")
@@ -195,7 +194,7 @@ def _table(screen: Screen, checker: Mapping[str, Any]) -> list[str]:
     return lines + [f"  {each['role']} sync daemon on {each['interface']}, id {each['id']}" for each in daemons]
 
 
-def _service(screen: Screen, service: Mapping[str, Any], drained: Mapping[str, Any]) -> Iterator[str]:
+def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> Iterator[str]:
     servers = service["servers"]
     alive = sum(1 for server in servers if server["alive"])
     kind = "good" if alive == len(servers) else "doubt" if alive else "bad"
@@ -210,7 +209,7 @@ def _service(screen: Screen, service: Mapping[str, Any], drained: Mapping[str, A
     yield from screen.table(rows)
 
 
-def _server(server: Mapping[str, Any], drained: Mapping[str, Any]) -> list[Any]:
+def _server(server: Server, drained: Mapping[str, Drain]) -> list[Any]:
     weight = f"weight {server['weight']}" if server["weight"] is not None else "not in the table"
     load = server.get("load")
     if load and server["weight"] is not None:

@@ -9,10 +9,13 @@ of the status. The second also serves for the status of an earlier agent, which 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ..problem import CRITICAL, SEVERITIES, WARNING, Problem
 from . import status_tracking
+
+if TYPE_CHECKING:
+    from ..status_types import Checker, Peers
 
 
 def collect(status: Mapping[str, Any], reported: Iterable[Problem] = ()) -> list[Problem]:
@@ -59,7 +62,11 @@ def _of_vrrp(status: Mapping[str, Any]) -> Iterator[Problem]:
 
 
 def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
-    peers = status.get("peers") or {}
+    for name, reason in ((status.get("vrrp") or {}).get("fallback") or {}).items():
+        yield Problem("share-fallback", WARNING, name, f"{name}: {reason}")
+    peers: Peers | None = status.get("peers")
+    if not peers:
+        return
     held = (status.get("vrrp") or {}).get("returning") or {}
     if held and peers.get("waits_for"):
         left = max(each["seconds_left"] for each in held.values())
@@ -84,8 +91,6 @@ def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
         yield Problem(
             "link-no-port", WARNING, "", f"the port for the other directors cannot be opened: {peers['port']}"
         )
-    for name, reason in ((status.get("vrrp") or {}).get("fallback") or {}).items():
-        yield Problem("share-fallback", WARNING, name, f"{name}: {reason}")
     if peers.get("gives_way"):
         text = f"this director reaches {peers['reached']} of {peers['ping_nodes']} ping nodes, and gives way"
         yield Problem("ping-nodes-lost", WARNING, "", text)
@@ -103,12 +108,15 @@ def _of_segment(status: Mapping[str, Any]) -> Iterator[Problem]:
 
 
 def _of_checker(status: Mapping[str, Any]) -> Iterator[Problem]:
-    checker = status.get("checker") or {}
-    if checker and checker["kernel"] != "ok":
+    checker: Checker | None = status.get("checker")
+    if not checker:
+        return
+    if checker["kernel"] != "ok":
         yield Problem("no-ipvs", CRITICAL, "", f"the kernel's IPVS table cannot be used: {checker['kernel']}")
     for text in checker.get("refused", ()):
         yield Problem("kernel-refuses", CRITICAL, "", f"the kernel refuses {text}")
-    for router, state in ((checker.get("announced") or {}).get("routers") or {}).items():
+    announced = checker.get("announced")
+    for router, state in (announced.get("routers", {}) if announced else {}).items():
         if state != "Established":
             text = f"the router {router} gets no routes: its BGP session is in state {state}"
             yield Problem("bgp-session-down", CRITICAL, router, f"{text}; birdc show protocols all")

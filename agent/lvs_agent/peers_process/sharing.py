@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from ..ipc.direct_io import DirectLine
     from ..loop import Loop
     from ..plan.shares import Shared
+    from ..status_types import Share
     from .sharing_io import Kernel
 
 UPDATE_INTERVAL = 0.25
@@ -170,9 +171,9 @@ class Sharing:
         """Whether an operator told this director to stand by."""
         return self.requests.get(one.plan.instance, ("", 0.0))[0] == "standby"
 
-    def status(self) -> dict[str, dict[str, object]]:
+    def status(self) -> dict[str, Share]:
         """By shared address: the part of the clients that each director has, from 0 to 1, and whether all agree."""
-        status: dict[str, dict[str, object]] = {}
+        status: dict[str, Share] = {}
         for key, one in self.addresses.items():
             share = one.share
             weights = (

@@ -9,10 +9,11 @@ from typing import TYPE_CHECKING
 from ..peers import returning, two_masters
 
 if TYPE_CHECKING:
+    from ..status_types import Director, Peers
     from .directors import Directors
 
 
-def report(directors: Directors) -> dict[str, object]:
+def report(directors: Directors) -> Peers:
     """The status. `missing_share` is from 0 to 1, None on a serving director."""
     cluster, host = directors.cluster, directors.host
     return {
@@ -30,13 +31,19 @@ def report(directors: Directors) -> dict[str, object]:
     }
 
 
-def _describe_director(directors: Directors, name: str) -> dict[str, object]:
+def _describe_director(directors: Directors, name: str) -> Director:
     peer, taken, now = directors.cluster.peers[name], directors.host.exchange.taken.get(name), directors.loop.now()
     answers = returning.is_alive(peer, now)
     return {
         "answers": answers,
         "trouble": "" if answers else directors.host.streams.explain_silence(name),
-        **vars(peer.said),
+        "master": peer.said.master,
+        "returning": peer.said.returning,
+        "settled": peer.said.settled,
+        "services": peer.said.services,
+        "syncid": peer.said.syncid,
+        "reached": peer.said.reached,
+        "revision": peer.said.revision,
         "both_master": two_masters.lasting(directors.both_master.get(name, {}), now) if answers else [],
         "same_services": peer.said.services == directors.cluster.here.services,
         "other_revision_seconds": round(now - directors.revision_differs.get(name, now), 3),
