@@ -122,6 +122,8 @@ CASES = {
     "protocol": (service(), service("protocol UDP")),
 }
 STEPS = ("start", "one is gone", "both are gone", "reload", "one is back", "both are back", "reload back", "stop")
+QUIET = 3.0
+"""Seconds without a notice that end a step: the longest retries of the file."""
 DIFFERENT = {
     # where keepalived 2.2.7 does otherwise, by case and step, and why ours stays
     ("dynamic-0", "reload"): "it tells of a lost quorum although a server with a weight is up",
@@ -191,18 +193,27 @@ def told():
         for engine in ENGINES:
             (HOME / f"{engine}.conf").write_text(text(when, engine))
 
-    def settle(least: float) -> None:
-        """Until nobody has told anything for a while."""
-        last, since, end = None, time.monotonic(), time.monotonic() + 60
-        least += since
-        while time.monotonic() < max(since + 3.0, least):
-            time.sleep(0.2)
+    def settle() -> None:
+        """Until both have told the same, and then nothing more. The tests show what differs if that does not come."""
+        last, since = None, 0.0
+        for one in both.values():
+            one.steps.append(one.now())
+        step = len(both["ours"].steps) - 1
+
+        def is_settled() -> bool:
+            nonlocal last, since
             state = [one.now() for one in both.values()]
             if state != last:
                 last, since = state, time.monotonic()
-            assert time.monotonic() < end
-        for one in both.values():
-            one.steps.append(one.now())
+            for one, lines in zip(both.values(), state):
+                one.steps[step] = lines
+            return time.monotonic() - since >= QUIET and all(
+                ((name, STEPS[step]) in DIFFERENT)
+                is (both["ours"].of(number)[step] != both["keepalived"].of(number)[step])
+                for number, name in enumerate(CASES, 10)
+            )
+
+        wait(is_settled, 15, 0.2)
 
     def start() -> None:
         words = ("-C", "-n", "-l", "-D", "-f")
@@ -226,7 +237,7 @@ def told():
         webs[address] = subprocess.Popen([str(WEB), "x", address, "80"], stdout=subprocess.DEVNULL)
 
     for does in (
-        lambda: (world(0, 0), start(), time.sleep(4)),
+        lambda: (world(0, 0), start()),
         lambda: (kill("10.0.0.1"), world(-2, 0)),
         lambda: (kill("10.0.0.2"), world(7, 0)),
         lambda: (world(7, 1), send(signal.SIGHUP)),
@@ -236,7 +247,7 @@ def told():
         lambda: send(signal.SIGTERM),
     ):
         does()
-        settle(3)
+        settle()
     for program in (*webs.values(), *(one.reader for one in both.values())):
         program.kill()
         gone.append(program)

@@ -41,8 +41,14 @@ def asked(pair) -> set:
     return set(pair.cluster.answers(20))
 
 
-DEADLINE = 70
-"""Seconds of a drain in which an agent and a checker are killed and started again, on a busy machine too."""
+DEADLINE = 5
+"""Seconds of the drain whose end is waited for."""
+
+
+def replace_checker(director) -> None:
+    killed = director.child("checker")
+    os.kill(killed, signal.SIGKILL)
+    assert wait(lambda: director.child("checker") != killed and director.serves(), 60, 0.2) is not None
 
 
 def test_drain(pair) -> None:
@@ -51,8 +57,7 @@ def test_drain(pair) -> None:
     assert {name for each in held for name in each.names} == {"rs1", "rs2"}
     load = Load(pair.cluster.client, port=8080)
     time.sleep(1)
-    begin = time.monotonic()  # a deadline runs from the request, and the answers can be slow
-    answers = {name: pair.ask(name, command="drain", server=RS1, deadline=DEADLINE) for name in BOTH}
+    answers = {name: pair.ask(name, command="drain", server=RS1, deadline=3600) for name in BOTH}
     assert all(answer["ok"] for answer in answers.values()), answers
     assert answers["d1"]["drains"][0]["connections"] > 0
     assert answers["d1"]["drains"][0]["clients"] == 1
@@ -68,17 +73,19 @@ def test_drain(pair) -> None:
     d1 = pair.directors["d1"]
     d1.killed()
     assert wait(pair.directors["d1"].serves, 60, 0.2) is not None
-    os.kill(d1.child("checker"), signal.SIGKILL)
-    assert wait(pair.directors["d1"].serves, 60, 0.2) is not None
+    replace_checker(d1)
     assert [weights(pair, name) for name in BOTH] == [[0, 0], [0, 0]]
-    assert pair.status("d1")["checker"]["drains"][0]["server"] == RS1
+    kept = pair.status("d1")["checker"]["drains"][0]
+    assert (kept["server"], kept["deadline"]) == (RS1, answers["d1"]["drains"][0]["deadline"])
     assert pair.ask("d1", command="reload")["ok"]
     figures = after.stop()
     assert figures["failed"] == {}
     assert set(figures["names"]) == {"rs2"}, "a new connection after the drain"
-    assert time.monotonic() - begin < DEADLINE - 1, "too slow a machine for this deadline"
     assert [each.dead for each in held] == [None] * 4, "a held one was cut too early"
     # the deadline: what is left of it is cut, the others go on
+    begin = time.monotonic()  # a deadline runs from the request, and the answers can be slow
+    assert all(pair.ask(name, command="drain", server=RS1, deadline=DEADLINE)["ok"] for name in BOTH)
+    replace_checker(d1)  # the next one has the deadline from the journal
     assert wait(lambda: [weights(pair, name) for name in BOTH] == [[None, None]] * 2, DEADLINE + 30, 0.2) is not None
     assert time.monotonic() - begin >= DEADLINE - 0.5
     assert all(pair.ask(name, command="undrain", server=RS1)["ok"] for name in BOTH)

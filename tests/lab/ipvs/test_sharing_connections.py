@@ -6,23 +6,24 @@ killed, returns, or is drained.
 
 from __future__ import annotations
 
-import socket
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from failover_pair import established
-from netns import Host, plug, wait
+from netns import Host, becomes, plug, wait
+from open_downloads import Downloads
 from sharing import CLIENTS, NAMES, VIP, Segment
+from typed_json import find_mismatches
+
+from lvs_agent import status_types
+from lvs_agent.control import unix
 
 pytestmark = pytest.mark.uml(limit=500)
 
 HELD = 60
-SILENT = 20.0
-"""Seconds without a byte after which a connection counts as broken; the servers send one every half second."""
 SERVICES = """virtual_server 10.0.0.100 80 {
     lvs_sched rr
     lvs_method DR
@@ -41,39 +42,6 @@ SERVICES = """virtual_server 10.0.0.100 80 {
     }
 }
 """
-
-
-class Connections:
-    """Slow downloads, each by another client address."""
-
-    def __init__(self, client: Host, count: int) -> None:
-        with client:
-            self.open = [
-                socket.create_connection((VIP, 80), 20, (f"10.64.{n // 250}.{n % 250 + 1}", 0)) for n in range(count)
-            ]
-
-    def broken(self) -> dict[str, int]:
-        """Read from each until a byte comes that was sent after now: why that failed, and how often."""
-        found: dict[str, int] = {}
-        for one in self.open:
-            one.setblocking(False)
-            try:
-                while one.recv(4096):
-                    pass
-            except BlockingIOError:
-                continue
-            except OSError:
-                continue  # found again below
-        end = time.monotonic() + SILENT
-        for one in self.open:
-            one.settimeout(max(0.1, end - time.monotonic()))
-            try:
-                why = "" if one.recv(100) else "ended"
-            except OSError as error:
-                why = str(error)
-            if why:
-                found[why] = found.get(why, 0) + 1
-        return found
 
 
 @pytest.fixture(scope="module")
@@ -101,22 +69,33 @@ def segment() -> Iterator[Segment]:
 
 def test_no_connection_breaks(segment: Segment) -> None:
     print("began", segment.settle(*NAMES, limit=200))
-    connections = Connections(segment.client, HELD)
+    connections = Downloads(segment.client, VIP, (f"10.64.0.{last}" for last in range(1, HELD + 1)))
     for name, director in segment.directors.items():
         print(name, director.run("ipvsadm", "-Ln", "--stats"), director.run("ipvsadm", "-ln", "--daemon"))
         assert wait(lambda director=director: established(director) >= HELD, 30, 0.5) is not None
-    assert connections.broken() == {}
+    assert connections.find_broken() == {}
 
     segment.cut("d1")
     print("killed", segment.settle("d2", "d3", limit=100))
-    assert connections.broken() == {}
+    assert connections.find_broken() == {}
 
     segment.boot("d1")
     print("returned", segment.settle(*NAMES, limit=200))
-    assert connections.broken() == {}
+    assert connections.find_broken() == {}
 
     segment.directors["d2"].run(*segment.directors["d2"].agent("standby", "VI_1"))
     print("drained", segment.settle("d1", "d3", limit=100))
-    assert connections.broken() == {}
-    for one in connections.open:
-        one.close()
+    assert connections.find_broken() == {}
+    connections.close()
+
+
+def test_the_status_is_as_its_types_declare(segment: Segment) -> None:
+    director = segment.directors["d3"]
+
+    def compare() -> list[str]:
+        status = unix.ask({"command": "status"}, f"{director.folder}/sock", 60)["status"]
+        parts = {"checker": status_types.Checker, "peers": status_types.Peers}
+        return [text for key, hint in parts.items() for text in find_mismatches(status[key], hint, key)]
+
+    assert unix.ask({"command": "drain", "server": "10.0.0.11"}, f"{director.folder}/sock", 60)["ok"]
+    becomes(compare, [])

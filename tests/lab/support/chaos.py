@@ -8,7 +8,7 @@ import os
 import signal
 import socket
 import subprocess
-import time
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -67,23 +67,40 @@ class Site:
 
     @contextmanager
     def listening(self) -> Iterator[set[tuple[str, int]]]:
-        """Afterwards the set has the source and priority of each advert that reached the client meanwhile."""
+        """Afterwards the set has the source and priority of each advert that reached the client meanwhile, and until
+        one master has sent three more: in that time every other master has sent one.
+        """
         adverts: set[tuple[str, int]] = set()
+        with self._open_tap() as tap:
+            yield adverts
+            adverts.update(_read_adverts(tap))
+            later: Counter[tuple[str, int]] = Counter()
+
+            def has_heard_enough() -> bool:
+                later.update(_read_adverts(tap))
+                return max(later.values(), default=0) >= 3
+
+            wait(has_heard_enough, 4, 0.1)
+            adverts.update(later)
+
+    def await_advert_of_another(self, director: Director) -> None:
+        """Until the client hears a master that is not this director."""
+        own = f"10.0.0.{director.name[1:]}"
+        with self._open_tap() as tap:
+            heard = wait(lambda: any(source != own for source, _priority in _read_adverts(tap)), RECOVERY, 0.1)
+        assert heard is not None, "nobody takes over"
+
+    def _open_tap(self) -> socket.socket:
         with self.segment.client:
             tap = socket.socket(socket.AF_INET, socket.SOCK_RAW | socket.SOCK_NONBLOCK, _VRRP)
-        with tap:
-            group = socket.inet_aton("224.0.0.18") + socket.inet_aton("10.0.0.9")
-            tap.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, group)
-            yield adverts
-            with suppress(BlockingIOError):
-                while True:
-                    packet = tap.recv(2048)
-                    adverts.add((socket.inet_ntoa(packet[12:16]), packet[22]))
+        group = socket.inet_aton("224.0.0.18") + socket.inet_aton("10.0.0.9")
+        tap.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, group)
+        return tap
 
     def diagnose(self) -> str:
         """What is wrong with a site that has no fault; empty if nothing is."""
         with self.listening() as adverts:
-            time.sleep(2.2)  # two adverts of every master
+            pass
         if adverts != {("10.0.0.1", 180)}:
             return f"adverts on the wire: {sorted(adverts)}"
         holders = [each.name for each in self.directors if each.has(VIP)]
@@ -107,6 +124,16 @@ class Site:
         for host in (*self.servers, self.segment.client):
             host.close()
         os.system("ip link del br0")
+
+
+def _read_adverts(tap: socket.socket) -> list[tuple[str, int]]:
+    """The source and priority of those that wait."""
+    found = []
+    with suppress(BlockingIOError):
+        while True:
+            packet = tap.recv(2048)
+            found.append((socket.inet_ntoa(packet[12:16]), packet[22]))
+    return found
 
 
 def _request(source: str) -> bool:
@@ -153,7 +180,7 @@ def stop_agent(site: Site, director: Director) -> None:
 
 def pause_host(site: Site, director: Director) -> None:
     os.killpg(director.daemon.pid, signal.SIGSTOP)
-    time.sleep(5)  # longer than the backups wait
+    site.await_advert_of_another(director)
     site.expect_service()
     os.killpg(director.daemon.pid, signal.SIGCONT)
 
@@ -166,7 +193,8 @@ def pull_cable(site: Site, director: Director) -> None:
 
 def partition(site: Site, director: Director) -> None:
     _set_cable(director, "nomaster")
-    time.sleep(5)  # until both sides have a master
+    site.await_advert_of_another(director)
+    assert wait(lambda: director.has(VIP), RECOVERY, 0.2) is not None, "it is no master on its own side"
     site.expect_service()
     _set_cable(director, "master", "br0")
 
@@ -194,6 +222,5 @@ def change_file(site: Site, director: Director, command: str) -> None:
         director.run(*director.agent(command))
         if command == "restart":
             assert wait(lambda: not os.path.exists(f"/proc/{before}"), RECOVERY, 0.2) is not None
-        time.sleep(2.2)
     assert adverts == {("10.0.0.1", 180)}
     assert site.serves_all()
