@@ -8,8 +8,9 @@ import os
 import subprocess
 from collections.abc import Sequence
 
+from ..paths import SYSTEM_SEARCH_PATH
+
 COMMAND_TIMEOUT = 10.0
-_PATH = "/usr/sbin:/sbin:/usr/bin:/bin"
 
 
 def run_program(words: Sequence[str], text: str = "") -> tuple[bool | None, str]:
@@ -24,7 +25,7 @@ def run_program(words: Sequence[str], text: str = "") -> tuple[bool | None, str]
             stderr=subprocess.PIPE,
             timeout=COMMAND_TIMEOUT,
             check=False,
-            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{_PATH}"},
+            env={**os.environ, "PATH": f"{os.environ.get('PATH', '')}:{SYSTEM_SEARCH_PATH}"},
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return (False if isinstance(error, OSError) else None), str(error)
