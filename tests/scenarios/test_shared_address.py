@@ -105,6 +105,23 @@ def test_a_director_that_cannot_forward_gets_clients_only_as_the_last_one(world)
         assert find_serving(world) == serving
 
 
+@pytest.mark.parametrize("seconds", [0.4, 0.7, 1.2, 3.5, 8.0])
+def test_all_share_although_nft_is_slow_everywhere(world, seconds):
+    for name, one in world.machines.items():
+        one.kernel.nft_seconds = seconds
+        faults.flushed_rules(world, name, "")
+    world.run(world.now + 5 + 3 * seconds)
+    assert (find_serving(world), world.neighbour) == ({"d1", "d2", "d3"}, SHARED_MAC)
+
+
+@pytest.mark.parametrize(("name", "serving"), [("d1", {"d1"}), ("d2", {"d1", "d3"})])
+def test_clients_do_not_wait_for_a_slow_nft(world, name, serving):
+    world.machines[name].kernel.nft_seconds = 8.0
+    faults.flushed_rules(world, name, "")
+    world.run(world.now + 3)
+    assert find_serving(world) == serving
+
+
 def test_a_stop_leaves_nothing(world):
     for one in world.machines.values():
         one.stop()

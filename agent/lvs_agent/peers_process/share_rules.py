@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("peers")
 
-SLOW_INSTALLATION = 0.5
+SLOW_INSTALLATION = 1.0
 """Seconds of an installation after which other directors should serve this one's clients until it has ended."""
 REFILL_INTERVAL = 5.0
 """Seconds after which the same cells are set again: another program, or the nft of a killed process, may empty them."""
@@ -57,9 +57,11 @@ class ShareRules:
                 self.state = State.WORKING
             elif self.state is State.INSTALLED or not error.endswith(os.strerror(errno.ENOENT)):
                 return error
-            else:  # another program has removed a part of the rules
+            else:
+                log.warning("%s: its rules are gone, and are set again", plan.key)
                 self.remove(plan, ())
         if self.state is State.ABSENT:
+            log.debug("%s: nft sets the rules", plan.key)
             self.state, self._began_at = State.INSTALLING, now
             self._kernel.install(plan, lambda error: self._on_installed(plan, error))
         return ""
@@ -83,6 +85,7 @@ class ShareRules:
         return self._kernel.renew(plan) if renew or moved else ""
 
     def _on_installed(self, plan: Shared, error: str) -> None:
+        log.debug("%s: nft has ended (%s): %s", plan.key, self.state.name, error or "ok")
         failed = error or self.state is State.CANCELLED
         self.state, self._began_at = State.INSTALLED, math.inf
         if failed:

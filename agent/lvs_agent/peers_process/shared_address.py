@@ -174,12 +174,18 @@ class SharedAddress:
             self._heard_at = now
         unlinked = [each for each in self.find_beacons(SILENCE) if each.name not in others]
         starting = now - self._listening_since < BEACON_TTL and not context.complete
+        # while the master serves alone no client waits, and each new proposal would cancel all installations
+        waits_for_nft = (
+            self.rules.is_slow(now)
+            and self.election.state == "BACKUP"
+            and not any(each.plain for each in others.values())
+        )
         return Inputs(
             context.name,
             context.process,
             self.election,
             weight=0 if self.error or self._is_deaf(now) else self.plan.weight,
-            willing=willing and now - self._active_since >= STEADY_PERIOD and not self.rules.is_slow(now),
+            willing=willing and now - self._active_since >= STEADY_PERIOD and not waits_for_nft,
             others=others,
             leader_at=self.leader_at,
             unlinked_claim=starting or any(each.claims for each in unlinked),
