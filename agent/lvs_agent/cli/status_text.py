@@ -76,7 +76,7 @@ def render(status: Status, *, colour: bool) -> str:
         if drains:
             lines += ["", screen.paint("Drained", "head"), *screen.table([_drain(row) for row in drains])]
         lines += _announced(screen, checker.get("announced"))
-        lines += _table(screen, checker)
+        lines += _table(screen, checker) if checker.get("counters") else []
     watchers = status.get("watchers") or {}
     if watchers:
         lines += [
