@@ -42,7 +42,7 @@ def checker(last, failed=False):
         plan=planned,
         states=states,
         moment=100.0,
-        table=SimpleNamespace(counters={"changes": 1}, refused=(), away=""),
+        table=SimpleNamespace(counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), away=""),
         drains=silent,
         notices=silent,
         sync=silent,
@@ -85,7 +85,8 @@ def test_the_checkers_part_is_json(last, shown) -> None:
             ],
         }
     ]
-    counters = {"changes": 1, "checks": 7, "not_made": {"EMFILE": 2}, "lateness": 0.5}
+    counters = {"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}
+    counters |= {"checks": 7, "not_made": {"EMFILE": 2}, "lateness": 0.5}
     empty = {"drains": [], "pipes": [], "refused": [], "sync_daemons": []}
     assert told == {"counters": counters, **empty, "kernel": "ok"}
 
