@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import sys
@@ -12,8 +13,6 @@ from typing import TYPE_CHECKING
 
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
-
-from lvs_agent.control import unix
 
 if TYPE_CHECKING:
     import subprocess
@@ -88,7 +87,7 @@ class Pair:
         self.program = self.rival = None
 
     def status(self) -> dict:
-        return unix.ask({"command": "status"}, self.socket[1], 30)["status"]["vrrp"]
+        return json.loads(self.ours.run(*self.agent, "status", "--json", *self.socket))["vrrp"]
 
     def begun(self) -> int:
         """How often an agent began here, by its own words: it takes seconds on a busy machine."""
