@@ -3,7 +3,7 @@
 """Three directors on one address (active_active), and a client with many addresses, as namespaces.
 
 A guest's kernel has nftables only for bridges. There each director's eth0 is a bridge with one port, and the same rules are
-set for that family: by a program in front of nft, and a number in the agent's own message.
+set for that family: by a program in front of nft, and another family and name in the agent's own messages.
 """
 
 from __future__ import annotations
@@ -50,7 +50,8 @@ vrrp_instance VI_1 {{
 {services}"""
 FOR_BRIDGES = """import runpy
 from lvs_agent.shares import lease
-lease.FAMILY = 7
+lease.FAMILY, delete = 7, lease.deletion
+lease.deletion = lambda family, table: delete(7, "arp_" + table if family == lease.ARP_FAMILY else table)
 runpy.run_module("lvs_agent", run_name="__main__", alter_sys=True)"""
 
 
