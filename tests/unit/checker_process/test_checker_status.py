@@ -42,7 +42,9 @@ def checker(last, failed=False):
         plan=planned,
         states=states,
         moment=100.0,
-        table=SimpleNamespace(counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), away=""),
+        table=SimpleNamespace(
+            counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), away=""
+        ),
         drains=silent,
         notices=silent,
         sync=silent,
