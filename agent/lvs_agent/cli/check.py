@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import fold
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import fold, model
 
 from ..config.load import Config, Unreadable, cluster, load
 from .parser import parser
@@ -73,6 +73,8 @@ def check(arguments: list[str], complaint: int = OK) -> int:
             config = replace(config, findings=tuple(one for one in config.findings if one.code != "weight-too-small"))
         configs.append(config)
         print_findings(config, options.format)
+        if options.format == "text" and config.errors and config.document == model.Document():
+            _print_other_format(path, config)
         found += [(path, finding) for finding in config.findings]
         levels = [finding.level for finding in fold(config.findings)]
         if config.errors:
@@ -94,6 +96,16 @@ def check(arguments: list[str], complaint: int = OK) -> int:
         keys = ("level", "code", "file", "line", "column", "message", "help")
         print(json.dumps([{key: getattr(finding, key) for key in keys} for _path, finding in found], indent=1))
     return worst
+
+
+def _print_other_format(path: str, config: Config) -> None:
+    """Say what reads the file, if it has another known format."""
+    from ..convert.conversion import format_of  # noqa: PLC0415 - only a mistake needs it
+
+    name = format_of("\n".join(finding.source_line for finding in config.findings))
+    if name in ("description", "ldirectord", "piranha", "ipvsadm"):  # the others can be lines of a broken file
+        remedy = "the playbook lvs.cluster.site checks it" if name == "description" else "lvs-agent convert reads it"
+        print(f"lvs-agent: {path} is no keepalived.conf: {remedy}", file=sys.stderr)
 
 
 def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Any]:

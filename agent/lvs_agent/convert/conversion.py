@@ -24,8 +24,14 @@ HIGHEST, STEP = 110, 10
 """The first director's priority, and the difference to each following one."""
 WHOLE, DIFFERENT, REFUSED = 0, 1, 2
 """Exit statuses: converted completely, converted with differences, refused."""
+_IDENTITIES = {
+    "virtual_servers": ("address", "port", "protocol", "fwmark", "ip_family", "group"),
+    "vrrp_instances": ("name",),
+}
+"""The keys that tell two blocks of a list apart."""
 _AUTHKEYS = re.compile(r"^auth\s+\d+\s*\n(?:.*\n)*?^\d+\s+(?:crc|md5|sha1)\b", re.MULTILINE)
 _MARKS: tuple[tuple[str, str], ...] = (
+    ("description", r"^(?:lvs_cluster|director_config):"),
     (
         "keepalived",
         r"^\s*(?:@\S+\s+)?(?:vrrp_(?:instance|script|sync_group)|virtual_server(?:_group)?|global_defs)\b(?!\s*=)",
@@ -129,7 +135,7 @@ def convert(
             found, named = rendered.description(current, opener, node)
         for name, source in sources:
             if name not in ("ha.cf", "haresources") and source not in current:
-                _merge(found, _one(name, source, names, keepalived))
+                _merge(found, _without_known(found, _one(name, source, names, keepalived), source))
         clusters = [source for name, source in sources if name == "ha.cf"]
         groups = [source for name, source in sources if name == "haresources"]
         if clusters or groups:
@@ -186,11 +192,14 @@ def _one(name: str, source: Source, names: Names, keepalived: bool) -> dict[str,
     if name == "authkeys":
         source.note(UNUSED, 1, "the key is not carried", "signed adverts need a new one: auth_hmac")
         return {}
+    if not source.text.strip():
+        raise source.refuse(1, "the file is empty")
     mends = {
         "keepalived": (
             "this is a keepalived.conf already",
             "lvs-agent check says what it thinks of it, --to yaml makes the roles' description of it",
         ),
+        "description": ("this is a description in YAML already", "put it into the group_vars of the directors"),
         "listing": ("this is a listing, not a saved table", "ipvsadm -S -n writes one"),
     }
     message, mend = mends.get(
@@ -219,6 +228,25 @@ def _heartbeat(
         if any(resource.name == "ldirectord" for resource in group.resources) and "virtual_servers" not in found:
             groups.warn(LOST, group.line, "the services of ldirectord stand in its own file", "name it as well")
     return heartbeat_routers.description(groups, cluster, list(owned), names)
+
+
+def _without_known(known: Mapping[str, Any], more: Mapping[str, Any], source: Source) -> dict[str, Any]:
+    """A file's description without the services and routers of earlier files, as both directors have the same."""
+    found = dict(more)
+    for key, parts in _IDENTITIES.items():
+        earlier = {_identify(one, parts): one for one in known.get(key, ())}
+        if not earlier or key not in more:
+            continue
+        found[key] = [one for one in more[key] if _identify(one, parts) not in earlier]
+        for one in more[key]:
+            if earlier.get(_identify(one, parts), one) != one:
+                message = f"{key[:-1]} {_identify(one, parts)} differs from that of an earlier file, which is kept"
+                source.warn(LOST, 1, message, "name the file of the director that serves first")
+    return found
+
+
+def _identify(block: Mapping[str, Any], parts: Sequence[str]) -> str:
+    return " ".join(str(block[part]) for part in parts if part in block)
 
 
 def _merge(into: dict[str, Any], more: Mapping[str, Any]) -> None:

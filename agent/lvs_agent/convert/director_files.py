@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     """Gives the opener for the includes of a file."""
 
 UNNAMED = "THIS_DIRECTOR"
-_IGNORED = ("gone-keyword", "zero-ignored", "extra-words")
+_IGNORED = ("gone-keyword", "zero-ignored", "extra-words", "authentication-dropped", "two-authentications")
 """The findings about words that have no effect, and so are not in the description."""
 _HOST_VARIABLE = re.compile(r"^[^#!\n]*?(\$\{?_(?:ENV|PWD|INSTANCE|RANDOM)\b)", re.MULTILINE)
 

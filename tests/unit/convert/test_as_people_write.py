@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read, strictly
 
+from lvs_agent.cli import main as cli
 from lvs_agent.convert import conversion
 from lvs_agent.convert.names import Names
 
@@ -103,6 +104,25 @@ def test_ping_nodes_are_tracked_where_ipfail_worked_and_else_named(lines: str, t
     assert ("track_script" in found.conf()) == tracked
     reported = [one.message for one in found.findings if (one.file, one.line) == ("file0", 1)]
     assert [finding in one for one in reported] == [True] * bool(finding)
+
+
+@pytest.mark.parametrize("text", [WEB, ADD, PAIR + piranha("port = 21")])
+def test_the_files_of_both_directors_give_each_service_once(text: str) -> None:
+    assert convert(text, f"# the other director\n{text}").conf() == convert(text).conf()
+    other = convert(text, text.replace("192.0.2.11", "192.0.2.12"))
+    assert other.conf() == convert(text).conf()
+    assert [one.file for one in other.findings if "differs from" in one.message] == ["file1"]
+
+
+@pytest.mark.parametrize(
+    ("text", "hint"),
+    [(WEB, "lvs-agent convert"), ("lvs_cluster:\n  global_defs: {}\n", "lvs.cluster.site"), ("x\n", "")],
+)
+def test_check_says_what_reads_a_file_of_another_format(tmp_path, capfd, text: str, hint: str) -> None:
+    (tmp_path / "file").write_text(text)
+    assert cli.main(["check", str(tmp_path / "file")]) == 2
+    hints = [line for line in capfd.readouterr().err.splitlines() if "is no keepalived.conf" in line]
+    assert [hint in line for line in hints] == [True] * bool(hint)
 
 
 def test_the_interface_comes_from_the_route_where_it_is_known() -> None:

@@ -201,3 +201,11 @@ def test_a_virtual_address_as_the_source_of_a_route_is_the_same_on_all_directors
 def test_what_keepalived_ignores_is_left_out_with_a_note(line: str) -> None:
     found = describe(f"global_defs {{\n{line}\n}}\n")
     assert [(one.level, one.code, one.line) for one in found.findings] == [("note", "old-unused", 2)]
+
+
+def test_a_password_that_version_3_drops_is_left_out_with_a_note() -> None:
+    found = describe(
+        "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n2001:db8::80\n}\n"
+        "authentication {\nauth_type PASS\nauth_pass hidden\n}\n}\n"
+    )
+    assert [(one.level, one.code, one.line) for one in found.findings] == [("note", "old-unused", 8)]
