@@ -43,7 +43,7 @@ def printable_lines(text: str) -> str:
     return _LINES.sub(lambda line: printable(line[0]), text)
 
 
-def printable_within(item: Any) -> Any:
+def printable_within(item: object) -> Any:
     """A structure of dicts, lists and values in which all texts, also the keys, are `printable`."""
     if isinstance(item, str):
         return printable(item)

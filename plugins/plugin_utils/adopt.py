@@ -28,6 +28,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
 
 View = Mapping[str, Any]
@@ -127,7 +128,7 @@ def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any
     return Adopted({**written, **cluster.files}, findings, tables, directors, real_servers)
 
 
-def _changes(document: Any, table: str) -> list[str]:
+def _changes(document: model.Document, table: str) -> list[str]:
     """What the agent would change in this IPVS table. Empty for a director without a table, such as ldirectord's
     backup."""
     if not table.strip():
@@ -153,14 +154,14 @@ def _host_addresses(view: View) -> list[tuple[str, str, int]]:
     ]
 
 
-def _host(known: Mapping[str, Any], own: list[str], servers: set[str]) -> dict[str, Any]:
+def _host(known: Mapping[str, object], own: list[str], servers: set[str]) -> dict[str, Any]:
     """The inventory variables of one host: its connection variables, and lvs_address."""
     found = {name: _plain(known[name]) for name in CONNECTION if known.get(name) not in (None, "")}
     named = [address for address in own if address in servers] or own[:1]
     return {**found, "lvs_address": named} if named else found
 
 
-def _plain(value: Any) -> Any:
+def _plain(value: object) -> Any:
     return value if isinstance(value, (bool, int)) else str(value)
 
 
@@ -311,6 +312,6 @@ def _link(view: View, address: str) -> str:
     return next((link for link, held, _length in view["addresses"] if held == address), "")
 
 
-def _untagged(value: Any) -> Any:
+def _untagged(value: object) -> Any:
     """The value with Python's own types. Names and numbers from a YAML inventory are subclasses that PyYAML refuses."""
     return json.loads(json.dumps(value))

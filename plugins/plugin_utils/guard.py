@@ -9,7 +9,7 @@ import re
 import socket
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
@@ -20,6 +20,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from lvs_agent.ipvs.table import ServiceKey
 
 MOST_SERVED = 50
 """The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the
@@ -82,7 +84,7 @@ def expected(wanted: model.Document, engine: str) -> Expected:
     )
 
 
-def place_name(key: Any) -> str:
+def place_name(key: ServiceKey) -> str:
     """The name of a virtual service, like in /proc/net/ip_vs but in decimal: `TCP 192.0.2.1:80`, `FWM 5`."""
     if key.fwmark:
         return f"FWM {key.fwmark}"
@@ -125,7 +127,7 @@ def watch_time(
     return limit, f"a new check may take {needed:.0f} s to fail; the change is watched for {limit:.0f} s only"
 
 
-def _attempt_time(check: Any) -> float:
+def _attempt_time(check: object) -> float:
     """The longest time in seconds that one attempt of a check can take."""
     endpoint = getattr(check, "endpoint", None)
     return float(endpoint.timeout if endpoint is not None else getattr(check, "timeout", 0.0))
@@ -146,7 +148,7 @@ def model_diff(old: model.Document | None, wanted: model.Document) -> dict[str, 
 NAMES = ("name", "address", "group", "fwmark", "port")
 
 
-def lines(value: Any, path: str = "") -> list[str]:
+def lines(value: object, path: str = "") -> list[str]:
     """One line for each value, such as `virtual_servers[192.0.2.1 80].lvs_sched = wrr`.
 
     Blocks in a list are shown by their name or address, not by their position.
@@ -160,7 +162,7 @@ def lines(value: Any, path: str = "") -> list[str]:
     return [f"{path} = {value}"]
 
 
-def _block_name(part: Any, number: int) -> str:
+def _block_name(part: object, number: int) -> str:
     if not isinstance(part, dict):
         return str(number)
     words = [str(part[name]) for name in NAMES if name in part]

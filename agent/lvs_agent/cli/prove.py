@@ -38,7 +38,7 @@ def main(arguments: list[str]) -> int:
     except Unreadable as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return UNREADABLE
-    if config.document is None or config.errors:
+    if config.errors:
         for finding in config.findings:
             print(finding.render(sys.stderr.isatty() and "NO_COLOR" not in os.environ), file=sys.stderr)
         return ERRORS

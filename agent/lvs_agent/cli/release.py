@@ -34,7 +34,7 @@ def main(arguments: list[str]) -> int:
     from .check import read  # noqa: PLC0415 - the language and pyroute2 take nine tenths of the time
 
     config = read(options.file)
-    if reason or config is None or config.document is None:
+    if reason or config is None:
         return UNREADABLE
     _release_vrrp(config.document, handover_file.path_of(options.socket))
     print("nothing of it is left on this host")

@@ -33,7 +33,7 @@ class Screen:
         """The text in the colour for `kind`."""
         return f"\033[{_COLOURS[kind]}m{text}\033[0m" if self.colour else text
 
-    def table(self, rows: Sequence[Sequence[Any]]) -> Iterator[str]:
+    def table(self, rows: Sequence[Sequence[object]]) -> Iterator[str]:
         """Format rows of cells, each (text, kind) or plain text, in aligned columns."""
         texts = [[cell[0] if isinstance(cell, tuple) else str(cell) for cell in row] for row in rows]
         widths = [max(map(len, column)) for column in zip(*texts)]
@@ -121,7 +121,7 @@ def troubles(status: Status) -> list[str]:
     return [problem.text for problem in problems.read(status)]
 
 
-def _instance(name: str, instance: Instance, request: Request | None) -> list[Any]:
+def _instance(name: str, instance: Instance, request: Request | None) -> list[object]:
     state = instance["state"]
     priority = str(instance["effective_priority"])
     if instance["effective_priority"] != instance["priority"]:
@@ -137,7 +137,7 @@ def _instance(name: str, instance: Instance, request: Request | None) -> list[An
     ]
 
 
-def _share(address: str, share: Share) -> list[Any]:
+def _share(address: str, share: Share) -> list[object]:
     """The part of the clients that this director accepts, and what each director is to have."""
     parts = ", ".join(f"{name} {100 * part:.0f} %" for name, part in share["directors"].items())
     here = (f"{100 * share['share']:.1f} % of the clients here", "good" if share["share"] else "doubt")
@@ -149,7 +149,7 @@ def _request_text(request: Request) -> str:
     return f"{request['asked']} as asked, {duration(request['seconds_left'])} left"
 
 
-def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) -> list[Any]:
+def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) -> list[object]:
     members = group["members"]
     request = next((mastership_requests[member] for member in members if member in mastership_requests), None)
     last = "" if request is None else (_request_text(request), "doubt")
@@ -157,12 +157,12 @@ def _group(name: str, group: Group, mastership_requests: Mapping[str, Request]) 
     return [name, state, "", f"sync group of {' '.join(members)}", "", last]
 
 
-def _watcher(name: str, one: Mapping[str, str]) -> list[Any]:
+def _watcher(name: str, one: Mapping[str, str]) -> list[object]:
     state = one.get("state", "starting")
     return [name, (state, "doubt" if state in ("away", "refused", "starting") else "good"), one.get("where", "")]
 
 
-def _drain(row: Drain) -> list[Any]:
+def _drain(row: Drain) -> list[object]:
     if "maintenance" in row:
         return [row["server"], f"a file in {row['maintenance']}", ""]
     left, cut = row["connections"], row["seconds_left"]
@@ -209,7 +209,7 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     yield from screen.table(rows)
 
 
-def _server(server: Server, drained: Mapping[str, Drain]) -> list[Any]:
+def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
     weight = f"weight {server['weight']}" if server["weight"] is not None else "not in the table"
     load = server.get("load")
     if load and server["weight"] is not None:

@@ -13,7 +13,7 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import ipvs_lines
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import checks, ignored
 
@@ -25,7 +25,6 @@ from . import trial_plans as planning
 from .peer_key import check_key_file
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
 
 
@@ -42,7 +41,7 @@ class Config:
     """The result of reading a file. `document` may be used only if `errors` is False."""
 
     file: str
-    document: Any
+    document: model.Document
     findings: tuple[conf.Finding, ...]
     sha256: str
     refusal: str = ""
@@ -55,7 +54,7 @@ class Config:
     @classmethod
     def unreadable(cls, file: str, refusal: str) -> Config:
         """The result of a reload that cannot read the file."""
-        return cls(file, None, (), "", refusal=refusal)
+        return cls(file, model.Document(), (), "", refusal=refusal)
 
     @property
     def errors(self) -> bool:

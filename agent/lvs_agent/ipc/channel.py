@@ -19,8 +19,8 @@ import select
 import socket
 import struct
 from collections.abc import Collection
-from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Callable
 
 from .messages import Message, Ping, Pong, Reload, Send
 
@@ -30,23 +30,27 @@ if TYPE_CHECKING:
     from ..loop import Loop
 
 
-class DocumentDelta(NamedTuple):
-    """rest: the document without its virtual servers; virtual_servers: each, or its index in the previous document."""
+@dataclass(frozen=True)
+class DocumentDelta(Message):
+    """A Reload as it travels.
+
+    rest: the document without its virtual servers; virtual_servers: each, or its index in the previous document.
+    """
 
     rest: Document
     virtual_servers: tuple[int | VirtualServer, ...]
 
 
-def delta(before: Document, document: Document) -> DocumentDelta:
+def delta(before: Document | None, document: Document) -> DocumentDelta:
     """The delta from `before` to `document`."""
-    places = {id(block): number for number, block in enumerate(before.virtual_servers)}
+    places = {id(block): number for number, block in enumerate(before.virtual_servers if before else ())}
     told = tuple(places.get(id(block), block) for block in document.virtual_servers)
     return DocumentDelta(replace(document, virtual_servers=()), told)
 
 
-def apply_delta(before: Document, told: DocumentDelta) -> Document:
+def apply_delta(before: Document | None, told: DocumentDelta) -> Document:
     """The document that results from a delta to `before`."""
-    known = before.virtual_servers
+    known = before.virtual_servers if before else ()
     blocks = (known[block] if isinstance(block, int) else block for block in told.virtual_servers)
     return replace(told.rest, virtual_servers=tuple(blocks))
 
@@ -60,7 +64,7 @@ _SO_SNDBUFFORCE = 32
 class Channel:
     """One end of the pair. After `attach` only that event loop reads it."""
 
-    def __init__(self, sock: socket.socket, document: Any = None) -> None:
+    def __init__(self, sock: socket.socket, document: Document | None = None) -> None:
         """document: the one that both ends have at the start."""
         sock.setblocking(False)
         with contextlib.suppress(OSError):  # megabytes then take fewer iterations of both loops
@@ -88,9 +92,9 @@ class Channel:
         self._outbox += body
         self._flush()
 
-    def reload(self, document: Any) -> None:
+    def reload(self, document: Document) -> None:
         """Send a new document as a delta; the peer's handler gets the whole one."""
-        self.send(Reload(delta(self._document, document)))
+        self.send(delta(self._document, document))
         self._document = document
 
     def _flush(self) -> None:
@@ -160,8 +164,8 @@ class Channel:
                     self.send(Pong())
                 elif isinstance(message, Pong):
                     self.alive = True
-                elif isinstance(message, Reload):
-                    self._document = apply_delta(self._document, message.document)
+                elif isinstance(message, DocumentDelta):
+                    self._document = apply_delta(self._document, message)
                     on_message(Reload(self._document))
                 else:
                     on_message(message)
@@ -201,7 +205,7 @@ class Channel:
         self._socket.close()
 
 
-def pair(document: Any = None) -> tuple[Channel, Channel]:
+def pair(document: Document | None = None) -> tuple[Channel, Channel]:
     """The parent's end and the child's end. document: the one that the child starts with."""
     ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
     return Channel(ours, document), Channel(theirs, document)

@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Any, Callable
 from .messages import AskStatusPart, Message, Reload, Reloaded, StatusPart, Stop
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..loop import Loop
     from ..problem import Problem
     from .channel import Channel
@@ -23,7 +25,7 @@ Handlers = Mapping[type, Callable[[Any], object]]
 def follow_parent(
     channel: Channel,
     loop: Loop,
-    reload: Callable[[Any], object],
+    reload: Callable[[model.Document], object],
     status: Callable[[], object] | None = None,
     *,
     problems: Callable[[], Iterable[Problem]] = tuple,

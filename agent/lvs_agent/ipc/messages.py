@@ -13,7 +13,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Callable
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..problem import Problem
+    from .events import Happened
 
 
 class Message:
@@ -45,7 +48,7 @@ class States(Message):
 class Reload(Message):
     """Apply this document, and answer Reloaded."""
 
-    document: Any
+    document: model.Document
 
 
 @dataclass(frozen=True)
@@ -65,7 +68,7 @@ class StatusPart(Message):
     """A child's part of the status: an object, or text that is already JSON."""
 
     number: int
-    part: Any
+    part: object
     problems: tuple[Problem, ...] = ()
 
 
@@ -265,7 +268,7 @@ class Announce(Message):
 class Event(Message):
     """Something has happened (ipc/events.py)."""
 
-    what: Any
+    what: Happened
 
 
 @dataclass(frozen=True)

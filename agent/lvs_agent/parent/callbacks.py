@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, Callable
 from ..plan.parent import ParentSettings
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..config.load import Config
     from ..loop import Loop
     from ..plan.checks import Service
@@ -25,20 +27,20 @@ class Callbacks:
 
     kinds: tuple[ChildKind, ...]
     """The child processes."""
-    sweep: Callable[[Any, Any, Mapping[str, str]], None]
+    sweep: Callable[[model.Document, model.Document | None, Mapping[str, str]], None]
     """Removes what a document set whose VRRP child has ended, except what another document, if given, sets too. Without
     another one it also restores the sysctls that the child reported."""
-    places: Callable[[Any], list[Any]]
+    places: Callable[[model.Document], list[Any]]
     """A document's services and servers in the kernel's table."""
-    metrics: Callable[[Any], tuple[str, int] | None] = lambda _document: None
+    metrics: Callable[[model.Document], tuple[str, int] | None] = lambda _document: None
     """The address and port on which a document enables metrics, or None."""
     services: Callable[[], Mapping[str, Service]] = dict
     """The latest plans of the virtual servers, by their names in the status."""
-    add_traffic: Callable[[Any, Any], str] = lambda _document, _status: ""
+    add_traffic: Callable[[model.Document, Any], str] = lambda _document, _status: ""
     """Adds the IPVS counters to a status; returns the name of the document's cluster."""
-    socket_group: Callable[[Any], str | None] = lambda _document: None
+    socket_group: Callable[[model.Document], str | None] = lambda _document: None
     """The group that may use the control socket besides root."""
-    life: Callable[[Any], ParentSettings] = lambda _document: ParentSettings()
+    life: Callable[[model.Document], ParentSettings] = lambda _document: ParentSettings()
     """A document's settings for the parent process itself."""
     watch_successors: WatchSuccessors = lambda _loop, _document, _on_released: lambda: None
     """While no VRRP child runs, removes the addresses of a document's virtual routers that another director has taken

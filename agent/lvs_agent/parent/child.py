@@ -23,12 +23,14 @@ from ..system.title_io import rename
 from .respawn import Respawn
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..loop import Loop
     from .options import Options
 
 log = logging.getLogger("lvs-agent")
 
-Body = Callable[[Channel, Any, Mapping[str, str]], int]
+Body = Callable[[Channel, "model.Document", Mapping[str, str]], int]
 """A child's main function. Arguments: its end of the channel, the document, the previous child's state. Returns the
 exit status."""
 
@@ -47,7 +49,7 @@ class ChildKind:
     name: str
     run: Body
     """Its main function."""
-    wanted: Callable[[Any, Options], bool]
+    wanted: Callable[[model.Document, Options], bool]
     """Whether a document and the options need it."""
     hears: tuple[type[Message], ...] = ()
     """The types of other children's messages that it gets. It gets the facts among them before it starts, too."""
@@ -100,7 +102,7 @@ class Child:
 
     def fork(
         self,
-        document: Any,
+        document: model.Document,
         states: dict[str, str],
         first: Iterable[Message],
         handover_path: str,
@@ -138,7 +140,7 @@ class Child:
         if self.channel is not None:
             self.channel.send(message)
 
-    def reload(self, document: Any) -> None:
+    def reload(self, document: model.Document) -> None:
         """Send it a new document, if it runs."""
         if self.channel is not None:
             self._unconfirmed.append(document)
@@ -167,7 +169,7 @@ class Child:
         return unread
 
 
-def _run_body(name: str, body: Body, channel: Channel, document: Any, carried: Mapping[str, str]) -> int:
+def _run_body(name: str, body: Body, channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
     """Run the child's main function; log an unhandled exception in one line. The parent then restarts the child."""
     try:
         return body(channel, document, carried)

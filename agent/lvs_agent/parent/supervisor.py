@@ -10,7 +10,7 @@ import signal
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipc import messages
@@ -19,6 +19,8 @@ from .child import tell_bug
 from .respawn import FREE, after_death
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..loop import Loop
     from .callbacks import WatchSuccessors
     from .child import Child
@@ -32,9 +34,9 @@ log = logging.getLogger("lvs-agent")
 class Hooks:
     """What the supervisor needs of the parent process."""
 
-    document: Callable[[], Any]
+    document: Callable[[], model.Document]
     """The document that is served."""
-    sweep: Callable[[Any, Any, Mapping[str, str]], None]
+    sweep: Callable[[model.Document, model.Document | None, Mapping[str, str]], None]
     """As Callbacks.sweep."""
     after_fork: Callable[[], None]
     """Called in a new child."""
@@ -66,7 +68,7 @@ class Supervisor:
         self._watches: dict[str, Callable[[], None]] = {}
         """By child in its pause: what ends the watch for other masters."""
 
-    def apply(self, document: Any) -> None:
+    def apply(self, document: model.Document) -> None:
         """Start the children that a document needs, stop those that it does not need, reload the others."""
         for child in self._children.values():
             wanted = child.kind.wanted(document, self._options)
@@ -208,7 +210,7 @@ class Supervisor:
             self._handover.write_handover()
             self._publish_states(child, send=True)
 
-    def _sweep(self, child: Child, document: Any) -> None:
+    def _sweep(self, child: Child, document: model.Document) -> None:
         """Remove what a document set whose VRRP child has ended, except what the present document sets too."""
         if child.kind.advertises and document is not None:
             try:

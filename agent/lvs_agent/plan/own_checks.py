@@ -63,42 +63,42 @@ def _sip(block: model.VirtualServer, declared: model.SipCheck, end: Endpoint) ->
     return SipCheck(end, declared.login)
 
 
-def _simpletcp(declared: Any, end: Endpoint) -> Check:
+def _simpletcp(declared: model.SimpletcpCheck, end: Endpoint) -> Check:
     return SimpletcpCheck(end, unescaped(declared.request or ""), Expression(declared.receive or ""), _tls(declared))
 
 
-def _ftp(declared: Any, end: Endpoint) -> Check:
+def _ftp(declared: model.FtpCheck, end: Endpoint) -> Check:
     login = declared.login or "anonymous"
     return FtpCheck(end, login, declared.passwd or "anonymous@", declared.request, _tls(declared))
 
 
-def _imap(declared: Any, end: Endpoint) -> Check:
+def _imap(declared: model.ImapCheck, end: Endpoint) -> Check:
     return ImapCheck(end, declared.login, declared.passwd, _tls(declared))
 
 
-def _pop(declared: Any, end: Endpoint) -> Check:
+def _pop(declared: model.PopCheck, end: Endpoint) -> Check:
     return PopCheck(end, declared.login, declared.passwd, _tls(declared))
 
 
-def _ldap(declared: Any, end: Endpoint) -> Check:
+def _ldap(declared: model.LdapCheck, end: Endpoint) -> Check:
     words = (declared.request or "", declared.login or "", declared.passwd or "")
     receive = Expression(declared.receive) if declared.receive is not None else None
     return LdapCheck(end, *words, receive, _tls(declared))
 
 
-def _nntp(declared: Any, end: Endpoint) -> Check:
+def _nntp(declared: model.NntpCheck, end: Endpoint) -> Check:
     return NntpCheck(end, declared.request, _tls(declared))
 
 
-def _mysql(declared: Any, end: Endpoint) -> Check:
+def _mysql(declared: model.MysqlCheck, end: Endpoint) -> Check:
     return MysqlCheck(end, declared.login, declared.passwd or "", declared.database, declared.request)
 
 
-def _pgsql(declared: Any, end: Endpoint) -> Check:
+def _pgsql(declared: model.PgsqlCheck, end: Endpoint) -> Check:
     return PgsqlCheck(end, declared.login, declared.passwd or "", declared.database, declared.request)
 
 
-def _radius(declared: Any, end: Endpoint) -> Check:
+def _radius(declared: model.RadiusCheck, end: Endpoint) -> Check:
     return RadiusCheck(end, declared.login or "", declared.passwd or "", declared.secret or "")
 
 

@@ -60,7 +60,7 @@ def without_unrunnable_scripts(document: Document, tell: Callable[[str, str], No
     return document
 
 
-def grouped(block: Any) -> Any:
+def grouped(block: object) -> Any:
     """Put a colon before each group that scripts run as, which adds the user's supplementary groups."""
     if isinstance(block, tuple):
         found = tuple(grouped(each) for each in block)

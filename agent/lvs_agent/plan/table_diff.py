@@ -14,6 +14,8 @@ from ..pool import state
 from . import checks as plan_checks
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..ipvs.table import Table
 
 
@@ -23,7 +25,7 @@ def kernel_table() -> Table:
         return ipvs.dump()
 
 
-def places(document: Any) -> list[list[Any]]:
+def places(document: model.Document) -> list[list[Any]]:
     """A document's services and servers, ready for JSON: [service key, None] and [service key, [address, port]]."""
     found: list[list[Any]] = []
     for service in plan_checks.plan(document).services.values():
@@ -48,7 +50,9 @@ class Running:
         return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in found if server))
 
 
-def changes(document: Any, have: Table, running: Running, planned: plan_checks.Plan | None = None) -> list[str]:
+def changes(
+    document: model.Document, have: Table, running: Running, planned: plan_checks.Plan | None = None
+) -> list[str]:
     """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
     (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
     plan of the document, if it is made already.

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -144,7 +144,7 @@ def _carriers(block: model.VrrpInstance) -> tuple[str, ...]:
     return tuple(name for name in dict.fromkeys(found) if name)
 
 
-def tracked(document: model.Document, block: Any) -> tuple[Tracked, ...]:
+def tracked(document: model.Document, block: model.VrrpInstance | model.VrrpSyncGroup) -> tuple[Tracked, ...]:
     """The objects that a vrrp_instance or vrrp_sync_group tracks; the default weight is that of the named block."""
     own = getattr(block, "interface", None)  # dont_track_primary alone decides about it, as in keepalived
     others = (line for line in block.track_interface if line.name != own)

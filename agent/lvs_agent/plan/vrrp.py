@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -380,7 +380,7 @@ def _late_stands_by(block: model.VrrpInstance, priority: int) -> bool:
     return below is not None and effective.nopreempt(block) and (below == 0 or priority < below)
 
 
-def _scripts(block: Any) -> Scripts:
+def _scripts(block: model.VrrpInstance | model.VrrpSyncGroup) -> Scripts:
     """The notify scripts of a vrrp_instance or vrrp_sync_group."""
     named = {
         Notice.MASTER: block.notify_master,
@@ -393,7 +393,7 @@ def _scripts(block: Any) -> Scripts:
     return Scripts({notice: script for notice, script in named.items() if script is not None}, block.notify)
 
 
-def _deleted(block: Any) -> model.Script | None:
+def _deleted(block: model.VrrpInstance | model.VrrpSyncGroup) -> model.Script | None:
     """The script of notify_deleted, which may also have none."""
     script: model.Script | None = getattr(block, "notify_deleted", None)
     return script if script is not None and script.argv else None

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..checker_process.notices import default_user
 from ..checks.runner_io import Runner
@@ -13,18 +13,20 @@ from ..loop import Loop
 from ..plan import checks as plan_checks
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from ..checks.outcome import Outcome
     from ..plan.checkers import CheckKey
 
 _ONCE = Schedule(delay_loop=3600.0, warmup=0.0, retry=0)
 
 
-def once(document: Any) -> dict[CheckKey, Outcome]:
+def once(document: model.Document) -> dict[CheckKey, Outcome]:
     """Run all checks and return their results, at the latest after the longest time limit among them."""
     loop = Loop()
     found: dict[CheckKey, Outcome] = {}
 
-    def told(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
+    def told(key: CheckKey, _before: object, _after: object, outcome: Outcome) -> None:
         found.setdefault(key, outcome)
         if len(found) == len(wanted):
             loop.stop()

@@ -35,7 +35,7 @@ class Rows:
     values: Sequence[Any]
 
 
-def numbered(values: Iterable[Any]) -> Rows:
+def numbered(values: Iterable[object]) -> Rows:
     """Rows numbered from 1."""
     found = tuple(values)
     return Rows([(number,) for number in range(1, len(found) + 1)], found)
@@ -53,7 +53,7 @@ def keyed(rows: dict[Oid, Any]) -> Rows:
     return Rows(indexes, [rows[index] for index in indexes])
 
 
-def scalar(value: Any) -> Rows:
+def scalar(value: object) -> Rows:
     """The one row of scalars."""
     return Rows([(0,)], [value])
 
@@ -119,7 +119,7 @@ class Tree:
         return found
 
 
-def _binding(name: Oid, column: Column, row: Any) -> Binding | None:
+def _binding(name: Oid, column: Column, row: object) -> Binding | None:
     value = column.read(row)
     if value is None:
         return None

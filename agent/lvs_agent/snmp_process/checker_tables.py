@@ -100,7 +100,7 @@ def _tunnel(method: model.Forwarding, what: str) -> int | None:
 def _numbers(columns: Sequence[tuple[int, Kind, str]], counted: Callable[[Any], Counters]) -> tuple[Column, ...]:
     """Columns of IPVS counters: a name with < gives the lower 32 bits, one with > the upper ones."""
 
-    def read(row: Any, name: str) -> int:
+    def read(row: object, name: str) -> int:
         value: int = getattr(counted(row), name.rstrip("<>"))
         return value >> 32 if name.endswith(">") else value & 0xFFFFFFFF if name.endswith("<") else value
 
@@ -234,7 +234,7 @@ def _failed(r: Real, *, run: bool) -> int:
     return sum(not check["up"] if run else not check["has_run"] for check in r.now["checks"])
 
 
-def _inherited(name: str, otherwise: Any) -> Callable[[Real], Any]:
+def _inherited(name: str, otherwise: object) -> Callable[[Real], Any]:
     """A reader for the real server's own setting, else the virtual server's. A sorry server has none of either."""
 
     def read(r: Real) -> Any:

@@ -43,7 +43,7 @@ def scope(text: str | None) -> int:
     return _SCOPES.get(0 if text is None else number(text, "rt_scopes"), 0)
 
 
-def _has_notify(block: Any) -> bool:
+def _has_notify(block: object) -> bool:
     """Whether it has any notify script."""
     names = ("notify_master", "notify_backup", "notify_fault", "notify_stop", "notify")
     return any(getattr(block, name) is not None for name in names)

@@ -11,7 +11,7 @@ import enum
 import math
 from collections.abc import Hashable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     # pylint: disable-next=useless-import-alias
@@ -127,7 +127,7 @@ class Router:
 
 if not TYPE_CHECKING:  # type checkers know the names and types of the fields from dataclasses.replace
 
-    def replace(router: Router, **changes: Any) -> Router:
+    def replace(router: Router, **changes: object) -> Router:
         """The router with other values in these fields. dataclasses.replace takes ten times as long, because it passes
         all fields to __init__; each advert that is sent or received calls this.
         """

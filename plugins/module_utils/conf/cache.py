@@ -241,7 +241,7 @@ def _merge(of: Spec, values: dict[str, Any], more: dict[str, Any]) -> None:
             values[name] = value
 
 
-def _tuple(value: Any) -> Any:
+def _tuple(value: object) -> Any:
     return tuple(value) if isinstance(value, list) else value
 
 

@@ -115,7 +115,7 @@ class Opener:
         return texts
 
 
-def _ignore(_kind: str, _path: str, _content: Any) -> None:
+def _ignore(_kind: str, _path: str, _content: object) -> None:
     """Note nothing."""
 
 

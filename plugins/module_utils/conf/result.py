@@ -46,7 +46,7 @@ def _block(block: Any, left_out: Collection[Left]) -> Any:
     return None if lacks else build(block.__class__, values)
 
 
-def _value(block: Any, name: str, value: Any, left_out: Collection[Left]) -> Any:
+def _value(block: object, name: str, value: object, left_out: Collection[Left]) -> Any:
     """The value of a keyword without these parts. None if nothing is left."""
     if value.__class__ is tuple and value:
         items = [_item(one, left_out) for at, one in enumerate(value) if (id(block), name, at) not in left_out]
@@ -56,7 +56,7 @@ def _value(block: Any, name: str, value: Any, left_out: Collection[Left]) -> Any
     return _item(value, left_out)
 
 
-def _item(value: Any, left_out: Collection[Left]) -> Any:
+def _item(value: object, left_out: Collection[Left]) -> Any:
     return _block(value, left_out) if isinstance(value, Declared) and _is_block(value.__class__) else value
 
 

@@ -39,7 +39,7 @@ def _keywords(block: type, attributes: tuple[str, ...]) -> tuple[Keyword, ...]:
     return tuple(keyword for keyword in spec(block).keywords if keyword.attribute in attributes)
 
 
-def _block(value: Any, indent: str, lines: list[str]) -> None:
+def _block(value: object, indent: str, lines: list[str]) -> None:
     own = vars(value)
     block: type = type(value)
     grows = spec(block).grows
@@ -54,7 +54,7 @@ def _block(value: Any, indent: str, lines: list[str]) -> None:
             raise ValueError(text if text.startswith(f"{keyword.word}: ") else f"{keyword.word}: {text}") from None
 
 
-def _keyword(keyword: Any, item: Any, indent: str, lines: list[str]) -> None:
+def _keyword(keyword: Keyword, item: Any, indent: str, lines: list[str]) -> None:
     kind, start = keyword.kind, len(lines)
     if isinstance(kind, Checks):
         for check in item:

@@ -64,7 +64,7 @@ def finding_data(finding: Finding, text: str) -> dict[str, Any]:
     return shown
 
 
-def readable(item: Any) -> Any:
+def readable(item: object) -> Any:
     """The same data with a replacement character for each byte that is not valid UTF-8, because Ansible cannot return
     it."""
     if isinstance(item, str):

@@ -10,7 +10,7 @@ import json
 import os
 import pwd
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from . import file_io, original_state
 
@@ -29,7 +29,7 @@ class Script(NamedTuple):
     gid: int
 
     @classmethod
-    def of(cls, said: Mapping[str, Any], data: bytes) -> Script:
+    def of(cls, said: Mapping[str, object], data: bytes) -> Script:
         """The script from the options of the module. Raises KeyError for an unknown user or group, ValueError for a
         mode."""
         said = {**DEFAULTS, **{key: value for key, value in said.items() if value is not None}}

@@ -18,11 +18,14 @@ import socket
 import subprocess
 import time
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ..atomic_io import replace_file
 from ..host.detach import detach
 from . import records
+
+if TYPE_CHECKING:
+    from ..host.detach import Told
 
 FOLDER = "/run/lvs-drill"
 COMMAND_LIMIT = 60.0
@@ -77,7 +80,7 @@ def arm(fault: Fault) -> None:
     detach(lambda tell: _cause(fault, tell))
 
 
-def _repair_later(fault: Fault, tell: Any) -> None:
+def _repair_later(fault: Fault, tell: Told) -> None:
     # The lock shows that this process is running, so it is taken before the process reports that it is ready.
     fd = os.open(_path(fault.name + ".armed"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -102,7 +105,7 @@ def _repair_later(fault: Fault, tell: Any) -> None:
     os.unlink(_path(fault.name + ".armed"))
 
 
-def _cause(fault: Fault, tell: Any) -> None:
+def _cause(fault: Fault, tell: Told) -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.SIG_IGN)
     tell("waiting")

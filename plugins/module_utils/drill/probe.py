@@ -49,7 +49,7 @@ class Log:
         self._lines: list[str] = []
         self.size = 0
 
-    def __call__(self, kind: str, t: float, **rest: Any) -> None:
+    def __call__(self, kind: str, t: float, **rest: object) -> None:
         """Add a record. It is written to the file by the next `flush`."""
         self._lines.append(records.line(kind, t, **rest))
 
@@ -100,7 +100,7 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     end = socket_io.now() + settings.limit
     loop.every(socket_io.now() + FLUSH, FLUSH, tick)
 
-    def both(kind: str, **rest: Any) -> None:
+    def both(kind: str, **rest: object) -> None:
         now, wall = socket_io.clocks()
         log(kind, now, w=wall, **rest)
 

@@ -37,7 +37,7 @@ VERSION = 1
 Record = dict[str, Any]
 
 
-def line(kind: str, t: float, **rest: Any) -> str:
+def line(kind: str, t: float, **rest: object) -> str:
     """One record as a line of text. Times are rounded to microseconds."""
     record: Record = {"e": kind, "t": round(t, 6)}
     for name, value in rest.items():

@@ -77,7 +77,7 @@ def read_units(run: Run) -> dict[str, Unit]:
     return units
 
 
-def ask_agent(command: str, path: str = CONTROL, **words: Any) -> dict[str, Any] | None:
+def ask_agent(command: str, path: str = CONTROL, **words: object) -> dict[str, Any] | None:
     """The answer of the running agent to a command. None if no agent answers. words: the arguments of the command."""
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as control:

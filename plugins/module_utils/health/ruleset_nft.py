@@ -91,7 +91,7 @@ def _parse_rule(statements: list[dict[str, Any]]) -> Iterator[Rule]:
             matches += (_NOT_KNOWN,)
 
 
-def _parse_match(left: Any, right: Any, operator: str) -> tuple[Match, ...]:
+def _parse_match(left: object, right: object, operator: str) -> tuple[Match, ...]:
     """The conditions of one comparison. A field of a header implies that the packet has that header."""
     kind, body = next(iter(left.items())) if isinstance(left, dict) else ("", {})
     if kind not in ("payload", "meta", "ct"):

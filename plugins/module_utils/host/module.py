@@ -35,7 +35,7 @@ Wants = Mapping[str, Optional[Want]]
 """The settings that each owner needs, by its name. None: the owner needs none any more."""
 
 
-def settle(module: AnsibleModule, owner: str, want: Want | None, **results: Any) -> None:
+def settle(module: AnsibleModule, owner: str, want: Want | None, **results: object) -> None:
     """Apply the settings of `owner` (None: restore the values from before), then exit the module. Does not return."""
     settle_all(module, read_record(module), [{owner: want}], **results)
 

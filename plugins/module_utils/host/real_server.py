@@ -184,7 +184,7 @@ def one_way(wants: Iterable[Want], route: str) -> None:
             )
 
 
-def _parsed(text: Any) -> Any:
+def _parsed(text: object) -> Any:
     try:
         return ipaddress.ip_address(str(text).strip())
     except ValueError as error:

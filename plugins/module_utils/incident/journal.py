@@ -83,7 +83,7 @@ def _date_by_kernel(made: dict[str, Any], microseconds: str) -> None:
         made.update(at=made["at"] - made["mono"] + mono, mono=mono)
 
 
-def _text(value: Any) -> str:
+def _text(value: object) -> str:
     """The text of a field. The journal has a list of numbers for text that is not UTF-8, and a list for repeated
     fields."""
     if isinstance(value, list):

@@ -93,7 +93,7 @@ def _clock(at: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(at))
 
 
-def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str, Any]) -> list[dict[str, Any]]:
+def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str, object]) -> list[dict[str, Any]]:
     """The starts of this host since then: {boot, at, last: the journal's last entry before it, None without one}."""
     begins: dict[str, float] = {}
     for one in (*entries, now):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..engine.install_io import interpreter
 from ..host.linux_io import has_systemd
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from ..host.settings import Want
 
 
-def want(options: Mapping[str, Any]) -> Want:
+def want(options: Mapping[str, object]) -> Want:
     """The host settings for the option load_agent of the module real_server. Raises ValueError for invalid options."""
     words = service.arguments(options)
     program_io.settings(words)

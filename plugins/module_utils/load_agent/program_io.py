@@ -30,7 +30,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple, NoReturn, Union
 
 INTERVAL = 2.0
 """Seconds between two samples of a figure."""
@@ -143,7 +143,7 @@ def settings(arguments: Sequence[str]) -> Settings:
 
 
 class _Parser(argparse.ArgumentParser):
-    def error(self, message: str) -> Any:
+    def error(self, message: str) -> NoReturn:
         raise SettingsError(message)
 
 

@@ -93,7 +93,7 @@ def arguments(options: Mapping[str, Any]) -> list[str]:
     return words
 
 
-def _text(value: Any) -> str:
+def _text(value: object) -> str:
     return f"{value:.12g}" if isinstance(value, float) else str(value)
 
 

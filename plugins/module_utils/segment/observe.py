@@ -12,11 +12,14 @@ from __future__ import annotations
 import ipaddress
 import json
 from collections.abc import Sequence
-from typing import Any, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
 from . import socket_io
 from .listener import SegmentListener
 from .loop import READ, Loop
+
+if TYPE_CHECKING:
+    import socket
 
 Runner = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
@@ -87,7 +90,7 @@ def _listen(loop: Loop, stack: socket_io.Stack) -> dict[tuple[int, str], int]:
     """Count the received adverts by VRID and source."""
     heard: dict[tuple[int, str], int] = {}
 
-    def ready(sock: Any) -> None:
+    def ready(sock: socket.socket) -> None:
         for _turn in range(64):
             try:
                 advert = stack.receive(sock)

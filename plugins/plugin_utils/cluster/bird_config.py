@@ -12,7 +12,7 @@ from __future__ import annotations
 import hashlib
 import ipaddress
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.bird_io import MARK
@@ -32,7 +32,7 @@ def of_host(document: model.Document, host: str, known: Inventory) -> str | None
     return of_description(known.description(host), document, known.addresses(host))
 
 
-def of_description(said: Any, document: model.Document, addresses: Sequence[str]) -> str | None:
+def of_description(said: object, document: model.Document, addresses: Sequence[str]) -> str | None:
     """The file for a valid description and the configuration that follows from it. None without `announce`."""
     table = effective.global_defs(document).announce_table
     if not isinstance(said, dict) or "announce" not in said or table is None:

@@ -59,7 +59,7 @@ class Derived(NamedTuple):
     places: dict[str, str]
 
 
-def derive(description: Any, host: str, inventory: Inventory, path: str) -> Derived:
+def derive(description: object, host: str, inventory: Inventory, path: str) -> Derived:
     """The configuration of the director `host`. path: the name of the description in findings."""
     if not isinstance(description, dict):
         return Derived(description, [], {})
@@ -122,7 +122,7 @@ class _Deriving:
                 config[word] = [self._hashed(one) for one in config[word]]
 
     @staticmethod
-    def _hashed(service: Any) -> Any:
+    def _hashed(service: object) -> Any:
         if not isinstance(service, dict) or {"lvs_sched", "lb_algo"} & set(service):
             return service
         return {**ALIKE, **service}
@@ -135,7 +135,7 @@ class _Deriving:
         found = [self.inventory.address(one, 4) or self._address(one, 6, f"{path}.global_defs") for one in others]
         return {**said, "peer": [one for one in found if one]} if any(found) else said
 
-    def _each(self, blocks: Iterable[Any], path: str, change: Callable[[Block, str], Block | None]) -> list[Any]:
+    def _each(self, blocks: Iterable[object], path: str, change: Callable[[Block, str], Block | None]) -> list[Any]:
         """The blocks of a list, each passed through `change`, without those that are not for this director."""
         made: list[Any] = []
         for number, block in enumerate(blocks):
@@ -174,7 +174,7 @@ class _Deriving:
                 router.setdefault("unicast_src_ip", mine)
         return router
 
-    def _order(self, said: Any, path: str) -> list[str]:
+    def _order(self, said: object, path: str) -> list[str]:
         if said is None:
             return self.order
         names = [str(one) for one in habits.as_list(said)]
@@ -216,7 +216,7 @@ class _Deriving:
                 found.append(whole)
         return found
 
-    def _servers_of_item(self, service: Block, item: Any, path: str) -> list[tuple[Any, dict[str, str]]]:
+    def _servers_of_item(self, service: Block, item: object, path: str) -> list[tuple[Any, dict[str, str]]]:
         """The real servers of one list item: the item itself, or one real server for each host that it names.
 
         Each comes with the places of the values that are set in the host's own variables.

@@ -112,7 +112,7 @@ class Inventory(NamedTuple):
         return plain(variables["director_config"] if "director_config" in variables else variables.get("lvs_cluster"))
 
 
-def plain(item: Any) -> Any:
+def plain(item: object) -> Any:
     """A value of an Ansible variable as plain Python types. A value from a vault becomes its decrypted text."""
     if isinstance(item, dict):
         return {str(key): plain(value) for key, value in item.items()}
@@ -134,7 +134,7 @@ def of_task(task_vars: Mapping[str, Any]) -> Inventory:
     )
 
 
-def _is_address(text: Any) -> bool:
+def _is_address(text: object) -> bool:
     try:
         ipaddress.ip_address(str(text))
     except ValueError:

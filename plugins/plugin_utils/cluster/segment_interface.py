@@ -45,7 +45,7 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     )
 
 
-def completed(args: Mapping[str, Any], host: str, inventory: Inventory) -> dict[str, Any]:
+def completed(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, Any]:
     """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
     said = args.get("address") or []
     found = place(host, [str(one) for one in (said if isinstance(said, (list, tuple)) else [said])], inventory)

@@ -87,7 +87,7 @@ def text(comparison: Mapping[str, Any]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _show(value: Any, unit: str, sign: bool = False) -> str:
+def _show(value: object, unit: str, sign: bool = False) -> str:
     if value is None:
         return "-"
     if unit:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -34,7 +34,7 @@ def texts(hosts: Iterable[str], inventory: Inventory) -> dict[str, str]:
     return {host: text for host, text in found.items() if text is not None}
 
 
-def theory(directors: Mapping[str, Any], target: str, address: str) -> Theory:
+def theory(directors: Mapping[str, object], target: str, address: str) -> Theory:
     """directors: the text of each director's file. target: the hosts with the fault. address: the virtual address."""
     hurt = target.replace(",", " ").split()
     routers: list[bounds.Vrrp] = []
@@ -50,7 +50,9 @@ def theory(directors: Mapping[str, Any], target: str, address: str) -> Theory:
     return Theory(max(routers, key=lambda vrrp: vrrp.priority, default=None), max(checks, default=None))
 
 
-def bound(kind: str, directors: Mapping[str, Any], target: str, address: str, hold_time: float | None) -> bounds.Bound:
+def bound(
+    kind: str, directors: Mapping[str, object], target: str, address: str, hold_time: float | None
+) -> bounds.Bound:
     """The longest interruption, by the way in which the files serve the address. hold_time: that of the routers."""
     found = theory(directors, target, address)
     documents = [conf.read(str(text), f"{host}:keepalived.conf").document for host, text in directors.items()]
@@ -108,7 +110,7 @@ def _longest_time(timing: effective.Timing) -> float:
     return bounds.check_time(timing.delay_loop, timing.connect_timeout, timing.retry, timing.delay_before_retry)
 
 
-def _same_address(text: Any, address: str) -> bool:
+def _same_address(text: object, address: str) -> bool:
     try:
         return ipaddress.ip_interface(str(text)).ip == ipaddress.ip_address(address)
     except ValueError:

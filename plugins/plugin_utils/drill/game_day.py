@@ -48,7 +48,7 @@ def enter(document: Document, number: int, report: Mapping[str, Any] | None, pag
     document["verdict"] = UNFINISHED if worst == NOT_PLAYED else worst
 
 
-def is_previous(document: Document, other: Any) -> bool:
+def is_previous(document: Document, other: object) -> bool:
     """Whether `other` is the report of an earlier game day with the same plan."""
     return (
         isinstance(other, dict)

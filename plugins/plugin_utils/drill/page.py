@@ -28,7 +28,7 @@ def template(name: str, *folders: pathlib.Path) -> jinja2.Template:
 
 def page(
     seen: Timeline,
-    report: Mapping[str, Any],
+    report: Mapping[str, object],
     names: Mapping[str, str],
     comparison: Mapping[str, Any] | None = None,
 ) -> str:

@@ -254,7 +254,7 @@ def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, i
     return ("unmeasured" if unsure else "passed"), unsure
 
 
-def _moments(seen: Timeline, zero: float, measured: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _moments(seen: Timeline, zero: float, measured: Mapping[str, object]) -> list[dict[str, Any]]:
     listed = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in seen.marks]
     own = ("detection", "vip_move", "first_answer")
     listed += [{"at": measured[label], "label": label, "host": ""} for label in own if measured[label] is not None]

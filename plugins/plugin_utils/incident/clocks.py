@@ -50,7 +50,7 @@ class Dates:
         self._boot, self._offset = now["boot"], clock.offset
         self._start = now["at"] - now["mono"] - clock.offset
 
-    def __call__(self, entry: Mapping[str, Any]) -> float:
+    def __call__(self, entry: Mapping[str, object]) -> float:
         """The time of a log entry."""
         return self._start + entry["mono"] if entry["boot"] == self._boot else self.plain(entry["at"])
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import datetime as dt
 import pathlib
 from collections.abc import Mapping
-from typing import Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import template
 
@@ -18,7 +17,7 @@ from .times import clock, lasted
 TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 
 
-def page(report: Mapping[str, Any]) -> str:
+def page(report: Mapping[str, object]) -> str:
     """The HTML page. Its times are in the controller's time zone."""
     return template("incident.html.j2", TEMPLATES).render(
         report=report, pictures=drawing.pictures(report), clock=clock, lasted=lasted, day=_day

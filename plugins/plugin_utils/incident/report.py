@@ -69,7 +69,7 @@ def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> di
         raise ValueError(message) from error
 
 
-def _why(log: Any) -> str:
+def _why(log: object) -> str:
     """The reason why a director has no log, in one line."""
     said = str(log.get("msg") or "") if isinstance(log, dict) else ""
     return " ".join(said.split()) or "it gave no answer"
@@ -128,7 +128,7 @@ def report(
     return {**made, "summary": summary(made)}
 
 
-def _read_events(host: str, log: Mapping[str, Any], clock_of: Clock) -> events.Log:
+def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> events.Log:
     """The events of one host, with those that only several lines together prove."""
     happened, before = events.of_host(host, log, clock_of)
     return events.Log(reloads.mark_reverts(reloads.mark_removals(kills.mark_kills(before, happened))), before)

@@ -66,7 +66,7 @@ def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.C
             (block.authentication and block.authentication.auth_type) or "", 0
         )
         found.append({"data": values, "stats": vrrp.since(vrrp.counted(one), cleared.get(block.name, {}))})
-    whole: Any = {"vrrp": found} if effective.global_defs(document).json_version == 2 else found
+    whole: object = {"vrrp": found} if effective.global_defs(document).json_version == 2 else found
     return json.dumps(whole, separators=(",", ":")) + "\n"
 
 
@@ -97,6 +97,6 @@ def _tracked(document: model.Document, block: model.VrrpInstance) -> dict[str, l
     return {name: lines for name, lines in found.items() if lines}
 
 
-def _integral(number: float) -> Any:
+def _integral(number: float) -> float:
     """Convert a number without a fraction to an integer."""
     return int(number) if number == int(number) else number

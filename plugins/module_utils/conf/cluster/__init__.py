@@ -13,7 +13,7 @@ in the file of one director, and names the other director whose file differs.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..findings import Finding
 from ..masking import without_secrets
@@ -44,5 +44,5 @@ def _findings(cluster: Cluster) -> tuple[Finding, ...]:
         positions = locate(director, [trouble.path for trouble in mine])
         for trouble, position in zip(mine, positions):
             found.append(Finding(trouble.level, trouble.code, trouble.message, trouble.help, *position))
-    order: dict[Any, int] = {director.file or director.name: at for at, director in enumerate(cluster.directors)}
+    order: dict[object, int] = {director.file or director.name: at for at, director in enumerate(cluster.directors)}
     return tuple(sorted(without_secrets(found), key=lambda one: (order.get(one.file, 0), one.line, one.column)))

@@ -13,7 +13,7 @@ from ...network import SYNC_GROUP, SYNC_PORT
 from ..model import effective
 
 if TYPE_CHECKING:
-    from ..model import RealServer, VirtualServer, VrrpInstance
+    from ..model import LvsSyncDaemon, RealServer, VirtualServer, VrrpInstance
     from .context import Cluster, Director
 
 
@@ -73,7 +73,7 @@ def _compare(cluster: Cluster, director: Director, at: int, server: VirtualServe
     title, theirs = f"virtual_server {_title(server)}", _shape(other)
     for attribute, value in _shape(server).items():
         if value != theirs[attribute]:
-            path: tuple[Any, ...] = ("virtual_servers", at)
+            path: tuple[str | int, ...] = ("virtual_servers", at)
             if getattr(server, attribute) is not None:
                 path = (*path, attribute)
             message = f"{title}: {attribute} is not that of {reference}"
@@ -106,7 +106,7 @@ def _compare_reals(
     }
     for attribute, (mine, theirs) in both.items():
         if mine != theirs:
-            path: tuple[Any, ...] = ("virtual_servers", at[0], "real_servers", at[1])
+            path: tuple[str | int, ...] = ("virtual_servers", at[0], "real_servers", at[1])
             if getattr(real, attribute) is not None:
                 path = (*path, attribute)
             here, there = ("not set" if one is None else one for one in (mine, theirs))
@@ -122,7 +122,7 @@ def sync_daemons_agree(cluster: Cluster) -> None:
         return
     first, reference = having[0]
     for director, daemon in said:
-        path: tuple[Any, ...] = ("global_defs", "lvs_sync_daemon")
+        path: tuple[str | int, ...] = ("global_defs", "lvs_sync_daemon")
         if daemon is None:
             path = ("global_defs",) if director.document.global_defs else ()
             message = (
@@ -137,7 +137,7 @@ def sync_daemons_agree(cluster: Cluster) -> None:
                 cluster.error("sync-daemon-differs", director, path, message, f"write {word} {theirs}")
 
 
-def _sync(director: Director, daemon: Any, word: str) -> Any:
+def _sync(director: Director, daemon: LvsSyncDaemon, word: str) -> Any:
     value = getattr(daemon, word)
     if value is not None:
         return value

@@ -18,6 +18,7 @@ from ..syntax.tree import Builder
 from ..syntax.words import split
 
 if TYPE_CHECKING:
+    from ..model import Document
     from .context import Director, Path
 
 Position = tuple[str, int, int, str]
@@ -43,7 +44,7 @@ def locate(director: Director, paths: Sequence[Path], *, served: bool = False) -
     return [_position(positions, reader, document, path) for path in paths]
 
 
-def _written_path(served: Any, written: Any, path: Path) -> Path:
+def _written_path(served: object, written: object, path: Path) -> Path:
     """The path in the document as it is written, as far as it leads through blocks, and the keyword after them."""
     if len(path) < 2:
         return path
@@ -66,7 +67,7 @@ def shown(path: Path) -> str:
     return text.lstrip(".")
 
 
-def _position(positions: Positions, reader: Reader, document: Any, path: Path) -> Position:
+def _position(positions: Positions, reader: Reader, document: Document, path: Path) -> Position:
     block, rest = document, list(path)
     node, of = reader.written[id(document)]
     while rest:
@@ -83,7 +84,7 @@ def _position(positions: Positions, reader: Reader, document: Any, path: Path) -
     return file, line, positions.column(at[1], min(word, last), at[0]), source
 
 
-def _step(block: Any, rest: list[str | int]) -> tuple[Any, int]:
+def _step(block: object, rest: list[str | int]) -> tuple[Any, int]:
     """The block at the next one or two steps of the path, and the number of these steps."""
     inner = getattr(block, str(rest[0]), None)
     if isinstance(inner, tuple) and len(rest) > 1 and isinstance(rest[1], int):

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from ipaddress import ip_address, ip_interface
+from ipaddress import IPv4Address, IPv6Address, ip_address, ip_interface
 from typing import TYPE_CHECKING, Any
 
 from ..model import effective
@@ -57,7 +57,7 @@ def ids_agree(cluster: Cluster) -> None:
 def ids_are_not_shared(cluster: Cluster) -> None:
     """Two virtual routers on one interface must not have the same VRID. The check of a single file finds that only
     there."""
-    seen: dict[Any, Member] = {}
+    seen: dict[object, Member] = {}
     for members in routers(cluster):
         for member in members:
             where = (*segment(member), member.instance.interface)
@@ -305,7 +305,7 @@ def addresses_are_in_a_subnet(cluster: Cluster) -> None:
                 cluster.warning("address-off-subnet", member.director, path, message, f"{device} has {shown}")
 
 
-def _address(text: str) -> Any | None:
+def _address(text: str) -> IPv4Address | IPv6Address | None:
     try:
         return ip_address(text.partition("%")[0])
     except ValueError:
@@ -336,7 +336,7 @@ def groups_agree(cluster: Cluster) -> None:
         for members, name in first.items():
             if not any(members & own for own in mine) and members:
                 message = f"sync group {name} of {reference} is missing here"
-                path: tuple[Any, ...] = ("vrrp_instances", 0) if director.document.vrrp_instances else ()
+                path: tuple[str | int, ...] = ("vrrp_instances", 0) if director.document.vrrp_instances else ()
                 help_text = "a takeover would leave half of the group behind: write the group here too"
                 cluster.error("sync-group-differs", director, path, message, help_text)
 

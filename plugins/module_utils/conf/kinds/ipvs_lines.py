@@ -33,7 +33,7 @@ class LvsTimeoutsLine(Kind):
         names = {"tcp": (0, _MAX_TIMEOUT), "tcpfin": (0, _MAX_TIMEOUT), "udp": (0, _MAX_TIMEOUT)}
         return LvsTimeouts(**read_numbers(words, 0, names))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         return " ".join(write_numbers(value, ("tcp", "tcpfin", "udp")))
 
 
@@ -121,7 +121,7 @@ class Scheduler(Choice):
             code=UNKNOWN_SCHEDULER,
         )
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         """Write any name that `read` accepts."""
         if _NAME.fullmatch(str(value)) is None:
             raise ValueError(f"{value!r} is no name of a scheduler")

@@ -209,7 +209,7 @@ def read_numbers(words: Sequence[str], start: int, names: dict[str, tuple[int, i
     return found
 
 
-def write_numbers(value: Any, names: tuple[str, ...]) -> list[str]:
+def write_numbers(value: object, names: tuple[str, ...]) -> list[str]:
     """`name number` for each number that is set."""
     return [f"{name} {getattr(value, name)}" for name in names if getattr(value, name) is not None]
 

@@ -89,7 +89,7 @@ def unknown_option(word: str, table: Iterable[str], at: int) -> InvalidValue:
     return InvalidValue(f"'{word}' is not known here", help_text, code="unknown-option", word=at)
 
 
-def write_options(value: Any, options: Iterable[Option]) -> list[str]:
+def write_options(value: object, options: Iterable[Option]) -> list[str]:
     """The words for all options that are set in a value. Raises ValueError."""
     parts = []
     for option in options:

@@ -49,7 +49,7 @@ class Kind:
         """The value from the words after the keyword. Raises InvalidValue."""
         raise NotImplementedError
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         """The text of a value after the keyword, '' if there is none. Raises ValueError."""
         raise NotImplementedError
 
@@ -61,7 +61,7 @@ def one(words: Sequence[str], what: str) -> str:
     return words[0]
 
 
-def check_extra(words: Sequence[str], most: int, value: Any) -> Any:
+def check_extra(words: Sequence[str], most: int, value: object) -> Any:
     """The value, or a SuspectValue if there are further words, which keepalived ignores."""
     if len(words) > most:
         raise SuspectValue(
@@ -130,7 +130,7 @@ class Flag(Kind):
     def read(self, words: Sequence[str]) -> Any:
         return check_extra(words, 0, True)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         if value is not True:
             raise ValueError(f"{value!r}: a flag can only be present")
         return ""
@@ -150,7 +150,7 @@ class OnOff(Kind):
             f"'{words[0]}' is neither true nor false", "one of true, on, yes, false, off, no", code="not-a-truth-value"
         )
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         return "" if value is True else "false"
 
 
@@ -257,7 +257,7 @@ class OptionalWord(Word):
     def read(self, words: Sequence[str]) -> Any:
         return super().read(words) if words else ""
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         return super().write(value) if value else ""
 
 
@@ -340,7 +340,7 @@ class Choice(Kind):
             raise odd
         raise InvalidValue(f"'{word}' is not known here", lambda: _instead(word, self.choices), code="unknown-value")
 
-    def write(self, value: Any) -> str:
+    def write(self, value: object) -> str:
         if value == self.bare:
             return ""
         if value not in self.choices:

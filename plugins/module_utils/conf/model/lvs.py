@@ -47,7 +47,7 @@ class RealServer(Declared):
     agent_check: int | None = key(
         Int(1, 65535), "port of the agent that reports its load, in the format of HAProxy", agent=True
     )
-    checks: tuple[object, ...] = key(Checks(), "health checks, which must all succeed", many=True)
+    checks: tuple[Declared, ...] = key(Checks(), "health checks, which must all succeed", many=True)
 
     def settings(self) -> dict[str, object]:
         """What the block says, without its weight and with only the family of its address.

@@ -395,6 +395,6 @@ class Reader:
 
 def build(block: type, values: dict[str, Any]) -> Any:
     """A frozen dataclass with these attributes. The others are the class's own defaults."""
-    built: Any = object.__new__(block)
+    built: object = object.__new__(block)
     built.__dict__.update(values)
     return built

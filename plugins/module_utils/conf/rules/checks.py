@@ -15,6 +15,7 @@ from ..model import effective
 from ..pcre2_io import OPTIONS, Expression, Missing
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 BAD_REGEX = "bad-regex"
@@ -94,7 +95,7 @@ def expressions_are_some(context: RuleContext, _server: model.VirtualServer, rea
                     _expression(context, Expression(pattern, getattr(block, "regex_options", None) or ()), block, word)
 
 
-def _expression(context: RuleContext, expression: Expression, block: object, word: str) -> None:
+def _expression(context: RuleContext, expression: Expression, block: Declared, word: str) -> None:
     try:
         expression.check()
     except Missing as missing:
@@ -116,7 +117,7 @@ def own_words_have_a_use(context: RuleContext, _server: model.VirtualServer, rea
             _useless(context, check, ("passwd", "database", "request"), "login")
 
 
-def _useless(context: RuleContext, check: object, words: tuple[str, ...], without: str) -> None:
+def _useless(context: RuleContext, check: Declared, words: tuple[str, ...], without: str) -> None:
     for word in words:
         if getattr(check, word, None) is not None:
             context.warning("useless-option", f"{word} is not used without {without}", check, word, word=0)

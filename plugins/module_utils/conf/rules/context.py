@@ -17,6 +17,7 @@ from ..reader.recovery import any_line_sets
 from ..syntax.words import split
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from ..model import Document, VirtualServer
     from ..model.spec import Spec
     from ..syntax.positions import Positions
@@ -61,15 +62,15 @@ class RuleContext:
         self._written, self._seen = written, seen
         self._named: list[Any] | None = None
 
-    def error(self, code: str, message: str, block: Any, attribute: str = "", **at: Any) -> None:
+    def error(self, code: str, message: str, block: Declared, attribute: str = "", **at: Any) -> None:
         """Report an error at a keyword of a block, or at the first line of the block if no keyword is given."""
         self._find(ERROR, code, message, block, attribute, **at)
 
-    def warning(self, code: str, message: str, block: Any, attribute: str = "", **at: Any) -> None:
+    def warning(self, code: str, message: str, block: Declared, attribute: str = "", **at: Any) -> None:
         """Report a warning at a keyword of a block."""
         self._find(WARNING, code, message, block, attribute, **at)
 
-    def note(self, code: str, message: str, block: Any, attribute: str = "", **at: Any) -> None:
+    def note(self, code: str, message: str, block: Declared, attribute: str = "", **at: Any) -> None:
         """Report something that works as it is written, at a keyword of a block."""
         self._find(NOTE, code, message, block, attribute, **at)
 
@@ -77,7 +78,7 @@ class RuleContext:
         self,
         code: str,
         message: str,
-        block: Any,
+        block: Declared,
         attribute: str = "",
         *,
         kept: bool = False,
@@ -94,7 +95,7 @@ class RuleContext:
             self.leave_out(block, attribute, at.get("item"))
         self._find(TOLERATED, code, message, block, attribute, **at)
 
-    def leave_out(self, block: Any, attribute: str = "", item: int | None = None) -> None:
+    def leave_out(self, block: Declared, attribute: str = "", item: int | None = None) -> None:
         """Leave out a block, one of its keywords, or one item in the list of a keyword."""
         self.left_out.add((id(block), attribute, item))
 
@@ -103,7 +104,7 @@ class RuleContext:
         level: str,
         code: str,
         message: str,
-        block: Any,
+        block: Declared,
         attribute: str,
         help_text: str = "",
         item: int | None = None,
@@ -116,12 +117,12 @@ class RuleContext:
         found = part.places.finding(level, code, message, node[1], text=node[0], word=at, help_text=help_text)
         self.findings.append(moved(found, part.lines))
 
-    def line(self, block: Any, attribute: str = "") -> int:
+    def line(self, block: Declared, attribute: str = "") -> int:
         """The line number of a keyword of a block."""
         part, node, _word = self._node(block, attribute, None)
         return part.places.line(node[1])[1] + part.lines
 
-    def place(self, block: Any) -> int:
+    def place(self, block: Declared) -> int:
         """A number that increases in the order of the file. It shows whether one block comes before another."""
         part = self._written(id(block))[0]
         return part.places.order(part.node[1]) + part.lines
@@ -137,7 +138,7 @@ class RuleContext:
             self._named = [check for real in servers for check in real.checks if check.__class__ in _NAMED]
         return self._named
 
-    def lacks(self, block: Any, attribute: str, *, filled: bool = True) -> bool:
+    def lacks(self, block: Declared, attribute: str, *, filled: bool = True) -> bool:
         """Whether a keyword is missing in a block. A keyword with an invalid value does not count as missing.
 
         filled: an empty block counts as missing.
@@ -158,11 +159,11 @@ class RuleContext:
         )
         return sum(1 for _node in nodes) > len(getattr(self.document, attribute))
 
-    def empty(self, block: Any) -> bool:
+    def empty(self, block: Declared) -> bool:
         """Whether there is nothing between the braces of a block."""
         return not any(part.node[2] for part in self._written(id(block)))
 
-    def _node(self, block: Any, attribute: str, item: int | None) -> tuple[Part, Node, int]:
+    def _node(self, block: Declared, attribute: str, item: int | None) -> tuple[Part, Node, int]:
         """The part and node of a keyword or of one item in its list, and the word that a finding should point to."""
         parts = self._written(id(block))
         if not attribute:

@@ -15,6 +15,7 @@ from .global_defs import scripts
 
 if TYPE_CHECKING:
     from .. import model
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 
@@ -75,7 +76,7 @@ def sources_are_here(context: RuleContext) -> None:
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
     }
     checks = (check for server in document.virtual_servers for real in server.real_servers for check in real.checks)
-    words = [(instance, "unicast_src_ip") for instance in document.vrrp_instances]
+    words: list[tuple[Declared, str]] = [(instance, "unicast_src_ip") for instance in document.vrrp_instances]
     words += [(instance, "mcast_src_ip") for instance in document.vrrp_instances]
     told: set[str] = set()
     for block, word in (*words, *((check, "bindto") for check in checks)):

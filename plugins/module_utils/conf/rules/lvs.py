@@ -73,7 +73,7 @@ def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> N
     elif not server.real_servers:
         message = f"virtual_server {name(server)} has no real servers: keepalived removes it"
         context.tolerated("no-real-servers", message, server)
-    seen: dict[Any, model.RealServer] = {}
+    seen: dict[object, model.RealServer] = {}
     if len({real.address for real in server.real_servers}) == len(server.real_servers):
         return _weighed(context, server)
     for real in server.real_servers:
@@ -106,7 +106,7 @@ def _tried_servers(context: RuleContext, server: model.VirtualServer) -> bool:
 
 def services_are_distinct(context: RuleContext) -> None:
     """If a service is defined twice, keepalived joins their real servers without a message."""
-    seen: dict[Any, model.VirtualServer] = {}
+    seen: dict[object, model.VirtualServer] = {}
     for server in context.document.virtual_servers:
         identity = (server.address, server.port or 0, server.fwmark, server.group, server.protocol, server.ip_family)
         if identity in seen:
@@ -114,7 +114,7 @@ def services_are_distinct(context: RuleContext) -> None:
             help_text = f"line {context.line(seen[identity])}"
             context.warning("duplicate-service", message, server, help_text=help_text)
         seen.setdefault(identity, server)
-    members: dict[Any, str] = {}
+    members: dict[object, str] = {}
     for group in context.document.virtual_server_groups:
         if context.empty(group):
             message = f"virtual_server_group {group.name} is empty: keepalived removes it"
@@ -195,7 +195,7 @@ def families_match(context: RuleContext, server: model.VirtualServer) -> None:
         context.tolerated("family-mismatch", message, server, "ip_family")
 
 
-def _is_ipv6(server: model.VirtualServer) -> Any:
+def _is_ipv6(server: model.VirtualServer) -> bool | None:
     if server.address is not None:
         return ":" in server.address
     return None if server.ip_family is None else server.ip_family == "inet6"

@@ -13,6 +13,7 @@ from .. import model
 from ..suggest import nearest
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 # attribute of Document, keyword
@@ -54,7 +55,7 @@ def names_are_defined_once(context: RuleContext) -> None:
 
 
 def unknown(
-    context: RuleContext, what: str, name: str, known: Sequence[str], block: Any, attribute: str, item: int | None
+    context: RuleContext, what: str, name: str, known: Sequence[str], block: Declared, attribute: str, item: int | None
 ) -> None:
     """Report an unknown name, unless a block of this kind could not be parsed, which has its own finding."""
     if context.dropped(next(home for home, keyword in _NAMED if keyword == what)):

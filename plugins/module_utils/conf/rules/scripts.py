@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import effective
@@ -63,7 +63,7 @@ def packets_can_be_dropped(context: RuleContext) -> None:
         context.warning("no-packet-filter", message, block, help_text=help_text)
 
 
-def owner(glob: model.GlobalDefs, block: Any) -> model.UserGroup | None:
+def owner(glob: model.GlobalDefs, block: object) -> model.UserGroup | None:
     """The user for a script of this block without a user of its own."""
     if isinstance(block, (model.VrrpScript, model.MiscCheck)) and block.user is not None:
         return block.user

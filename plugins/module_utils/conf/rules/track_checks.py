@@ -14,6 +14,7 @@ from ..model import track_check
 from . import checks
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 _UNIT_NAME = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\@-]+)?\Z")
@@ -53,7 +54,7 @@ def conditions_are_usable(context: RuleContext) -> None:
             rule(context, *track_check.as_servers(block))
 
 
-def _check_fits(context: RuleContext, check: object) -> None:
+def _check_fits(context: RuleContext, check: Declared) -> None:
     if not isinstance(check, model.NetworkCheck):
         help_text = f"use {_OTHER_KEYWORD[type(check)]} in the instance"
         context.error("bad-track-check", "only checks over the network can be tracked here", check, help_text=help_text)

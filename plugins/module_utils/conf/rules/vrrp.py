@@ -42,7 +42,7 @@ def interfaces_are_named(context: RuleContext) -> None:
 def virtual_routers_are_distinct(context: RuleContext) -> None:
     """Instances of one address family on an interface need different VRIDs, unless they have different unicast peers or
     multicast groups."""
-    seen: dict[Any, model.VrrpInstance] = {}
+    seen: dict[object, model.VrrpInstance] = {}
     for instance in first_of_name(context.document.vrrp_instances):
         if instance.virtual_router_id is None or instance.interface is None or instance.unicast_peer:
             continue
@@ -58,7 +58,7 @@ def virtual_routers_are_distinct(context: RuleContext) -> None:
 
 def unicast_routers_are_distinct(context: RuleContext) -> None:
     """Unicast instances with one VRID, interface and source address cannot tell the adverts of a common peer apart."""
-    seen: dict[Any, model.VrrpInstance] = {}
+    seen: dict[object, model.VrrpInstance] = {}
     for instance in first_of_name(context.document.vrrp_instances):
         vrid, source = instance.virtual_router_id, instance.unicast_src_ip or instance.mcast_src_ip
         for peer in instance.unicast_peer:
@@ -253,14 +253,14 @@ def _unusable(item: model.VirtualAddress) -> str:
 
 def addresses_are_owned_once(context: RuleContext) -> None:
     """An address must not occur twice, in one instance or in two."""
-    owners: dict[Any, model.VrrpInstance] = {}
+    owners: dict[object, model.VrrpInstance] = {}
     for instance in first_of_name(context.document.vrrp_instances):
         for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
             for position, item in enumerate(getattr(instance, attribute)):
                 local = item.address.lower().startswith(("fe8", "fe9", "fea", "feb"))
                 identity = (item.address, local and (item.dev or instance.interface))
                 other = owners.get(identity)
-                if other is instance:
+                if other is not None and other is instance:
                     message = f"{item.address} is there already: keepalived ignores it"
                     context.warning("duplicate-address", message, instance, attribute, item=position)
                 elif other is not None:
