@@ -190,14 +190,14 @@ class Loop:
         ):  # one that is set too early costs one wake-up, setting it anew a system call each time
             self._arm(earliest)
         events = self._epoll.poll(timeout, MOST_EVENTS)
-        looked = self.now()
+        polled_at = self.now()
         self._forgotten.clear()
         for fd, bits in events:
             if fd == self._timer:
                 self._drain_timer()
             elif fd not in self._forgotten:
                 self._ready[fd](bits)
-        self._serve_due(looked)
+        self._serve_due(polled_at)
         while self._afterwards:
             self._afterwards.pop(0)()
 
@@ -212,19 +212,19 @@ class Loop:
         os.close(self._timer)
         self._epoll.close()
 
-    def _serve_due(self, looked: float) -> None:
+    def _serve_due(self, polled_at: float) -> None:
         """Handle the deadlines that were reached when the descriptors were polled.
 
         For later ones the awaited event may have arrived already, so the descriptors are polled first.
         """
         earliest = self._wheel.earliest()
-        if earliest <= looked:
+        if earliest <= polled_at:
             late = self.now() - earliest
             self.lateness = max(self.lateness, late)
             if late > STALL and earliest > self._stall_ended:  # other deadlines of the same stall do not count
                 self.stalls += 1
-                self._stall_ended = looked
-            self._wheel.serve(looked, self.now)
+                self._stall_ended = polled_at
+            self._wheel.serve(polled_at, self.now)
 
     def _arm(self, when: float) -> None:
         self._armed = when

@@ -26,13 +26,13 @@ RT_PRIORITY = 10
 
 def real_time(process: plan_process.Process) -> dict[str, str]:
     """Set real-time priority and lock memory, as far as permitted; return the results for the status."""
-    said: dict[str, str] = {}
+    errors: dict[str, str] = {}
     priority = RT_PRIORITY if process.rt_priority is None else process.rt_priority
     try:
         os.sched_setscheduler(0, os.SCHED_FIFO | os.SCHED_RESET_ON_FORK, os.sched_param(priority))
-        said["scheduler"] = f"SCHED_FIFO {priority}"
+        errors["scheduler"] = f"SCHED_FIFO {priority}"
     except OSError as error:
-        said["scheduler"] = f"SCHED_OTHER: real-time priority {priority} refused: {error.strerror}"
+        errors["scheduler"] = f"SCHED_OTHER: real-time priority {priority} refused: {error.strerror}"
     if process.nice is not None:
         with contextlib.suppress(OSError):
             os.setpriority(os.PRIO_PROCESS, 0, process.nice)
@@ -40,14 +40,14 @@ def real_time(process: plan_process.Process) -> dict[str, str]:
         try:
             os.sched_setaffinity(0, process.cpus)
         except OSError as error:
-            said["cpu_affinity"] = f"refused: {error.strerror}"
+            errors["cpu_affinity"] = f"refused: {error.strerror}"
     if process.rttime:
         signal.signal(signal.SIGXCPU, _on_rttime_exceeded)
         resource.setrlimit(resource.RLIMIT_RTTIME, (process.rttime, resource.RLIM_INFINITY))
-    said["memory"] = _lock()
-    for what, how in said.items():
+    errors["memory"] = _lock()
+    for what, how in errors.items():
         log.info("%s: %s", what, how)
-    return said
+    return errors
 
 
 def apply_configured(process: plan_process.Process, before: plan_process.Process) -> None:

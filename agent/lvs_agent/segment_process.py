@@ -75,7 +75,7 @@ class Watcher:
         self._schedule(0.2)
 
     def _schedule(self, seconds: float) -> None:
-        self.loop.wake("look", self.loop.now() + seconds, lambda _now: self._observe())
+        self.loop.wake("observe", self.loop.now() + seconds, lambda _now: self._observe())
 
     def _observe(self) -> None:
         if self._pid:
@@ -87,10 +87,10 @@ class Watcher:
                 signal.signal(number, signal.SIG_DFL)
             signal.alarm(60)
             try:
-                said = {"findings": check_segments(self.document)}
+                result = {"findings": check_segments(self.document)}
             except (ObserveError, OSError, ValueError) as error:
-                said = {"failed": str(error)}  # type: ignore[dict-item]
-            os.write(writer, json.dumps(said).encode()[:60000])
+                result = {"failed": str(error)}  # type: ignore[dict-item]
+            os.write(writer, json.dumps(result).encode()[:60000])
             os._exit(0)
         os.close(writer)
         self._inbox = b""
@@ -107,24 +107,24 @@ class Watcher:
         self._pid = 0
         self.looks, self.last = self.looks + 1, self.loop.now()
         try:
-            said = json.loads(self._inbox)
+            result = json.loads(self._inbox)
         except ValueError:
-            said = {"failed": "the look did not come to its end"}
-        self._judge(said.get("findings"), said.get("failed", ""))
+            result = {"failed": "the observation did not finish"}
+        self._judge(result.get("findings"), result.get("failed", ""))
 
-    def _judge(self, found: list[Row] | None, failed: str) -> None:
+    def _judge(self, findings: list[Row] | None, failed: str) -> None:
         """Compare with the previous check; log new findings and those that are gone."""
         if failed and failed != self.failed:
             log.error("the segment check failed: %s", failed)
         self.failed = failed
         period = plan_segment.period(self.document) or 60.0
-        if found is None:
+        if findings is None:
             self._schedule(period)
             return
         known = [_key(row) for row in self.findings]
         before = known + [_key(row) for row in self._doubtful]
-        certain = [row for row in found if _key(row) in before]
-        self._doubtful = [row for row in found if _key(row) not in before]
+        certain = [row for row in findings if _key(row) in before]
+        self._doubtful = [row for row in findings if _key(row) not in before]
         for row in certain:
             if _key(row) not in known:
                 log.warning(events.SEGMENT_FINDING, row["code"], row["host"] or "unknown", row["what"], row["mend"])
@@ -152,7 +152,7 @@ def _key(row: Row) -> tuple[str, str, str]:
 
 def check_segments(document: model.Document, seconds: float = LONG) -> list[Row]:
     """Check every segment, one after the other. Raises ObserveError, OSError."""
-    found: list[Row] = []
+    findings: list[Row] = []
     wanted = plan_segment.servers(document)
     for interface, routers in plan_segment.routers(document).items():
         asked = [address for router in routers for address in (*router.addresses, *router.others)]
@@ -161,8 +161,8 @@ def check_segments(document: model.Document, seconds: float = LONG) -> list[Row]
         servers = {mac: address for address, mac in near if address in wanted}
         others = {mac: address for address, mac in near if address not in wanted}
         own = local_findings.Own(os.uname().nodename, routers, servers, others)
-        found += [vars(each) for each in local_findings.judge(own, view)]
-    return found
+        findings += [vars(each) for each in local_findings.judge(own, view)]
+    return findings
 
 
 def neighbours(interface: str) -> list[tuple[str, str]]:
@@ -181,15 +181,15 @@ def _run(words: list[str]) -> tuple[int, str, str]:
 def command(document: model.Document, seconds: float, *, as_json: bool) -> int:
     """Run the command `segment`; return its exit status: 0 without findings, 1 with some, 3 if it cannot check."""
     try:
-        found = check_segments(document, seconds)
+        findings = check_segments(document, seconds)
     except (ObserveError, OSError) as error:
         print(f"lvs-agent: the segment check failed: {error}", file=sys.stderr)
         return 3
     if as_json:
-        print(json.dumps(found, indent=1))
-        return 1 if found else 0
-    for row in found:
-        print(f"{row['code']}: {row['what']}\n  mend{' on ' + row['host'] if row['host'] else ''}: {row['mend']}")
-    if not found:
+        print(json.dumps(findings, indent=1))
+        return 1 if findings else 0
+    for row in findings:
+        print(f"{row['code']}: {row['what']}\n  fix{' on ' + row['host'] if row['host'] else ''}: {row['mend']}")
+    if not findings:
         print("nothing is wrong as far as this director sees")
-    return 1 if found else 0
+    return 1 if findings else 0

@@ -30,10 +30,10 @@ class ActionModule(ActionBase):
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         hostvars = (task_vars or {})["hostvars"]
         try:
-            made = adopt.adopt(args["views"], lambda host: hostvars[host])
+            adopted = adopt.adopt(args["views"], lambda host: hostvars[host])
             folder = pathlib.Path(args["dest"]).absolute()
-            before = {path: _text(folder / path) for path in made.files}
-            changed = [path for path, text in made.files.items() if before[path] != text]
+            before = {path: _text(folder / path) for path in adopted.files}
+            changed = [path for path, text in adopted.files.items() if before[path] != text]
             others = [path for path in changed if before[path] is not None]
             if others and not args["force"]:
                 raise ValueError(
@@ -41,24 +41,24 @@ class ActionModule(ActionBase):
                 )
             if not self._task.check_mode:
                 for path in changed:
-                    _write(folder / path, made.files[path])
+                    _write(folder / path, adopted.files[path])
         except (OSError, ValueError) as error:
             result.update(failed=True, msg=str(error))
             return result
         result.update(
             changed=bool(changed),
             dest=str(folder),
-            files=[str(folder / path) for path in made.files],
-            findings=made.findings,
-            tables=made.tables,
-            directors=made.directors,
-            real_servers=made.real_servers,
+            files=[str(folder / path) for path in adopted.files],
+            findings=adopted.findings,
+            tables=adopted.tables,
+            directors=adopted.directors,
+            real_servers=adopted.real_servers,
             diff=[
                 {
                     "before_header": str(folder / path),
                     "after_header": str(folder / path),
                     "before": before[path] or "",
-                    "after": made.files[path],
+                    "after": adopted.files[path],
                 }
                 for path in changed
                 if not path.startswith(("host_vars/", "files/"))  # a director's own files may have passwords

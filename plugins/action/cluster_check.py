@@ -61,21 +61,21 @@ class ActionModule(ActionBase):
                 except (archive.ArchiveError, AnsibleError, OSError) as error:
                     out.errors.append(str(error))
         else:
-            made = {
+            rendered = {
                 host: render.described(inventory.plain(config), "director_config")
                 for host, config in args["directors"].items()
             }
-            out = check.check(made, args["engines"])
+            out = check.check(rendered, args["engines"])
             configs = self._task.args["directors"]  # validation can drop the positions of the values
             out.odd.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
-        found = [line for lines in out.warnings.values() for line in lines] + out.odd
+        warnings = [line for lines in out.warnings.values() for line in lines] + out.odd
         if out.errors:
-            result.update(failed=True, msg="\n".join([*out.errors, *found]))
+            result.update(failed=True, msg="\n".join([*out.errors, *warnings]))
         else:
             result.update(
                 changed=False,
                 findings=out.warnings,
-                warnings=found,
+                warnings=warnings,
                 masters=director_needs.masters(out.documents),
                 clusters=known.clusters(),
                 directors=directors,

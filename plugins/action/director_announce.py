@@ -19,15 +19,15 @@ class ActionModule(KeepalivedConfig):
         """See the documentation of the module."""
         result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
-        said = inventory.plain(args.get("description"))
-        if args.get("state", "present") == "present" and isinstance(said, dict) and "announce" in said:
-            made = self._described(args, variables)
+        description = inventory.plain(args.get("description"))
+        if args.get("state", "present") == "present" and isinstance(description, dict) and "announce" in description:
+            rendered = self._described(args, variables)
             host, known = str(variables["inventory_hostname"]), inventory.of_task(variables)
-            checked = director_needs.check(made.text or "", PATH, host.split(".", 1)[0], "agent", made.shown)
-            if made.text is None or checked.document is None:
-                result.update(failed=True, msg="\n".join([*made.errors, *made.notes, *checked.errors]))
+            checked = director_needs.check(rendered.text or "", PATH, host.split(".", 1)[0], "agent", rendered.shown)
+            if rendered.text is None or checked.document is None:
+                result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes, *checked.errors]))
                 return result
-            args["content"] = bird_config.of_description(said, checked.document, known.addresses(host))
+            args["content"] = bird_config.of_description(description, checked.document, known.addresses(host))
         args.pop("description", None)
         result.update(self._execute_module(module_args=args, task_vars=task_vars))
         result.pop("invocation", None)

@@ -21,9 +21,9 @@ class ActionModule(KeepalivedConfig):
         result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args = dict(self._task.args)
         if args.get("description") is not None:
-            made = self._described(args, task_vars or {})
-            if made.text:  # the task that writes the file reports its mistakes
-                args["config"] = self._bring(made.text)
+            rendered = self._described(args, task_vars or {})
+            if rendered.text:  # the task that writes the file reports its mistakes
+                args["config"] = self._bring(rendered.text)
         args.pop("description", None)
         try:
             args["scripts"], args["_contents"] = split_contents(

@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         # Ansible searches a relative path in the folder of the playbook, which is not where the user typed the command.
         path = os.path.abspath(args["path"])
         try:
-            said = inventory.plain(self._loader.load_from_file(path))
+            content = inventory.plain(self._loader.load_from_file(path))
             known = drill_plan.Known(
                 options,
                 inventory.plain(args["scenarios"]),
@@ -57,15 +57,15 @@ class ActionModule(ActionBase):
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"drill_plan: {error}")
             return result
-        plan = drill_plan.read(said, known, pathlib.Path(path).stem)
+        plan = drill_plan.read(content, known, pathlib.Path(path).stem)
         if plan.errors:
-            found = "\n".join(error.render() for error in plan.errors)
-            result.update(failed=True, msg=f"{path} has mistakes, and nothing was done:\n{found}")
+            listed = "\n".join(error.render() for error in plan.errors)
+            result.update(failed=True, msg=f"{path} has mistakes, and nothing was done:\n{listed}")
             return result
         people = sorted({one for drill in plan.drills for one in drill.unconfirmed})
         if people and not self._can_ask(people):
-            found = f"{', '.join(people)}: a drill needs your confirmation, and there is no terminal to ask for it"
-            result.update(failed=True, msg=f"{found}: name those who have confirmed in drill_confirmed_by")
+            listed = f"{', '.join(people)}: a drill needs your confirmation, and there is no terminal to ask for it"
+            result.update(failed=True, msg=f"{listed}: name those who have confirmed in drill_confirmed_by")
             return result
         started = dt.datetime.now(dt.timezone.utc)
         result.update(

@@ -50,16 +50,16 @@ class ActionModule(ActionBase):
             hold_time = max((each.hold_time for each in routers.routers(args["directors"], known)), default=None)
         try:
             with open(args["log"], encoding="utf-8") as lines:
-                found, broken = records.parse(lines)
-            seen = timeline(found)
-            made = report.report(seen, *_asked(args, seen, texts, hold_time), names)
+                parsed, broken = records.parse(lines)
+            seen = timeline(parsed)
+            document = report.report(seen, *_asked(args, seen, texts, hold_time), names)
             if args["previous"]:
                 with open(args["previous"], encoding="utf-8") as file:
-                    result["comparison"] = compare.compare(json.load(file), made)
+                    result["comparison"] = compare.compare(json.load(file), document)
             files = {
-                "report.json": json.dumps(made, indent=1) + "\n",
-                "junit.xml": junit.junit(made),
-                "report.html": page.page(seen, made, names, result.get("comparison")),
+                "report.json": json.dumps(document, indent=1) + "\n",
+                "junit.xml": junit.junit(document),
+                "report.html": page.page(seen, document, names, result.get("comparison")),
             }
             if args["previous"]:
                 files["comparison.json"] = json.dumps(result["comparison"], indent=1) + "\n"
@@ -74,8 +74,8 @@ class ActionModule(ActionBase):
             folder.mkdir(parents=True, exist_ok=True)
             for name, text in files.items():
                 (folder / name).write_text(text, encoding="utf-8")
-        result.update(changed=True, files=[str(folder / name) for name in files], report=made)
-        result.update(verdict=made["verdict"], reasons=made["reasons"])
+        result.update(changed=True, files=[str(folder / name) for name in files], report=document)
+        result.update(verdict=document["verdict"], reasons=document["reasons"])
         return result
 
 

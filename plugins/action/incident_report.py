@@ -30,12 +30,12 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         try:
-            made = report.of_answers(args["logs"], _captures(args["captures"], args["logs"]))
+            document = report.of_answers(args["logs"], _captures(args["captures"], args["logs"]))
         except ValueError as error:
             result.update(failed=True, msg=str(error))
             return result
         folder = pathlib.Path(args["dest"])
-        files = {"incident.html": page.page(made), "incident.json": json.dumps(made, indent=1) + "\n"}
+        files = {"incident.html": page.page(document), "incident.json": json.dumps(document, indent=1) + "\n"}
         if not self._task.check_mode:
             try:
                 folder.mkdir(parents=True, exist_ok=True)
@@ -44,7 +44,7 @@ class ActionModule(ActionBase):
             except OSError as error:
                 result.update(failed=True, msg=f"dest: {error}")
                 return result
-        result.update(changed=True, files=[str(folder / name) for name in files], summary=made["summary"])
+        result.update(changed=True, files=[str(folder / name) for name in files], summary=document["summary"])
         return result
 
 

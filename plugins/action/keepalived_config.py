@@ -37,17 +37,17 @@ class ActionModule(ActionBase):
         path = str(args.get("path") or PATH)
         text = ""
         if args.get("state", "present") == "present":
-            made = self._described(args, task_vars or {})
-            if made.text is None:
-                result.update(failed=True, msg="\n".join([*made.errors, *made.notes]))
+            rendered = self._described(args, task_vars or {})
+            if rendered.text is None:
+                result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes]))
                 return result
-            text = made.text
-            known, passed = self._check(made, path, str(args.get("engine", "agent")), task_vars or {})
+            text = rendered.text
+            known, passed = self._check(rendered, path, str(args.get("engine", "agent")), task_vars or {})
             result.update(known)
             if not passed:
                 return result
-            result["findings"] = [*made.notes, *result["findings"]]
-            result["warnings"] = [*made.notes, *result["warnings"]]
+            result["findings"] = [*rendered.notes, *result["findings"]]
+            result["warnings"] = [*rendered.notes, *result["warnings"]]
             args["_digest"] = digest(octets(text))
         args = without_texts(args)
         answer: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
@@ -101,10 +101,10 @@ class ActionModule(ActionBase):
         return made._replace(notes=[*made.notes, *yaml_numbers_io.find_changed_numbers(given)])
 
     def _check(
-        self, made: render.Described, path: str, engine: str, task_vars: dict[str, Any]
+        self, rendered: render.Described, path: str, engine: str, task_vars: dict[str, Any]
     ) -> tuple[dict[str, Any], bool]:
         config_id = str(task_vars.get("inventory_hostname", "")).split(".", 1)[0]
-        checked = director_needs.check(made.text or "", path, config_id, engine, made.shown)
+        checked = director_needs.check(rendered.text or "", path, config_id, engine, rendered.shown)
         if checked.document is None:
             return {"failed": True, "msg": "\n".join([*checked.errors, *checked.warnings])}, False
         known, host = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])

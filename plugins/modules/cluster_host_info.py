@@ -105,7 +105,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server impor
 def main() -> None:
     module = AnsibleModule(argument_spec={}, supports_check_mode=True)  # type: ignore[no-untyped-call]
 
-    def said(*words: str) -> str:
+    def output_of(*words: str) -> str:
         program = module.get_bin_path(words[0])  # type: ignore[no-untyped-call]
         if program is None:
             module.warn(f"{words[0]} is not installed here: what it would tell is missing")
@@ -118,22 +118,22 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg=f"keepalived's setup cannot be read: {error}. Run the play as root, with --become")
     files = other_tools.files()
-    addresses = other_tools.held(said("ip", "-o", "address", "show"))
+    addresses = other_tools.held(output_of("ip", "-o", "address", "show"))
     virtual = {one.address for one in addresses if one.link in LINKS and one.address not in ("127.0.0.1", "::1")}
-    found = {
+    facts = {
         "node": platform.node(),
         "files": files,
         "keepalived": setup,
         "running": other_tools.running(),
         # without this check, ipvsadm would load the kernel module
-        "table": said("ipvsadm", "-S", "-n") if os.path.exists("/proc/net/ip_vs") else "",
+        "table": output_of("ipvsadm", "-S", "-n") if os.path.exists("/proc/net/ip_vs") else "",
         "addresses": [list(one) for one in addresses],
-        "routes": [*said("ip", "-4", "route").splitlines(), *said("ip", "-6", "route").splitlines()],
+        "routes": [*output_of("ip", "-4", "route").splitlines(), *output_of("ip", "-6", "route").splitlines()],
         "sysctls": other_tools.sysctls(one.link for one in addresses),
         "boot": other_tools.at_boot(virtual),
         "names": other_tools.names(files.values()),
     }
-    module.exit_json(changed=False, host=readable(found))
+    module.exit_json(changed=False, host=readable(facts))
 
 
 if __name__ == "__main__":

@@ -129,8 +129,10 @@ def main() -> None:
                 original_state.forget(original_state.KEEPALIVED)
     except (OSError, systemd_io.ServiceError, commands.UnitError) as error:
         module.fail_json(msg=validate.without_secrets(str(error)))
-    said = [" ".join(order) for order in orders]
-    module.exit_json(changed=changed, orders=said, diff={"prepared": "".join(f"{order}\n" for order in said)})
+    command_lines = [" ".join(order) for order in orders]
+    module.exit_json(
+        changed=changed, orders=command_lines, diff={"prepared": "".join(f"{order}\n" for order in command_lines)}
+    )
 
 
 if __name__ == "__main__":

@@ -138,7 +138,7 @@ def main() -> None:
     except (OSError, ServiceError, HostError, RecordError) as error:
         module.warn(f"the revision is not known: {error}")
         standing = Standing()
-    told = ask_agent("status") if engine == "agent" else None
+    agent_status = ask_agent("status") if engine == "agent" else None
     module.exit_json(
         changed=False,
         standing=standing.dump(),
@@ -159,7 +159,7 @@ def main() -> None:
                     "state": change.get("state", ""),
                     "reasons": list(change.get("reasons", ())),
                 },
-                "status": (told or {}).get("status", {}),
+                "status": (agent_status or {}).get("status", {}),
             }
         ),
     )

@@ -102,17 +102,17 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 
 def wanted(module: AnsibleModule) -> list[scripts.Script]:
     """The scripts from the options. The module fails if one of them is not valid."""
-    found = []
-    for said in module.params["scripts"]:
-        if not said["dest"] or not os.path.isabs(said["dest"]) or said["content"] is None:
+    result = []
+    for options in module.params["scripts"]:
+        if not options["dest"] or not os.path.isabs(options["dest"]) or options["content"] is None:
             module.fail_json(
-                msg=f"scripts: {said['dest'] or said['src']}: needs a src or content, and an absolute dest"
+                msg=f"scripts: {options['dest'] or options['src']}: needs a src or content, and an absolute dest"
             )
         try:
-            found.append(scripts.Script.of(said, said["content"].encode("utf-8", "surrogateescape")))
+            result.append(scripts.Script.of(options, options["content"].encode("utf-8", "surrogateescape")))
         except (KeyError, ValueError) as error:
-            module.fail_json(msg=f"scripts: {said['dest']}: {error}")
-    return found
+            module.fail_json(msg=f"scripts: {options['dest']}: {error}")
+    return result
 
 
 def bring(module: AnsibleModule) -> None:

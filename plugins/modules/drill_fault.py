@@ -134,10 +134,10 @@ PLACE = re.compile(r"\[?([0-9A-Fa-f.:]+?)\]?:([0-9]{1,5})\Z")
 
 def places(texts: list[str]) -> tuple[tuple[str, int], ...]:
     """The probes as (address, port). Raises ValueError."""
-    found = [PLACE.match(text) for text in texts]
-    if not all(found):
+    matches = [PLACE.match(text) for text in texts]
+    if not all(matches):
         raise ValueError(f"probes: {texts} are not all ADDRESS:PORT")
-    return tuple((match.group(1), int(match.group(2))) for match in found if match)
+    return tuple((match.group(1), int(match.group(2))) for match in matches if match)
 
 
 def arm(module: AnsibleModule) -> None:

@@ -450,9 +450,9 @@ def main() -> None:
     addresses = sorted({s.name for want in stages[-1].values() for s in want or () if s.kind is Kind.ADDRESS})
     needed = {s for want in with_owners(record, wanted).owners.values() for s in want}
     stays = {s for want in both.values() for s in want or ()} - needed if phase == "add" else set()
-    said = {} if module.params["clusters"] is None else {"clusters": module.params["clusters"]}
-    said["kept"] = [f"{one.kind.name.lower()} {one.name}" for one in sorted(stays)]
-    settle_all(module, record, stages, virtual_ipaddress=addresses, **said)
+    extra = {} if module.params["clusters"] is None else {"clusters": module.params["clusters"]}
+    extra["kept"] = [f"{one.kind.name.lower()} {one.name}" for one in sorted(stays)]
+    settle_all(module, record, stages, virtual_ipaddress=addresses, **extra)
 
 
 if __name__ == "__main__":

@@ -148,14 +148,14 @@ def by_agent(module: AnsibleModule, asked: plan.Asked, drains: list[dict[str, An
     if planned.refused:
         module.fail_json(msg="\n".join(planned.refused))
     if not module.check_mode:
-        tell_agent(module, todo, wanted)
+        send_to_agent(module, todo, wanted)
     words = ("serving", "drained") if wanted else ("drained", "serving")
     before, after = ("".join(f"{name} {word}\n" for name in todo) for word in words)
     weights = {plan.place(row): weight for row, weight in planned.changes}
     return {"changed": bool(todo), "weights": weights, "diff": {"before": before, "after": after}}
 
 
-def tell_agent(module: AnsibleModule, names: list[str], wanted: bool) -> None:
+def send_to_agent(module: AnsibleModule, names: list[str], wanted: bool) -> None:
     """Send the command for each address. If the agent refuses one of them, undo the earlier ones."""
     command, words = ("drain", {"floor": module.params["floor"]}) if wanted else ("undrain", {})
     for number, name in enumerate(names):
@@ -178,7 +178,7 @@ def by_kernel(module: AnsibleModule, asked: plan.Asked) -> dict[str, Any]:
     files: dict[str, Texts] = {}
     if state == "serving":
         planned = plan.restore(mine, record, asked)
-        files = {path: (one.says, one.said) for path, one in held.items() if one.of(asked)}
+        files = {path: (one.content, one.original) for path, one in held.items() if one.of(asked)}
     else:
         planned = plan.drain(rows, mine, record, module.params["floor"])
         if state == "maintenance" and document:
@@ -193,13 +193,13 @@ def by_kernel(module: AnsibleModule, asked: plan.Asked) -> dict[str, Any]:
     if not module.check_mode:
         servers = [entry.place[1] for entry in pool_entries if asked.means(entry.place[1], entry.place[0])]
         carry_out(module, program, planned, files, asked, servers)
-    said = [
+    notes = [
         *((plan.place(row), f"weight {row.weight}", f"weight {weight}") for row, weight in planned.changes),
         *((path, *((text or "is not there").strip() for text in texts)) for path, texts in files.items()),
     ]
-    before, after = ("".join(f"{words[0]} {words[side]}\n" for words in said) for side in (1, 2))
+    before, after = ("".join(f"{words[0]} {words[side]}\n" for words in notes) for side in (1, 2))
     weights = {plan.place(row): weight for row, weight in planned.changes}
-    return {"changed": bool(said), "weights": weights, "diff": {"before": before, "after": after}}
+    return {"changed": bool(notes), "weights": weights, "diff": {"before": before, "after": after}}
 
 
 def carry_out(

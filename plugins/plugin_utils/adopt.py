@@ -156,9 +156,9 @@ def _host_addresses(view: View) -> list[tuple[str, str, int]]:
 
 def _host(known: Mapping[str, object], own: list[str], servers: set[str]) -> dict[str, Any]:
     """The inventory variables of one host: its connection variables, and lvs_address."""
-    found = {name: _plain(known[name]) for name in CONNECTION if known.get(name) not in (None, "")}
+    variables = {name: _plain(known[name]) for name in CONNECTION if known.get(name) not in (None, "")}
     named = [address for address in own if address in servers] or own[:1]
-    return {**found, "lvs_address": named} if named else found
+    return {**variables, "lvs_address": named} if named else variables
 
 
 def _plain(value: object) -> Any:
@@ -226,12 +226,12 @@ def _from_other_tools(views: Mapping[str, View], directors: list[str], findings:
             if sources[host] and sources[host].get(path) != sources[first].get(path)
         ]
     files = list(sources[first].items()) or [("ipvsadm -S -n", views[first]["table"])]
-    found = bridge.conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]))
-    if found.description is None:
-        raise ValueError("\n".join(finding.render() for finding in found.findings if finding.level == "error"))
+    converted = bridge.conversion.convert([(f"{first}:{path}", text) for path, text in files], _names(views[first]))
+    if converted.description is None:
+        raise ValueError("\n".join(finding.render() for finding in converted.findings if finding.level == "error"))
     findings += [
         f"{one.file}:{one.line}: {one.message}" + (f" ({one.help})" if one.help else "")
-        for one in found.findings
+        for one in converted.findings
         if one.level == "warning"
     ]
     hosts = {}
@@ -239,22 +239,22 @@ def _from_other_tools(views: Mapping[str, View], directors: list[str], findings:
         node = views[host]["node"].lower()
         hosts.update(dict.fromkeys((node, node.partition(".")[0]), host))
         hosts.update({address: host for _link, address, _length in _host_addresses(views[host])})
-    for router in found.description.get("vrrp_instances", ()):
+    for router in converted.description.get("vrrp_instances", ()):
         strangers = [name for name in router.get("directors", ()) if name not in hosts]
         if strangers:
             findings.append(f"the inventory has no host {', '.join(strangers)}, which the old files name as director")
         if "directors" in router:
             router["directors"] = [hosts[name] for name in router["directors"] if name in hosts]
-    servers = found.description.get("virtual_servers", ())
+    servers = converted.description.get("virtual_servers", ())
     services = {one["address"] for one in servers if "address" in one}
-    if services and not found.description.get("vrrp_instances"):
+    if services and not converted.description.get("vrrp_instances"):
         findings.append(f"nothing moves {', '.join(sorted(services))} to another director: vrrp_instances would")
-    findings += _proof(found.description, found.first.document, directors)
-    text = found.yaml()
+    findings += _proof(converted.description, converted.first.document, directors)
+    text = converted.yaml()
     findings += [f"{name} has to be set, in a vault" for name in re.findall(r"\{\{ (lvs_check_secret_\d+) \}\}", text)]
-    documents = dict.fromkeys(directors, found.first.document)
+    documents = dict.fromkeys(directors, converted.first.document)
     addresses = {each["address"] for one in servers for each in one["real_servers"]}
-    routers = found.description.get("vrrp_instances", ())
+    routers = converted.description.get("vrrp_instances", ())
     peers = frozenset(address for router in routers for address in getattr(router.get("unicast_peer"), "nodes", ()))
     return _Cluster(documents, text, {}, addresses, services, peers=peers)
 
@@ -277,12 +277,12 @@ def _names(view: View) -> bridge.names.Names:
 
     def link(address: str) -> tuple[str, int] | None:
         networks = [(name, ip_network(f"{own}/{length}", strict=False)) for name, own, length in _host_addresses(view)]
-        found = [
+        candidates = [
             (name, network.prefixlen)
             for name, network in networks
             if bridge.names.is_address(address) and network.num_addresses > 1 and ip_address(address) in network
         ]
-        return max(found, key=lambda one: one[1], default=None)
+        return max(candidates, key=lambda one: one[1], default=None)
 
     def host(name: str, family: int) -> str | None:
         return next((one for one in known["hosts"].get(name, ()) if (":" in one) is (family == 6)), None)
@@ -305,7 +305,7 @@ def _real_server_findings(host: str, view: View, services: set[str]) -> Iterator
         int(value) for name, value in view["sysctls"].items() if name.endswith(".arp_ignore") and value.isdigit()
     ]
     if any("." in address and _link(view, address) == "lo" for address in held) and not max(ignores, default=0):
-        yield f"{host}: arp_ignore is 0, so it answers for the virtual address: the first play mends that"
+        yield f"{host}: arp_ignore is 0, so it answers for the virtual address: the first play corrects that"
 
 
 def _link(view: View, address: str) -> str:

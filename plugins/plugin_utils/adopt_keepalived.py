@@ -79,7 +79,7 @@ def adopt_director(host: str, config_id: str, setup: Setup) -> Director:
 
 def _with_absolute_includes(content: str, folder: str) -> str:
     return re.sub(
-        rf"({_HAS_INCLUDE.pattern}[ \t]*)(?=[^/$\s])", lambda found: f"{found[1]}{folder}/", content, flags=re.MULTILINE
+        rf"({_HAS_INCLUDE.pattern}[ \t]*)(?=[^/$\s])", lambda match: f"{match[1]}{folder}/", content, flags=re.MULTILINE
     )
 
 
@@ -94,9 +94,9 @@ def _list_file_findings(host: str, setup: Setup, text: str, document: model.Docu
                 " systemctl there, or write `process_name keepalived` in global_defs"
             )
         for pattern, message in _SCRIPT_NEEDS:
-            found = pattern.search(script)
-            if found:
-                yield f"{host}: {path} {message.format(*found.groups())}"
+            match = pattern.search(script)
+            if match:
+                yield f"{host}: {path} {message.format(*match.groups())}"
     for path, each in setup["files"].items():
         if each["role"] == "key file":
             yield f"files/{host}{path} is a key file: keep it out of version control"

@@ -154,11 +154,11 @@ def lines(value: object, path: str = "") -> list[str]:
     Blocks in a list are shown by their name or address, not by their position.
     """
     if isinstance(value, dict):
-        found = [lines(part, f"{path}.{key}" if path else key) for key, part in value.items()]
-        return [line for each in found for line in each] or [f"{path} = {{}}"]
+        nested = [lines(part, f"{path}.{key}" if path else key) for key, part in value.items()]
+        return [line for each in nested for line in each] or [f"{path} = {{}}"]
     if isinstance(value, list):
-        found = [lines(part, f"{path}[{_block_name(part, number)}]") for number, part in enumerate(value)]
-        return [line for each in found for line in each]
+        nested = [lines(part, f"{path}[{_block_name(part, number)}]") for number, part in enumerate(value)]
+        return [line for each in nested for line in each]
     return [f"{path} = {value}"]
 
 
@@ -186,12 +186,12 @@ REMOVED_SERVER = re.compile(r"- -a (-[tuf]|--sctp-service) (\S+)(?: -6)? -r (\S+
 
 def cut_connection_warnings(lines: Iterable[str]) -> list[str]:
     """Warnings about removed real servers that still have connections, from the lines of `kernel_diff`."""
-    found = filter(None, map(REMOVED_SERVER.match, lines))
+    matches = filter(None, map(REMOVED_SERVER.match, lines))
     return [
         f"{server} leaves {'firewall mark ' if option == '-f' else ''}{service} with {count} active connections, which"
         " are cut: drain it before it leaves the"
         f" description (lvs.cluster.drain -e drain_server={server.rsplit(':', 1)[0].strip('[]')})"
-        for option, service, server, count in (match.groups() for match in found)
+        for option, service, server, count in (match.groups() for match in matches)
     ]
 
 

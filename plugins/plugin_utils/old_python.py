@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-MEND = (
+MESSAGE = (
     "the host's Python is too old: this collection needs 3.9 or newer there. Nothing was changed on it. Install one"
     " beside it (Enterprise Linux 8: dnf install python3.11) and set ansible_python_interpreter to it"
 )
@@ -16,8 +16,8 @@ _SIGNS = ("future feature annotations is not defined", "requires a minimum of Py
 
 
 def explained(answer: dict[str, Any]) -> dict[str, Any]:
-    """The result of a module. If it failed because of an old Python, its message is MEND."""
-    said = " ".join(str(answer.get(key, "")) for key in ("module_stderr", "module_stdout", "msg", "exception"))
-    if answer.get("failed") and any(sign in said for sign in _SIGNS):
-        return {"failed": True, "changed": False, "msg": MEND}
+    """The result of a module. If it failed because of an old Python, its message is MESSAGE."""
+    output = " ".join(str(answer.get(key, "")) for key in ("module_stderr", "module_stdout", "msg", "exception"))
+    if answer.get("failed") and any(sign in output for sign in _SIGNS):
+        return {"failed": True, "changed": False, "msg": MESSAGE}
     return answer

@@ -44,7 +44,7 @@ class Receiver:
 
     def receive(self, most: int) -> list[tuple[str, int, bytes]]:
         """(source, TTL, bytes) of at most so many received packets."""
-        found: list[tuple[str, int, bytes]] = []
+        datagrams: list[tuple[str, int, bytes]] = []
         for _packet in range(most):
             try:
                 data, ancillary, _flags, source = self._socket.recvmsg(_SIZE, _SIZE)
@@ -53,8 +53,8 @@ class Receiver:
             except OSError:  # an ICMP error about an earlier packet; reading it has cleared it
                 continue
             ttl = next((struct.unpack("=i", value[:4])[0] for _level, _kind, value in ancillary), 0)
-            found.append((source[0].partition("%")[0], ttl, data))
-        return found
+            datagrams.append((source[0].partition("%")[0], ttl, data))
+        return datagrams
 
     def close(self) -> None:
         """Give the descriptor back."""

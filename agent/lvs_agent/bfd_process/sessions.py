@@ -29,7 +29,7 @@ _MOST = 64
 _READ = 0x001  # EPOLLIN
 Key = tuple[bool, bool]
 """The key of a receiving socket: (IPv6, multihop)."""
-Tell = Callable[[str, int], None]
+OnState = Callable[[str, int], None]
 """(name of the bfd_instance, 1 or 0)."""
 
 
@@ -46,13 +46,13 @@ class _Session:
 
 
 class BfdSessions:
-    """All BFD sessions. `tell` gets every state, including presumed ones; `settled` gets only certain ones
+    """All BFD sessions. `on_state` gets every state, including presumed ones; `settled` gets only certain ones
     (`states`).
     """
 
-    def __init__(self, loop: Loop, tell: Tell, settled: Callable[[Mapping[str, int]], None]) -> None:
+    def __init__(self, loop: Loop, on_state: OnState, settled: Callable[[Mapping[str, int]], None]) -> None:
         self.states: dict[str, int] = {}
-        self._loop, self._tell, self._settled = loop, tell, settled
+        self._loop, self._on_state, self._settled = loop, on_state, settled
         self._bfd_states: dict[str, _Session] = {}
         self._receivers: dict[Key, Receiver] = {}
         self._random = random.Random()  # noqa: S311 - discriminators and jitter, RFC 5880 6.8.1 and 6.8.7
@@ -83,7 +83,7 @@ class BfdSessions:
                 log.error("no BFD socket: %s", why)
             self._loop.wake(("bfd receiver", key), self._loop.now() + _RETRY, lambda _now: self._listen(key, why))
         else:
-            self._loop.watch(receiver.fileno(), _READ, functools.partial(self._hear, key))
+            self._loop.watch(receiver.fileno(), _READ, functools.partial(self._receive, key))
 
     def _begin(self, name: str, plan: BfdPeer, *, presumed: bool) -> None:
         now = self._loop.now()
@@ -91,7 +91,7 @@ class BfdSessions:
             sender = Sender(plan.neighbour, plan.source, plan.sent_ttl, multihop=plan.multihop)
         except OSError as error:
             log.error("bfd %s: %s", name, error.strerror)
-            self._tell(name, 0)
+            self._on_state(name, 0)
             return
         first = session.begin(plan.config, self._random.randrange(1, 1 << 32), now)
         self._bfd_states[name] = _Session(plan, sender, first, now + PRESUMED if presumed else None)
@@ -114,7 +114,7 @@ class BfdSessions:
         """JSON-able: the state of each session."""
         return {name: each.session.state.name for name, each in self._bfd_states.items()}
 
-    def _hear(self, key: Key, _events: int) -> None:
+    def _receive(self, key: Key, _events: int) -> None:
         for source, ttl, data in self._receivers[key].receive(_MOST):
             packet = decode(data)
             if packet is None:
@@ -148,7 +148,7 @@ class BfdSessions:
             return
         up = neighbour.session.up
         presumed = until is not None and self._loop.now() < until
-        self._tell(name, int(up or presumed))
+        self._on_state(name, int(up or presumed))
         if not presumed and self.states.get(name) != up:
             self.states[name] = int(up)
             self._settled(self.states)

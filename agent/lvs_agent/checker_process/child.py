@@ -161,7 +161,7 @@ def run(
             messages.AskQuorums: lambda message: channel.send(
                 messages.Quorums({n: n in checker.states and checker.states[n].quorum_up for n in message.services})
             ),
-            messages.BfdStates: lambda message: checker.runner.hear(message.states),
+            messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },
         first={messages.Journal, messages.VrrpStates},
         without_parent=handover.outliving(loop, channel.kept, AFTER_ADDRESSES),
@@ -495,14 +495,16 @@ class Checker:
     def _on_result(self, key: Any, before: scheduler.State, after: scheduler.State, outcome: Outcome) -> None:
         """Record a check's result. All verdicts of one loop iteration are applied together."""
         first = after.has_run is not before.has_run and outcome.ok is after.up
-        if outcome.said is not None and self._apply_load(key, outcome.said, same=after.up is before.up and not first):
+        if outcome.answer is not None and self._apply_load(
+            key, outcome.answer, same=after.up is before.up and not first
+        ):
             return
         if after.up is not before.up or first:
             word = "succeeded" if after.up else "failed"
             log.info(events.CHECK, key.check.name, key.server, key.service, word, outcome.text)
         elif not outcome.ok:
             log.info(events.CHECK_FAILED_ONCE, key.check.name, key.server, key.service, outcome.text)
-        if after.up is not before.up or (first and key.check.name in plan_mail.TOLD_AT_FIRST):
+        if after.up is not before.up or (first and key.check.name in plan_mail.MAILED_AT_FIRST):
             change = Changed(key.server, key.check.name, outcome.text, after.up)
             self._changes.setdefault(key.service, []).append(change)
         # keepalived notifies of a server that is down from the start once its retries are used up, never for HTTP_GET

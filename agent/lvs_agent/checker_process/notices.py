@@ -109,13 +109,15 @@ class Notices:
                 continue
             if self._mail_plan.checks or server in moved:
                 alive = state.standings[server].up
-                self._mail(plan_mail.check(self._mail_plan, service.told, server, check, text, up=up, alive=alive))
+                self._mail(
+                    plan_mail.check(self._mail_plan, service.keepalived_name, server, check, text, up=up, alive=alive)
+                )
 
     def removed(self, service: Service, effects: tuple[events.Effect, ...], *, stopping: bool) -> None:
         """Mail that servers went down because a reload removed them or the daemon stops."""
         for server in [str(each.server) for each in effects if isinstance(each, events.ServerDown)]:
             if self._mail_plan is not None and self._mail_enabled(service, server):
-                self._mail(plan_mail.removed(self._mail_plan, service.told, server, stopping=stopping))
+                self._mail(plan_mail.removed(self._mail_plan, service.keepalived_name, server, stopping=stopping))
 
     def _mail_enabled(self, service: Service, server: str) -> bool:
         block = service.real_servers.get(server)
@@ -165,9 +167,9 @@ def script_of(service: Service, effect: events.Effect) -> model.Script | None:
 def line_of(service: Service, effect: events.Effect) -> str | None:
     """The line for the FIFOs: RS for a server, VS for a quorum."""
     if isinstance(effect, (events.ServerUp, events.ServerDown)):
-        return f"RS {effect.server} {service.told} {'UP' if isinstance(effect, events.ServerUp) else 'DOWN'}"
+        return f"RS {effect.server} {service.keepalived_name} {'UP' if isinstance(effect, events.ServerUp) else 'DOWN'}"
     if isinstance(effect, (events.QuorumUp, events.QuorumDown)):
-        return f"VS {service.told} {'UP' if isinstance(effect, events.QuorumUp) else 'DOWN'}"
+        return f"VS {service.keepalived_name} {'UP' if isinstance(effect, events.QuorumUp) else 'DOWN'}"
     return None
 
 

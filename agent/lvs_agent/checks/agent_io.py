@@ -25,8 +25,8 @@ class AgentTask(StreamTask):
     def end(self, outcome: Outcome) -> None:
         """Use the agent's answer. Without one the last answer counts for `hold` seconds, then only the other checks."""
         now = self.loop.now()
-        if outcome.said is None:
-            outcome = outcome._replace(ok=now - self.refused_at >= self.check.hold, said=())
+        if outcome.answer is None:
+            outcome = outcome._replace(ok=now - self.refused_at >= self.check.hold, answer=())
         else:
             self.refused_at = -math.inf if outcome.ok else now
         if self.check.dry_run and not outcome.ok:

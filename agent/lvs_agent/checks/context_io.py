@@ -29,7 +29,7 @@ Key = Any
 
 _DAY = 86400.0
 
-Told = Callable[[Key, State, State, Outcome], None]
+OnResult = Callable[[Key, State, State, Outcome], None]
 """(key, state before, state after, outcome): called for a first or changed verdict, and for one with a weight."""
 
 _LOG = logging.getLogger("checks")
@@ -38,9 +38,9 @@ _LOG = logging.getLogger("checks")
 class Context:
     """Given to each check."""
 
-    def __init__(self, loop: Loop, told: Told) -> None:
+    def __init__(self, loop: Loop, on_result: OnResult) -> None:
         self.loop = loop
-        self.told = told
+        self.on_result = on_result
         self.runs = 0
         self.not_made: dict[str, int] = {}
         """The attempts that could not be made, by errno name; they gave no verdict."""
@@ -80,11 +80,11 @@ class Context:
             return talk
         from .tls_io import TlsConversation, context  # noqa: PLC0415 - ssl takes time at the start, and memory
 
-        made = self._contexts.get(tls)
-        if made is None:
-            made = self._contexts[tls] = context(tls)
+        tls_context = self._contexts.get(tls)
+        if tls_context is None:
+            tls_context = self._contexts[tls] = context(tls)
         name = check.server_name(step)
-        return TlsConversation(made, name or (check.endpoint.address if tls.verify else None), talk, tls)
+        return TlsConversation(tls_context, name or (check.endpoint.address if tls.verify else None), talk, tls)
 
     def warn(self, key: Key, name: str, text: str) -> None:
         """Log a warning, at most once a day for each check."""

@@ -65,9 +65,9 @@ class _Page(HttpConversation):
 
     def ended(self) -> Outcome:
         """Separate header and body."""
-        header, found, body = self.body.partition(b"\r\n\r\n")
-        if found:
-            self.header, self.body = header + found, body
+        header, separator, body = self.body.partition(b"\r\n\r\n")
+        if separator:
+            self.header, self.body = header + separator, body
         return super().ended()
 
     def report(self) -> str:

@@ -11,7 +11,7 @@ class Outcome(NamedTuple):
     """The outcome of one attempt: success or failure, a text, and the effect on the weight.
 
     weight: from a dynamic MISC_CHECK, 0 to 253, or -1 for the configured one. delta: from a FILE_CHECK, added to the
-    configured weight. None: no effect. warning: a problem to log although the check succeeded. said: from an
+    configured weight. None: no effect. warning: a problem to log although the check succeeded. answer: from an
     agent_check, its Answer, or () without one.
     """
 
@@ -20,7 +20,7 @@ class Outcome(NamedTuple):
     weight: int | None = None
     delta: int | None = None
     warning: str = ""
-    said: tuple[Any, ...] | None = None
+    answer: tuple[Any, ...] | None = None
 
 
 Step = tuple[bytes, Optional[Outcome]]

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Callable, Union, get_args
 
 from .agent_io import AgentTask
-from .context_io import Context, Key, Told
+from .context_io import Context, Key, OnResult
 from .datagram_io import DatagramTask
 from .file_io import FileTask
 from .protocols.bfd import BfdCheck, BfdTask
@@ -55,10 +55,10 @@ TASKS: dict[type, type[Task]] = {
 class Runner:
     """All checks of one process."""
 
-    def __init__(self, loop: Loop, told: Told, share: Callable[[], float]) -> None:
+    def __init__(self, loop: Loop, on_result: OnResult, share: Callable[[], float]) -> None:
         """share: returns a number from 0 to 1 for each new check, its position in the warmup."""
         self.loop = loop
-        self.context = Context(loop, told)
+        self.context = Context(loop, on_result)
         self._share = share
         self._tasks: dict[Key, Task] = {}
 
@@ -101,7 +101,7 @@ class Runner:
             if which(key):
                 task.resume()
 
-    def hear(self, bfd_sessions: Mapping[str, int]) -> None:
+    def set_bfd_states(self, bfd_sessions: Mapping[str, int]) -> None:
         """Take new states of BFD sessions."""
         self.context.bfd_sessions = bfd_sessions
         for task in self._tasks.values():

@@ -100,10 +100,10 @@ class Task:
             return  # nothing changed
         if outcome.warning:
             self.context.warn(self.key, self.check.name, outcome.warning)
-        said = outcome.weight is not None or outcome.delta is not None or outcome.said is not None
-        said = said or (self.schedule.log_all_failures and not outcome.ok and before.up)
-        if after.up is not before.up or after.has_run is not before.has_run or said:
-            self.context.told(self.key, before, after, outcome)
+        has_weight = outcome.weight is not None or outcome.delta is not None or outcome.answer is not None
+        has_weight = has_weight or (self.schedule.log_all_failures and not outcome.ok and before.up)
+        if after.up is not before.up or after.has_run is not before.has_run or has_weight:
+            self.context.on_result(self.key, before, after, outcome)
 
     def put_off(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""

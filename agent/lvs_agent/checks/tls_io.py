@@ -115,11 +115,11 @@ class TlsConversation(Conversation):
         return step[1]
 
 
-def _use_system_ciphers(made: ssl.SSLContext) -> None:
+def _use_system_ciphers(tls_context: ssl.SSLContext) -> None:
     try:
-        made.set_ciphers("PROFILE=SYSTEM")  # the crypto policy of Enterprise Linux
+        tls_context.set_ciphers("PROFILE=SYSTEM")  # the crypto policy of Enterprise Linux
     except ssl.SSLError:
-        made.set_ciphers("DEFAULT")
+        tls_context.set_ciphers("DEFAULT")
 
 
 def context(tls: Tls) -> ssl.SSLContext:
@@ -127,16 +127,16 @@ def context(tls: Tls) -> ssl.SSLContext:
 
     Raises OSError or ssl.SSLError if a file is unreadable or invalid.
     """
-    made = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    tls_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     if sysconfig.get_config_var("PY_SSL_DEFAULT_CIPHERS") == 1:  # this Python has narrowed OpenSSL's list
-        _use_system_ciphers(made)
+        _use_system_ciphers(tls_context)
     if not tls.verify:
-        made.check_hostname = False
-        made.verify_mode = ssl.CERT_NONE
+        tls_context.check_hostname = False
+        tls_context.verify_mode = ssl.CERT_NONE
     if tls.certificate:
-        made.load_cert_chain(tls.certificate, tls.key, tls.password)
+        tls_context.load_cert_chain(tls.certificate, tls.key, tls.password)
     if tls.ca:
-        made.load_verify_locations(tls.ca)
+        tls_context.load_verify_locations(tls.ca)
     elif tls.verify:
-        made.load_default_certs()
-    return made
+        tls_context.load_default_certs()
+    return tls_context

@@ -60,7 +60,7 @@ def check(arguments: list[str], complaint: int = OK) -> int:
         help="the id of @ID lines (default: the short host name; with --cluster, the file's name)",
     )
     options = p.parse_args(arguments)
-    worst, found, configs = OK, [], []
+    worst, findings, configs = OK, [], []
     for path in options.file:
         named = os.path.basename(path).partition(".")[0] if options.cluster else None
         config = read(path, options.config_id or named)
@@ -75,7 +75,7 @@ def check(arguments: list[str], complaint: int = OK) -> int:
         print_findings(config, options.format)
         if options.format == "text" and config.errors and config.document == model.Document():
             _print_other_format(path, config)
-        found += [(path, finding) for finding in config.findings]
+        findings += [(path, finding) for finding in config.findings]
         levels = [finding.level for finding in fold(config.findings)]
         if config.errors:
             worst = max(worst, ERRORS)
@@ -87,14 +87,14 @@ def check(arguments: list[str], complaint: int = OK) -> int:
             print(f"{path}: {_verdict(levels)}{'' if config.starts_something else ', and nothing would run'}")
     if options.cluster and worst < ERRORS:
         beside = _compare_files(configs, options.format)
-        found += [(finding.file, finding) for finding in beside]
+        findings += [(finding.file, finding) for finding in beside]
         levels = [finding.level for finding in beside]
         worst = max(worst, ERRORS if "error" in levels else WARNED if options.strict and levels else OK)
     if options.format == "json":
         import json  # noqa: PLC0415 - seldom needed
 
         keys = ("level", "code", "file", "line", "column", "message", "help")
-        print(json.dumps([{key: getattr(finding, key) for key in keys} for _path, finding in found], indent=1))
+        print(json.dumps([{key: getattr(finding, key) for key in keys} for _path, finding in findings], indent=1))
     return worst
 
 
@@ -110,17 +110,17 @@ def _print_other_format(path: str, config: Config) -> None:
 
 def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Any]:
     """Print and return the findings about contradictions between the files of one cluster."""
-    found = cluster(configs)
+    findings = cluster(configs)
     if form == "text":
-        found = tuple(fold(found))
+        findings = tuple(fold(findings))
         colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
-        for finding in found:
+        for finding in findings:
             print(finding.render(colour), file=sys.stderr)
-        print(f"cluster: {_verdict([finding.level for finding in found])}")
-    return found
+        print(f"cluster: {_verdict([finding.level for finding in findings])}")
+    return findings
 
 
 def _verdict(levels: Sequence[str]) -> str:
     counted = [(levels.count(level), level) for level in ("error", "warning", "note")]
-    said = ", ".join(f"{count} {level}{'s' if count > 1 else ''}" for count, level in counted if count)
-    return said or "valid"
+    summary = ", ".join(f"{count} {level}{'s' if count > 1 else ''}" for count, level in counted if count)
+    return summary or "valid"

@@ -58,24 +58,25 @@ def main(arguments: list[str]) -> int:
         print(f"lvs-agent: {error.filename}: {error.strerror}", file=sys.stderr)
         return UNREADABLE
     describe = options.to == "yaml" and not options.prove
-    found = convert(
+    converted = convert(
         files, HERE, keepalived=options.engine == "keepalived", describe=describe, opener=_opener, node=options.node
     )
     colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
-    for finding in fold(found.findings):
+    for finding in fold(converted.findings):
         print(finding.render(colour), file=sys.stderr)
-    if found.status == REFUSED:
+    if converted.status == REFUSED:
         return REFUSED
-    if options.node and options.node not in found.nodes():
+    if options.node and options.node not in converted.nodes():
         print(
-            f"lvs-agent: no director {options.node}; there are: {', '.join(found.nodes()) or 'none'}", file=sys.stderr
+            f"lvs-agent: no director {options.node}; there are: {', '.join(converted.nodes()) or 'none'}",
+            file=sys.stderr,
         )
         return REFUSED
     if options.prove:
-        status = _prove(found, options.node)
+        status = _prove(converted, options.node)
         return max(status, _checks(files, keepalived=options.engine == "keepalived")) if options.checks else status
-    data(found.conf(options.node) if options.to == "conf" else found.yaml())
-    return found.status
+    data(converted.conf(options.node) if options.to == "conf" else converted.yaml())
+    return converted.status
 
 
 def _opener(file: str) -> files_io.Opener:
@@ -91,13 +92,13 @@ def _checks(files: list[tuple[str, str]], *, keepalived: bool) -> int:
     return 1 if compared.differ else WHOLE
 
 
-def _prove(found: Conversion, node: str) -> int:
+def _prove(converted: Conversion, node: str) -> int:
     """Print the changes that the result would make to the kernel's table; status 0 if there are none."""
     from ..ipvs.save import service_name  # noqa: PLC0415 - as above
     from ..plan import checks as plan_checks  # noqa: PLC0415 - as above
     from ..plan.table_diff import Running, changes, kernel_table  # noqa: PLC0415 - only a proof needs it
 
-    document = found.file(node).document
+    document = converted.file(node).document
     try:
         have = kernel_table()
     except OSError as error:

@@ -41,10 +41,10 @@ def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Compared:
             service = plan_checks.service_name(block)
             for real in block.real_servers:
                 server = plan_checks.server_name(block, real.address, effective.real_server_port(block, real))
-                made = [outcome for key, outcome in seen.items() if (key.service, key.server) == (service, server)]
-                up, old = all(outcome.ok for outcome in made), next(answers)
-                said = ", ".join(outcome.text for outcome in made) or "not checked"
-                verdicts = f"ldirectord {_word(old.ok)} ({old.text}), converted {_word(up)} ({said})"
+                outcomes = [outcome for key, outcome in seen.items() if (key.service, key.server) == (service, server)]
+                up, old = all(outcome.ok for outcome in outcomes), next(answers)
+                summary = ", ".join(outcome.text for outcome in outcomes) or "not checked"
+                verdicts = f"ldirectord {_word(old.ok)} ({old.text}), converted {_word(up)} ({summary})"
                 wrong = old.ok is not None and old.ok is not up
                 differ = differ or wrong
                 lines.append(f"{'differs' if wrong else 'checked'}: {service} {server}: {verdicts}")

@@ -25,13 +25,13 @@ def explain(arguments: list[str]) -> int:
     if code is None:
         print("\n".join(catalogue.codes()))
         return 0
-    found = catalogue.explain(code)
-    if found is None:
+    explanation = catalogue.explain(code)
+    if explanation is None:
         near = suggest.nearest(code, catalogue.codes())
         hint = f"did you mean {near!r}?" if near else "lvs-agent explain lists them all"
         print(f"lvs-agent: no finding has the code {code!r}; {hint}", file=sys.stderr)
         return 2
-    print(found.render())
+    print(explanation.render())
     return 0
 
 
@@ -85,15 +85,15 @@ def dump(arguments: list[str]) -> int:
     try:
         if options.file.endswith(".json"):
             document, wrong = mapping.from_json(files_io.read_text(options.file))
-            said = [finding.render() for finding in wrong]
+            errors = [finding.render() for finding in wrong]
         else:
             reading = files_io.read_file(options.file, config_id=options.config_id, ask_machine=False)
             document = None if reading.errors else reading.document
-            said = [finding.render(colour=False) for finding in reading.errors]
+            errors = [finding.render(colour=False) for finding in reading.errors]
     except OSError as error:
         print(f"lvs-agent: {options.file}: {error.strerror}", file=sys.stderr)
         return 3
-    for line in said:
+    for line in errors:
         print(line, file=sys.stderr)
     if document is None:
         return 2

@@ -28,7 +28,7 @@ class _Output:
 
     def write(self, text: str) -> int:
         """Write text with unprintable characters escaped."""
-        self._stream.write(_ODD.sub(lambda found: found["ours"] or printable(found[0]), text))
+        self._stream.write(_ODD.sub(lambda match: match["ours"] or printable(match[0]), text))
         return len(text)
 
     def __getattr__(self, name: str) -> object:

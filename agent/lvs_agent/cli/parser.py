@@ -23,9 +23,9 @@ def parser(command: str, text: str) -> argparse.ArgumentParser:
 
 def _columns() -> int:
     """The terminal's width as in shutil.get_terminal_size."""
-    told = os.environ.get("COLUMNS", "")
-    if told.isdecimal() and int(told):
-        return int(told)
+    columns = os.environ.get("COLUMNS", "")
+    if columns.isdecimal() and int(columns):
+        return int(columns)
     try:
         return os.get_terminal_size(sys.__stdout__.fileno()).columns or 80  # type: ignore[union-attr]
     except (AttributeError, ValueError, OSError):

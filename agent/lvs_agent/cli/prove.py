@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..config.load import Unreadable, load
-from ..prove.checks_can_fail import Proof, described, mended, prove
+from ..prove.checks_can_fail import Proof, described, prove, suggest_remedy
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
@@ -79,7 +79,7 @@ def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
             lines.append(f"  {described(proof.check):<{width}}  {what}")
             if proof.green:
                 lines.append(f"    under {_servers(proof)}")
-                lines.append(f"    {mended(proof)}")
+                lines.append(f"    {suggest_remedy(proof)}")
         lines.append("")
     total = f"{len(proofs)} different check{'s' * (len(proofs) != 1)}"
     lines.append(f"{file}: {total}: {len(good)} see every fault, {len(green)} stay green, {len(open_)} not proven")

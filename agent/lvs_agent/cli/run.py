@@ -95,12 +95,12 @@ def _test(path: str, config_id: str | None, log: str) -> int:
     if not log:
         return check(["--as-start", *words], SERVES_ANYHOW)
     try:
-        found = os.open(log, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_NOFOLLOW, 0o644)
+        descriptor = os.open(log, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     except OSError as error:
         print(f"lvs-agent: {log}: {error.strerror}", file=sys.stderr)
         return NOT_WRITABLE
     with (
-        open(found, "a", errors="backslashreplace") as to,
+        open(descriptor, "a", errors="backslashreplace") as to,
         contextlib.redirect_stdout(to),
         contextlib.redirect_stderr(to),
     ):

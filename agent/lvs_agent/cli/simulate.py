@@ -31,7 +31,7 @@ moved: clients whose next connection goes to another server; avoidable: moved al
 refused: clients that get no server. Then each server's share of the clients, before > after. *: the file's scheduler"""
 
 
-class Told(NamedTuple):
+class Prediction(NamedTuple):
     """One virtual server: its change, and the effect with each scheduler."""
 
     changed: simulated.Changed
@@ -63,13 +63,15 @@ def main(arguments: list[str]) -> int:
     if only is not None and not services:
         print(f"lvs-agent: --virtual-server {options.only}: {options.file} has no such virtual_server", file=sys.stderr)
         return ERRORS
-    changes = [found for found in (simulated.change(service, events) for service in services) if found is not None]
-    missed = [event for event in events if not any(event in found.events for found in changes)]
+    changes = [
+        changed for changed in (simulated.change(service, events) for service in services) if changed is not None
+    ]
+    missed = [event for event in events if not any(event in changed.events for changed in changes)]
     for event in missed:
         print(f"lvs-agent: {_why_no_effect(event, options.file, services)}", file=sys.stderr)
     if missed:
         return ERRORS
-    _tell(options, changes, {address: name for name, address in names.items()})
+    _print_predictions(options, changes, {address: name for name, address in names.items()})
     return DONE
 
 
@@ -129,12 +131,12 @@ def _network(text: str) -> str:
 def _named(text: str) -> tuple[str, str]:
     name, sign, address = text.partition("=")
     try:
-        found, port = parse_server(address)
+        host, port = parse_server(address)
     except ValueError:
-        found, port = "", None
-    if not (name and sign and found) or port is not None:
+        host, port = "", None
+    if not (name and sign and host) or port is not None:
         raise ValueError(f"--servers {text}: a name and an address are needed, as in r1=10.0.0.1")
-    return name, found
+    return name, host
 
 
 def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
@@ -151,8 +153,8 @@ def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
         address, number = parse_server(server)
     except ValueError as error:
         unknown = name not in names and name[:1] not in "[0123456789" and server.count(":") < 2
-        said = f"nothing says which server {name} is: add --servers {name}=ADDRESS" if unknown else error
-        raise ValueError(f"--event {text}: {said}") from None
+        message = f"nothing says which server {name} is: add --servers {name}=ADDRESS" if unknown else error
+        raise ValueError(f"--event {text}: {message}") from None
     return simulated.Event(kind, address, number, int(weight) if comma else 1, text)
 
 
@@ -167,33 +169,37 @@ def _why_no_effect(event: simulated.Event, file: str, services: Sequence[plan_ch
     return f"--event {event.text}: no virtual_server of {file} has this server; there are {there}"
 
 
-def _tell(options: argparse.Namespace, changes: Sequence[simulated.Changed], names: Mapping[str, str]) -> None:
+def _print_predictions(
+    options: argparse.Namespace, changes: Sequence[simulated.Changed], names: Mapping[str, str]
+) -> None:
     rows = []
     for changed in changes:
         clients = simulated.clients(changed.kernel, options.clients, options.network)
-        told = Told(changed, {name: outcome(name, changed.before, changed.after, clients) for name in SCHEDULERS})
+        prediction = Prediction(
+            changed, {name: outcome(name, changed.before, changed.after, clients) for name in SCHEDULERS}
+        )
         if options.json:
-            rows.append(_row(told))
+            rows.append(_row(prediction))
         else:
-            print("\n".join(_lines(told, options.clients, names)), end="\n\n", flush=True)
+            print("\n".join(_lines(prediction, options.clients, names)), end="\n\n", flush=True)
     if options.json:
         print(json.dumps(rows, indent=1))
     else:
         print(_LEGEND if changes else f"{options.file}: no virtual_server")
 
 
-def _row(told: Told) -> dict[str, Any]:
+def _row(prediction: Prediction) -> dict[str, Any]:
     return {
-        "virtual_server": told.changed.service.told,
-        "scheduler": told.changed.kernel.scheduler,
-        "events": [event.text for event in told.changed.events],
-        "notes": told.changed.notes,
-        "schedulers": {name: found._asdict() for name, found in told.outcomes.items()},
+        "virtual_server": prediction.changed.service.keepalived_name,
+        "scheduler": prediction.changed.kernel.scheduler,
+        "events": [event.text for event in prediction.changed.events],
+        "notes": prediction.changed.notes,
+        "schedulers": {name: result._asdict() for name, result in prediction.outcomes.items()},
     }
 
 
-def _lines(told: Told, clients: int, names: Mapping[str, str]) -> list[str]:
-    changed = told.changed
+def _lines(prediction: Prediction, clients: int, names: Mapping[str, str]) -> list[str]:
+    changed = prediction.changed
     own = changed.kernel.scheduler
     events = ", ".join(event.text for event in changed.events) or "as it is"
     servers = dict.fromkeys(server.name for server in (*reversed(changed.before.servers), *changed.after.servers))
@@ -201,16 +207,16 @@ def _lines(told: Told, clients: int, names: Mapping[str, str]) -> list[str]:
     widths = {server: max(len(title), len("100 > 100%")) for server, title in titles.items()}
     heading = "".join(f"  {title:>{widths[server]}}" for server, title in titles.items())
     more = len(servers) - len(titles)
-    lines = [f"{changed.service.told}  {own}  {events}"]
+    lines = [f"{changed.service.keepalived_name}  {own}  {events}"]
     lines.append(f"         moved  avoidable  refused{heading}{f'  and {more} more' if more else ''}")
-    for name, found in told.outcomes.items():
-        figures = [f"{100 * each / clients:.1f}%" for each in (found.moved, found.avoidable, found.refused)]
+    for name, result in prediction.outcomes.items():
+        figures = [f"{100 * each / clients:.1f}%" for each in (result.moved, result.avoidable, result.refused)]
         line = f"  {name + ' *' * (name == own):<5}{figures[0]:>7}{figures[1]:>11}{figures[2]:>9}"
         for server, width in widths.items():
-            shares = [round(100 * load.get(server, 0) / clients) for load in (found.before, found.after)]
+            shares = [round(100 * load.get(server, 0) / clients) for load in (result.before, result.after)]
             line += f"  {f'{shares[0]} > {shares[1]}%':>{width}}"
         lines.append(line)
-    if own not in told.outcomes:
+    if own not in prediction.outcomes:
         lines.append(f"  {own} is not simulated")
     return [*lines, *(f"  {note}" for note in changed.notes)]
 

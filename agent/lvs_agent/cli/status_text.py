@@ -216,16 +216,16 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
         weight += f" of {server['configured_weight']}"
         if load["dry_run"]:
             weight += f", {load['weight']} by its agent"
-    said, waiting = [], []
+    notes, waiting = [], []
     for check in server["checks"]:
         if "text" in check:
-            said.append(f"{check['check']} {check['text']}, {duration(check['age'])} ago")
+            notes.append(f"{check['check']} {check['text']}, {duration(check['age'])} ago")
         else:
             waiting.append(f"{check['check']} not run yet")
     word = ("up", "good") if server["alive"] else ("down", "bad")
     if drained and any(name in drained for name in _names(server["name"])):
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
-    return [server["name"], word, weight, "; ".join(said + waiting) or "no check"]
+    return [server["name"], word, weight, "; ".join(notes + waiting) or "no check"]
 
 
 def _names(server: str) -> tuple[str, ...]:

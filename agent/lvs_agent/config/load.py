@@ -73,8 +73,8 @@ class Config:
         """The result where no mistake is tolerated, such as for a file of which nothing else would be left."""
         if not any(one.tolerated for one in self.findings):
             return self
-        found = (replace(one, level="error", tolerated=False) if one.tolerated else one for one in self.findings)
-        return replace(self, findings=tuple(found))
+        findings = (replace(one, level="error", tolerated=False) if one.tolerated else one for one in self.findings)
+        return replace(self, findings=tuple(findings))
 
     @property
     def starts_something(self) -> bool:
@@ -138,19 +138,19 @@ def _note(inputs: dict[str, str], kind: str, path: str, content: Any) -> None:
 
 def unsupported(document: model.Document, path: str) -> list[conf.Finding]:
     """Findings for settings of a valid document that this agent does not support."""
-    found: list[conf.Finding] = []
+    findings: list[conf.Finding] = []
     if any(getattr(document, word) for word in VRRP_PARTS):
         from ..plan import vrrp_limits  # noqa: PLC0415 - it imports half of the agent
 
-        found += vrrp_limits.unsupported(document, path)
+        findings += vrrp_limits.unsupported(document, path)
     if document.virtual_servers or document.track_files:
         from ..plan import checks as plan_checks  # noqa: PLC0415 - not needed for virtual routers only
 
-        found += plan_checks.unsupported(document, path)
-    found += ignored.ignored(document, path)
-    help_text = "mend it or leave it out"
+        findings += plan_checks.unsupported(document, path)
+    findings += ignored.ignored(document, path)
+    help_text = "correct it or leave it out"
     neglected = planning.ignored(document)
-    return found + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
+    return findings + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
 
 
 def _placed(findings: list[conf.Finding], text: str, path: str, config_id: str | None) -> list[conf.Finding]:
@@ -187,7 +187,7 @@ def _plan_failure(path: str, text: str, config_id: str | None, error: Exception)
     line = text.split("\n")[number - 1]
     column = len(line) - len(line.lstrip()) + 1
     message = f"lvs-agent fails at this line: {type(error).__name__}: {error}"
-    help_text = "a mistake of lvs-agent, please report it; until it is mended, write the line another way"
+    help_text = "a mistake of lvs-agent, please report it; until it is fixed, write the line another way"
     if isinstance(error, md5.Unavailable):
         message, help_text = str(error), "check this server in another way, such as by status_code, regex or MISC_CHECK"
     finding = conf.Finding(conf.ERROR, "unsupported", message, help_text, path, number, column, line)

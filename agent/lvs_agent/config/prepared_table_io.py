@@ -97,12 +97,12 @@ def take_back(left: str) -> None:
     from ..ipvs.netlink_io import Ipvs  # noqa: PLC0415
     from ..ipvs.table import ServiceKey  # noqa: PLC0415
 
-    told = handover_file.last_report("checker", left)
-    if "prepared" not in told:
+    report = handover_file.last_report("checker", left)
+    if "prepared" not in report:
         return  # nothing was sent
     try:
         with Ipvs() as ipvs:
-            ipvs.apply(diff(ipvs.dump([ServiceKey(*key) for key in json.loads(told["services"])]), {}))
+            ipvs.apply(diff(ipvs.dump([ServiceKey(*key) for key in json.loads(report["services"])]), {}))
         os.unlink(left)
     except OSError as error:
         print(f"lvs-agent: the prepared table stays in the kernel: {error}", file=sys.stderr)
@@ -130,12 +130,14 @@ def _read(path: str) -> bytes:
     """The content of a file that only the user of this process can have written. Raises OSError, Damaged."""
     descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
     with open(descriptor, "rb") as file:
-        found = os.fstat(descriptor)
-        if found.st_mode & 0o170077 != 0o100000 or found.st_uid != os.geteuid():  # a regular file, for its owner alone
+        status = os.fstat(descriptor)
+        if (
+            status.st_mode & 0o170077 != 0o100000 or status.st_uid != os.geteuid()
+        ):  # a regular file, for its owner alone
             raise Damaged("others than root may have written it")
-        if found.st_size > MOST:
+        if status.st_size > MOST:
             raise Damaged(f"it is larger than {MOST >> 20} MiB")
-        return file.read(found.st_size)
+        return file.read(status.st_size)
 
 
 def write(path: str, prepared: Prepared) -> None:

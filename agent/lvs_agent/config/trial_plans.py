@@ -83,9 +83,9 @@ def _refuse_md5(planned: plan_checks.Plan) -> None:
 def ignored(document: model.Document) -> list[str]:
     """Warnings for settings that are invalid and ignored, as in keepalived."""
     glob = effective.global_defs(document)
-    found = []
+    findings = []
     if glob.umask is not None and plan_process.umask(glob) is None:
-        found.append(f"umask {' '.join(glob.umask)} is no mask: it is ignored")
+        findings.append(f"umask {' '.join(glob.umask)} is no mask: it is ignored")
     lines = [line for block in document.vrrp_instances for line in block.virtual_ipaddress]
     lines += [line for block in document.vrrp_instances for line in block.virtual_ipaddress_excluded]
     peers = [line for line in (*lines, *document.static_ipaddress) if line.peer]
@@ -93,8 +93,8 @@ def ignored(document: model.Document) -> list[str]:
         from ..plan import address as plan_address  # noqa: PLC0415 - as above
 
         ignored = [line for line in peers if plan_address.peer(line)[0] is None]
-        found += [f"{line.address}: peer {line.peer} is no address of its family: it is ignored" for line in ignored]
-    return found
+        findings += [f"{line.address}: peer {line.peer} is no address of its family: it is ignored" for line in ignored]
+    return findings
 
 
 def line_at_fault(text: str, fails: Fails) -> int:
@@ -103,14 +103,14 @@ def line_at_fault(text: str, fails: Fails) -> int:
     It tests the top-level blocks first, then the lines inside the block at fault.
     """
     lines = text.split("\n")
-    first, last, found = 0, len(lines), 1
+    first, last, culprit = 0, len(lines), 1
     while True:
-        part = _at_fault(lines, _parts(lines, first, last), fails, known=found > 1)
+        part = _at_fault(lines, _parts(lines, first, last), fails, known=culprit > 1)
         if part is None:
-            return found
-        found = part.start + 1
+            return culprit
+        culprit = part.start + 1
         if len(part) < 2:
-            return found
+            return culprit
         first, last = part.start + 1, part.stop - 1
 
 
@@ -131,7 +131,7 @@ def _at_fault(lines: list[str], parts: list[range], fails: Fails, *, known: bool
 
 def _parts(lines: list[str], first: int, last: int) -> list[range]:
     """The single lines and whole blocks between two lines, without empty ones."""
-    found: list[range] = []
+    parts: list[range] = []
     depth, start = 0, first
     for number in range(first, last):
         line = lines[number].partition("#")[0].partition("!")[0]
@@ -139,5 +139,5 @@ def _parts(lines: list[str], first: int, last: int) -> list[range]:
             start = number
         depth = max(0, depth + line.count("{") - line.count("}"))
         if depth == 0 and line.strip():
-            found.append(range(start, number + 1))
-    return found
+            parts.append(range(start, number + 1))
+    return parts

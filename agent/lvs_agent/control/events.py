@@ -26,7 +26,7 @@ class Event:
         """The format string, which `logging` gets from str()."""
         return self.line
 
-    def told(self, arguments: object) -> dict[str, str]:
+    def journal_fields(self, arguments: object) -> dict[str, str]:
         """The journal fields for these arguments."""
         values = arguments if isinstance(arguments, tuple) else (arguments,)
         own = {f"LVS_{field.upper()}": str(value) for field, value in zip(self.fields, values)}
@@ -166,7 +166,7 @@ BUG = _event(
 SEGMENT_FINDING = _event(
     "segment-finding",
     "41e49430d4d646c68e61ab6f99e8b060",
-    "segment: %s (%s): %s; mend: %s",
+    "segment: %s (%s): %s; fix: %s",
     "code host what mend",
 )
 SEGMENT_OVER = _event(

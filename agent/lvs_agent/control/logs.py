@@ -65,8 +65,8 @@ class Dropping(logging.Handler):
                 record.args = tuple(map(_within_its_line, record.args))
             if self.dropped:
                 text = "%d log records were dropped: nobody took them"
-                told = logging.LogRecord("logs", logging.WARNING, "", 0, text, (self.dropped,), None)
-                self.put(told)
+                notice = logging.LogRecord("logs", logging.WARNING, "", 0, text, (self.dropped,), None)
+                self.put(notice)
                 self.dropped = 0
             self.put(record)
         except OSError:
@@ -196,7 +196,7 @@ class Journal(Dropping):
         fields = {"MESSAGE": self.format(record)[:LONGEST], "PRIORITY": str(_PRIORITY.get(record.levelno, 6))}
         fields.update(self._own, LVS_LOGGER=record.name, SYSLOG_PID=str(os.getpid()))
         if isinstance(record.msg, Event):
-            fields.update(record.msg.told(record.args))
+            fields.update(record.msg.journal_fields(record.args))
         data = b"".join(_field(name, text) for name, text in fields.items())
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
             sender.sendto(data, socket.MSG_DONTWAIT, self._path)

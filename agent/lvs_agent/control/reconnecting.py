@@ -133,9 +133,9 @@ class Connection:
 
 def begin(address: str | tuple[str, int], family: int) -> socket.socket:
     """Start a non-blocking connection and return its stream socket. Raises OSError."""
-    made = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
-    refused = made.connect_ex(address)
+    sock = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
+    refused = sock.connect_ex(address)
     if refused not in (0, errno.EINPROGRESS):
-        made.close()
+        sock.close()
         raise OSError(refused, os.strerror(refused))
-    return made
+    return sock

@@ -85,10 +85,10 @@ class Server:
                 os.chown(self.path, -1, grp.getgrnam(group).gr_gid)
                 os.chmod(self.path, 0o660)
         except (KeyError, OSError) as error:
-            said = "there is no such group" if isinstance(error, KeyError) else error.strerror
+            reason = "there is no such group" if isinstance(error, KeyError) else error.strerror
             import logging  # noqa: PLC0415 - clients start faster without it
 
-            logging.getLogger("lvs-agent").error("socket_group %s: %s; %s is for root alone", group, said, self.path)
+            logging.getLogger("lvs-agent").error("socket_group %s: %s; %s is for root alone", group, reason, self.path)
 
     def _accept(self, _events: int) -> None:
         try:

@@ -50,7 +50,7 @@ def run(channel: Channel, document: model.Document) -> int:
         loop,
         service.configure,
         handlers={
-            messages.Status: lambda message: service.looked(json.loads(message.text)),
+            messages.Status: lambda message: service.on_status(json.loads(message.text)),
             messages.Event: lambda message: happened(message.what),
             messages.Done: lambda message: service.done(message.number),
         },
@@ -63,10 +63,10 @@ def run(channel: Channel, document: model.Document) -> int:
 
 
 class Service:
-    """The D-Bus service. `tell` sends to the parent."""
+    """The D-Bus service. `send` sends to the parent."""
 
-    def __init__(self, loop: Loop, tell: messages.Send) -> None:
-        self._tell = tell
+    def __init__(self, loop: Loop, send: messages.Send) -> None:
+        self._send_to_parent = send
         self._connection = reconnecting.Connection(loop, "D-Bus", connect, self._connected, self._take, self._lost)
         self._there = objects.Objects("", {})
         self._name = ""
@@ -90,7 +90,7 @@ class Service:
         self._connection.configure("the system bus", anew=anew)
         if self._serves and not first:
             self._send(objects.signal(self._there, "VrrpReloaded"))
-        self._tell(messages.AskStatus())
+        self._send_to_parent(messages.AskStatus())
 
     # -- the bus -------------------------------------------------------------------
 
@@ -143,14 +143,14 @@ class Service:
         self._report()
         self._send(objects.signal(self._there, "VrrpStarted"))
         for name, state in self._states.items():
-            self._tell_state(name, state)
+            self._signal_state(name, state)
 
     def _call(self, call: Any) -> None:
         answer = objects.answer(call, self._there, self._states, machine())
         if isinstance(answer, objects.Request):
             self._number += 1
             self._waiting[self._number] = call
-            self._tell(messages.Perform(self._number, answer.what, answer.router))
+            self._send_to_parent(messages.Perform(self._number, answer.what, answer.router))
         elif not call.header.flags & MessageFlag.no_reply_expected:
             self._send(answer)
 
@@ -170,7 +170,7 @@ class Service:
 
     # -- states --------------------------------------------------------------------
 
-    def looked(self, status: Mapping[str, Any]) -> None:
+    def on_status(self, status: Mapping[str, Any]) -> None:
         """Take the states of the virtual routers from a status."""
         running = (status.get("vrrp") or {}).get("instances") or {}
         for name, one in running.items():
@@ -182,14 +182,14 @@ class Service:
         """Signal a virtual router's change of state."""
         self._states[name] = state
         if self._serves:
-            self._tell_state(name, state)
+            self._signal_state(name, state)
 
-    def _tell_state(self, name: str, state: str) -> None:
+    def _signal_state(self, name: str, state: str) -> None:
         for message in objects.changed(self._there, name, state):
             self._send(message)
 
     def _report(self) -> None:
-        self._tell(
+        self._send_to_parent(
             messages.States(
                 {
                     "state": "serving" if self._serves else "away",

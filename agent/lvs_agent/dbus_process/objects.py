@@ -136,8 +136,8 @@ def answer(call: Any, there: Objects, states: Mapping[str, str], machine: str) -
     path, member = str(fields[HeaderFields.path]), str(fields[HeaderFields.member])
     interface = str(fields.get(HeaderFields.interface, ""))
     if member == "Introspect" and interface in (_INTROSPECTABLE, ""):
-        found = introspect(path, there)
-        return new_method_return(call, "s", (found,)) if found else _no_object(call, path)
+        description = introspect(path, there)
+        return new_method_return(call, "s", (description,)) if description else _no_object(call, path)
     if interface == _PEER and member in ("Ping", "GetMachineId"):
         return new_method_return(call) if member == "Ping" else new_method_return(call, "s", (machine,))
     kind = DAEMON if path == there.daemon else INSTANCE if path in there.routers else ""
@@ -170,13 +170,13 @@ def _properties(kind: str, router: str, states: Mapping[str, str]) -> dict[str, 
     return {"Name": ("(s)", (router,)), "State": ("(us)", STATES.get(states.get(router, "INIT"), (4, "Unknown")))}
 
 
-def _property(call: Any, member: str, found: Mapping[str, tuple[str, Any]], kind: str) -> Any:
+def _property(call: Any, member: str, properties: Mapping[str, tuple[str, Any]], kind: str) -> Any:
     if member == "GetAll" and len(call.body) == 1:
-        return new_method_return(call, "a{sv}", (dict(found) if call.body[0] == kind else {},))
+        return new_method_return(call, "a{sv}", (dict(properties) if call.body[0] == kind else {},))
     name = call.body[1] if len(call.body) > 1 else ""
-    if member == "Get" and name in found and call.body[0] == kind:
-        return new_method_return(call, "v", (found[name],))
-    if member == "Set" and name in found:
+    if member == "Get" and name in properties and call.body[0] == kind:
+        return new_method_return(call, "v", (properties[name],))
+    if member == "Set" and name in properties:
         return new_error(call, f"{_ERROR}.InvalidArgs", "s", (f"Property \u201c{name}\u201d is not writable",))
     return new_error(call, f"{_ERROR}.InvalidArgs", "s", (f"No such property \u201c{name}\u201d",))
 

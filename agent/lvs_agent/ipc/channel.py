@@ -44,15 +44,15 @@ class DocumentDelta(Message):
 def delta(before: Document | None, document: Document) -> DocumentDelta:
     """The delta from `before` to `document`."""
     places = {id(block): number for number, block in enumerate(before.virtual_servers if before else ())}
-    told = tuple(places.get(id(block), block) for block in document.virtual_servers)
-    return DocumentDelta(replace(document, virtual_servers=()), told)
+    blocks = tuple(places.get(id(block), block) for block in document.virtual_servers)
+    return DocumentDelta(replace(document, virtual_servers=()), blocks)
 
 
-def apply_delta(before: Document | None, told: DocumentDelta) -> Document:
+def apply_delta(before: Document | None, change: DocumentDelta) -> Document:
     """The document that results from a delta to `before`."""
     known = before.virtual_servers if before else ()
-    blocks = (known[block] if isinstance(block, int) else block for block in told.virtual_servers)
-    return replace(told.rest, virtual_servers=tuple(blocks))
+    blocks = (known[block] if isinstance(block, int) else block for block in change.virtual_servers)
+    return replace(change.rest, virtual_servers=tuple(blocks))
 
 
 _LENGTH = struct.Struct("!I")
@@ -146,10 +146,10 @@ class Channel:
         handler of `attach`, in order and before newer ones.
         """
         try:
-            said = self.receive()
+            messages = self.receive()
         except EOFError:
             return  # reported again when the channel is attached
-        for message in said:
+        for message in messages:
             if type(message) in kinds:
                 on_message(message)
             else:
@@ -190,7 +190,7 @@ class Channel:
         self._loop, self._on_ready = loop, ready
         self._update_watch()
         if self._early:
-            loop.wake(("said before", self.fileno()), loop.now(), hand_early)
+            loop.wake(("early messages", self.fileno()), loop.now(), hand_early)
 
     def abandon(self) -> None:
         """Close a copy inherited by fork, without changing the epoll set, which is shared with the parent."""

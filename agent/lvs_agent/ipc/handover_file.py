@@ -26,7 +26,7 @@ ORPHAN = 10.0
 """Seconds that a child serves without a parent."""
 CLAIM = ".claim"
 """Appended to the file's name: the file in which a starting parent announces itself."""
-LOOK = 0.5
+POLL_INTERVAL = 0.5
 """Seconds between two checks whether a parent runs."""
 EXIT_TIMEOUT = 10.0
 """Seconds that a child may take to stop gracefully."""
@@ -101,16 +101,16 @@ def read(path: str, sha256: str) -> dict[str, Orphan]:
     Of a VRRP process that served another configuration, only the changed sysctls (keys that are paths) are kept.
     """
     try:
-        told = _load(path)
-        parent, since, same = int(told["parent"]), int(told["born"]), told["sha256"] == sha256
-        alive = _alive(told)
+        content = _load(path)
+        parent, since, same = int(content["parent"]), int(content["born"]), content["sha256"] == sha256
+        alive = _alive(content)
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return {}
     if parent != os.getpid() and born(parent) == since:
         return {}
     if not same and "vrrp" in alive:
-        told_last = alive["vrrp"].states.items()
-        alive["vrrp"] = replace(alive["vrrp"], states={key: text for key, text in told_last if key.startswith("/")})
+        last_states = alive["vrrp"].states.items()
+        alive["vrrp"] = replace(alive["vrrp"], states={key: text for key, text in last_states if key.startswith("/")})
     return alive
 
 
@@ -128,13 +128,13 @@ def _load(path: str) -> Any:
         return json.load(file)
 
 
-def _alive(told: Any) -> dict[str, Orphan]:
+def _alive(content: Any) -> dict[str, Orphan]:
     """The children in the file's data that still run."""
-    found = {
+    orphans = {
         str(name): Orphan(int(pid), int(start), {str(key): str(value) for key, value in states.items()})
-        for name, (pid, start, states) in told["children"].items()
+        for name, (pid, start, states) in content["children"].items()
     }
-    return {name: each for name, each in found.items() if born(each.pid) == each.born}
+    return {name: each for name, each in orphans.items() if born(each.pid) == each.born}
 
 
 def end(orphan: Orphan, *, keep: bool) -> None:
@@ -158,13 +158,13 @@ def outliving(loop: Loop, path: str, longer: float = 0.0) -> Callable[[], None]:
 
     def leave(now: float) -> None:
         if claimed(path):
-            loop.wake("orphaned", now + LOOK, leave)
+            loop.wake("orphaned", now + POLL_INTERVAL, leave)
         else:
             loop.stop()
 
     def due(now: float) -> None:
         if os.getppid() == parent:
-            loop.wake("orphaned", now + LOOK, due)
+            loop.wake("orphaned", now + POLL_INTERVAL, due)
         else:
             loop.wake("orphaned", now + ORPHAN + longer, leave)
 

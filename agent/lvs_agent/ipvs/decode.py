@@ -60,18 +60,18 @@ _FORWARDS = {int(forward): forward for forward in Forward}
 _DEST_OFFSET = _BODY + 4
 
 
-def _bytes(found: dict[int, memoryview], kind: int) -> memoryview:
-    if kind not in found:
+def _bytes(attributes: dict[int, memoryview], kind: int) -> memoryview:
+    if kind not in attributes:
         raise ValueError(f"IPVS answer without attribute {kind}")
-    return found[kind]
+    return attributes[kind]
 
 
-def _number(found: dict[int, memoryview], kind: int, default: int = 0) -> int:
-    return int.from_bytes(found[kind], sys.byteorder) if kind in found else default
+def _number(attributes: dict[int, memoryview], kind: int, default: int = 0) -> int:
+    return int.from_bytes(attributes[kind], sys.byteorder) if kind in attributes else default
 
 
-def _text(found: dict[int, memoryview], kind: int) -> str:
-    return bytes(found[kind]).split(b"\0", 1)[0].decode() if kind in found else ""
+def _text(attributes: dict[int, memoryview], kind: int) -> str:
+    return bytes(attributes[kind]).split(b"\0", 1)[0].decode() if kind in attributes else ""
 
 
 def _address(family: int, value: memoryview | bytes) -> str:
@@ -92,27 +92,27 @@ def _netmask(family: int, value: memoryview) -> int:
     return prefix if mask == (0xFFFFFFFF << (32 - prefix)) & 0xFFFFFFFF else -mask
 
 
-def _service(found: dict[int, memoryview]) -> Service:
-    family = _number(found, wire.SVC_AF)
-    fwmark = _number(found, wire.SVC_FWMARK)
+def _service(attributes: dict[int, memoryview]) -> Service:
+    family = _number(attributes, wire.SVC_AF)
+    fwmark = _number(attributes, wire.SVC_FWMARK)
     key = (
         ServiceKey(family, fwmark=fwmark)
         if fwmark
         else ServiceKey(
             family,
-            _number(found, wire.SVC_PROTOCOL),
-            _address(family, _bytes(found, wire.SVC_ADDR)),
-            int.from_bytes(_bytes(found, wire.SVC_PORT), "big"),
+            _number(attributes, wire.SVC_PROTOCOL),
+            _address(family, _bytes(attributes, wire.SVC_ADDR)),
+            int.from_bytes(_bytes(attributes, wire.SVC_PORT), "big"),
         )
     )
-    flags = int.from_bytes(_bytes(found, wire.SVC_FLAGS)[:4], sys.byteorder) & ~F_HASHED
+    flags = int.from_bytes(_bytes(attributes, wire.SVC_FLAGS)[:4], sys.byteorder) & ~F_HASHED
     return Service(
         key,
-        _text(found, wire.SVC_SCHED_NAME),
+        _text(attributes, wire.SVC_SCHED_NAME),
         flags,
-        _number(found, wire.SVC_TIMEOUT) if flags & F_PERSISTENT else 0,
-        _netmask(family, _bytes(found, wire.SVC_NETMASK)),
-        _text(found, wire.SVC_PE_NAME),
+        _number(attributes, wire.SVC_TIMEOUT) if flags & F_PERSISTENT else 0,
+        _netmask(family, _bytes(attributes, wire.SVC_NETMASK)),
+        _text(attributes, wire.SVC_PE_NAME),
     )
 
 
@@ -123,14 +123,14 @@ def service(body: memoryview) -> Service:
 
 def service_stats(body: memoryview) -> ServiceStats:
     """Decode the service in a GET_SERVICE answer with its counters, without destinations."""
-    found = _nested(body, wire.CMD_ATTR_SERVICE)
-    return ServiceStats(_service(found), _counters(found, wire.SVC_STATS64, wire.SVC_STATS))
+    attributes = _nested(body, wire.CMD_ATTR_SERVICE)
+    return ServiceStats(_service(attributes), _counters(attributes, wire.SVC_STATS64, wire.SVC_STATS))
 
 
-def _counters(found: dict[int, memoryview], wide: int, narrow: int) -> Counters:
+def _counters(attributes: dict[int, memoryview], wide: int, narrow: int) -> Counters:
     """From the 64-bit attribute (Linux 4.1 on), else from the 32-bit one."""
-    view = found.get(wide)
-    return _counters64(view) if view is not None else _walk_counters(found.get(narrow, memoryview(b"")))
+    view = attributes.get(wide)
+    return _counters64(view) if view is not None else _walk_counters(attributes.get(narrow, memoryview(b"")))
 
 
 def _counters64(view: memoryview) -> Counters:
@@ -177,17 +177,17 @@ def _from_fixed_layout(values: tuple[Any, ...]) -> Destination:
     )
 
 
-def _parse_destination(found: dict[int, memoryview], family: int) -> Destination:
+def _parse_destination(attributes: dict[int, memoryview], family: int) -> Destination:
     return Destination(
-        _address(_number(found, wire.DEST_ADDR_FAMILY, family), _bytes(found, wire.DEST_ADDR)),
-        int.from_bytes(_bytes(found, wire.DEST_PORT), "big"),
-        Forward(_number(found, wire.DEST_FWD_METHOD) & 7),
-        int.from_bytes(_bytes(found, wire.DEST_WEIGHT), sys.byteorder, signed=True),
-        _number(found, wire.DEST_U_THRESH),
-        _number(found, wire.DEST_L_THRESH),
-        Tunnel(_number(found, wire.DEST_TUN_TYPE)),
-        int.from_bytes(found.get(wire.DEST_TUN_PORT, b""), "big"),
-        _number(found, wire.DEST_TUN_FLAGS),
+        _address(_number(attributes, wire.DEST_ADDR_FAMILY, family), _bytes(attributes, wire.DEST_ADDR)),
+        int.from_bytes(_bytes(attributes, wire.DEST_PORT), "big"),
+        Forward(_number(attributes, wire.DEST_FWD_METHOD) & 7),
+        int.from_bytes(_bytes(attributes, wire.DEST_WEIGHT), sys.byteorder, signed=True),
+        _number(attributes, wire.DEST_U_THRESH),
+        _number(attributes, wire.DEST_L_THRESH),
+        Tunnel(_number(attributes, wire.DEST_TUN_TYPE)),
+        int.from_bytes(attributes.get(wire.DEST_TUN_PORT, b""), "big"),
+        _number(attributes, wire.DEST_TUN_FLAGS),
     )
 
 
@@ -199,44 +199,44 @@ def destination_stats(body: memoryview, family: int) -> DestinationStats:
             counted = netlink.attributes(body[_DEST_OFFSET + _DEST.size :])
             counters = _counters(counted, wire.DEST_STATS64, wire.DEST_STATS)
             return DestinationStats(_from_fixed_layout(values), values[19], values[21], values[23], counters)
-    found = _nested(body, wire.CMD_ATTR_DEST)
+    attributes = _nested(body, wire.CMD_ATTR_DEST)
     return DestinationStats(
-        _parse_destination(found, family),
-        _number(found, wire.DEST_ACTIVE_CONNS),
-        _number(found, wire.DEST_INACT_CONNS),
-        _number(found, wire.DEST_PERSIST_CONNS),
-        _counters(found, wire.DEST_STATS64, wire.DEST_STATS),
+        _parse_destination(attributes, family),
+        _number(attributes, wire.DEST_ACTIVE_CONNS),
+        _number(attributes, wire.DEST_INACT_CONNS),
+        _number(attributes, wire.DEST_PERSIST_CONNS),
+        _counters(attributes, wire.DEST_STATS64, wire.DEST_STATS),
     )
 
 
 def daemon(body: memoryview) -> Daemon:
     """Decode the sync daemon in a GET_DAEMON answer; kernels before 4.3 send only state, interface and id."""
-    found = _nested(body, wire.CMD_ATTR_DAEMON)
+    attributes = _nested(body, wire.CMD_ATTR_DAEMON)
     group = ""
-    if wire.DAEMON_MCAST_GROUP6 in found:
-        group = _address(AF_INET6, found[wire.DAEMON_MCAST_GROUP6])
-    elif wire.DAEMON_MCAST_GROUP in found:
-        group = _address(AF_INET, found[wire.DAEMON_MCAST_GROUP])
+    if wire.DAEMON_MCAST_GROUP6 in attributes:
+        group = _address(AF_INET6, attributes[wire.DAEMON_MCAST_GROUP6])
+    elif wire.DAEMON_MCAST_GROUP in attributes:
+        group = _address(AF_INET, attributes[wire.DAEMON_MCAST_GROUP])
     return Daemon(
-        _number(found, wire.DAEMON_STATE),
-        _text(found, wire.DAEMON_MCAST_IFN),
-        _number(found, wire.DAEMON_SYNC_ID),
-        _number(found, wire.DAEMON_SYNC_MAXLEN),
+        _number(attributes, wire.DAEMON_STATE),
+        _text(attributes, wire.DAEMON_MCAST_IFN),
+        _number(attributes, wire.DAEMON_SYNC_ID),
+        _number(attributes, wire.DAEMON_SYNC_MAXLEN),
         group,
-        _number(found, wire.DAEMON_MCAST_PORT),
-        _number(found, wire.DAEMON_MCAST_TTL),
+        _number(attributes, wire.DAEMON_MCAST_PORT),
+        _number(attributes, wire.DAEMON_MCAST_TTL),
     )
 
 
 def timeouts(body: memoryview) -> Timeouts:
     """Decode the answer to GET_CONFIG."""
-    found = netlink.attributes(body[_BODY:])
+    attributes = netlink.attributes(body[_BODY:])
     kinds = (wire.CMD_ATTR_TIMEOUT_TCP, wire.CMD_ATTR_TIMEOUT_TCP_FIN, wire.CMD_ATTR_TIMEOUT_UDP)
-    return Timeouts(*(_number(found, kind) for kind in kinds))
+    return Timeouts(*(_number(attributes, kind) for kind in kinds))
 
 
 def info(body: memoryview) -> Info:
     """Decode the answer to GET_INFO."""
-    found = netlink.attributes(body[_BODY:])
-    version = _number(found, 1)
-    return Info((version >> 16 & 0xFF, version >> 8 & 0xFF, version & 0xFF), _number(found, 2))
+    attributes = netlink.attributes(body[_BODY:])
+    version = _number(attributes, 1)
+    return Info((version >> 16 & 0xFF, version >> 8 & 0xFF, version & 0xFF), _number(attributes, 2))

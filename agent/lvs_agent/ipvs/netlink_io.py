@@ -51,8 +51,8 @@ class Ipvs(IpvsSocket):
         for service in self._services() if keys is None else self._named(keys):
             family = service.key.family
             # The kernel lists the newest first.
-            found = [decode.destination(body, family) for body in self._destinations(service.key)]
-            table[service.key] = Entry(service, tuple(reversed(found)))
+            destinations = [decode.destination(body, family) for body in self._destinations(service.key)]
+            table[service.key] = Entry(service, tuple(reversed(destinations)))
         return table
 
     def stats(self) -> tuple[ServiceStats, ...]:
@@ -210,12 +210,12 @@ def has_scheduler(name: str) -> bool:
 def batches(changes: Sequence[Change]) -> list[bytes]:
     """Encode changes for ``IpvsSocket.send_all``."""
     names: dict[ServiceKey, bytes] = {}
-    found = []
+    result = []
     for start in range(0, len(changes), BATCH):
         bodies = [_payload(change, names) for change in changes[start : start + BATCH]]
         flags = [netlink.REQUEST] * (len(bodies) - 1) + [netlink.REQUEST | netlink.ACK]
-        found.append(b"".join(netlink.frame(0, *each) for each in zip(flags, range(1, len(bodies) + 1), bodies)))
-    return found
+        result.append(b"".join(netlink.frame(0, *each) for each in zip(flags, range(1, len(bodies) + 1), bodies)))
+    return result
 
 
 def _payload(change: Change, names: dict[ServiceKey, bytes]) -> bytes:

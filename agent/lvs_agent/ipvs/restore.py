@@ -122,14 +122,14 @@ def _parse_options(line: str, columns: dict[str, int]) -> dict[str, str]:
     given: dict[str, str] = {}
     words: list[str] = []
     places: list[int] = []
-    for found in re.finditer(r"\S+", line):
-        places.append(found.start() + 1)
+    for match in re.finditer(r"\S+", line):
+        places.append(match.start() + 1)
         try:
-            word = found.group()
+            word = match.group()
             words.append("".join(shlex.split(word)) if _QUOTED.search(word) else word)
         except ValueError:
             columns["?"] = places[-1]
-            raise _OptionError("?", f"{found.group()}: a quotation without an end") from None
+            raise _OptionError("?", f"{match.group()}: a quotation without an end") from None
     rest = iter(range(len(words)))
     for position in rest:
         option = LONG.get(words[position], words[position])

@@ -158,8 +158,8 @@ def _read_record(datagram: bytes, offset: int) -> tuple[Record, int]:
     if not options <= end <= len(datagram):
         raise ValueError(f"sync record of {length} bytes at {offset} of {len(datagram)}")
     client, virtual, destination = (inet_ntop(family, datagram[at : at + wide]) for at in range(start, options, wide))
-    found = dict(_options(datagram[options:end]))
-    sequences = found.get(_SEQ_DATA)
+    parameters = dict(_options(datagram[options:end]))
+    sequences = parameters.get(_SEQ_DATA)
     if sequences is not None and len(sequences) != _SEQUENCES.size:
         raise ValueError(f"sync record with {len(sequences)} bytes of sequence data")
     value = Record(
@@ -175,8 +175,8 @@ def _read_record(datagram: bytes, offset: int) -> tuple[Record, int]:
         fwmark,
         timeout,
         Sequences._make(_SEQUENCES.unpack(sequences)) if sequences is not None else None,
-        found.get(_PE_NAME, b"").decode("ascii", "replace"),
-        found.get(_PE_DATA, b""),
+        parameters.get(_PE_NAME, b"").decode("ascii", "replace"),
+        parameters.get(_PE_DATA, b""),
     )
     return value, length
 

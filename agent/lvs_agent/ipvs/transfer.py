@@ -52,35 +52,35 @@ class Ways:
                 for one in entry.destinations:
                     self._by_mark.setdefault((key.family, one.address, one.port), _Way(one.forward, key.fwmark))
 
-    def find(self, found: Connection) -> _Way | None:
+    def find(self, connection: Connection) -> _Way | None:
         """The method and mark of a connection; None if its service is not in the table."""
-        family = AF_INET6 if ":" in found.client else AF_INET
-        if found.protocol == "IP":
-            mark = int.from_bytes(inet_pton(family, found.virtual)[:4], "big")
-            return self._of(ServiceKey(family, fwmark=mark), found, mark)
-        number = PROTOCOLS.get(found.protocol, 0)
-        for port in (found.virtual_port, 0):
-            way = self._of(ServiceKey(family, number, found.virtual, port), found, 0)
+        family = AF_INET6 if ":" in connection.client else AF_INET
+        if connection.protocol == "IP":
+            mark = int.from_bytes(inet_pton(family, connection.virtual)[:4], "big")
+            return self._of(ServiceKey(family, fwmark=mark), connection, mark)
+        number = PROTOCOLS.get(connection.protocol, 0)
+        for port in (connection.virtual_port, 0):
+            way = self._of(ServiceKey(family, number, connection.virtual, port), connection, 0)
             if way is not None:
                 return way
-        for port in (found.destination_port, 0):
-            way = self._by_mark.get((family, found.destination, port))
+        for port in (connection.destination_port, 0):
+            way = self._by_mark.get((family, connection.destination, port))
             if way is not None:
                 return way
         return None
 
-    def _of(self, key: ServiceKey, found: Connection, mark: int) -> _Way | None:
+    def _of(self, key: ServiceKey, connection: Connection, mark: int) -> _Way | None:
         entry = self._table.get(key)
         if entry is None or not entry.destinations:
             return None
-        same = [one for one in entry.destinations if one.address == found.destination]
-        exact = [one for one in same if one.port == found.destination_port]
+        same = [one for one in entry.destinations if one.address == connection.destination]
+        exact = [one for one in same if one.port == connection.destination_port]
         return _Way((exact or same or entry.destinations)[0].forward, mark)
 
 
-def records(found: Iterable[Connection], ways: Ways) -> Iterator[sync.Record]:
+def records(connections: Iterable[Connection], ways: Ways) -> Iterator[sync.Record]:
     """The sync records of these connections, without those whose service is not in the table."""
-    for one in found:
+    for one in connections:
         way = ways.find(one)
         if way is None or one.protocol not in PROTOCOLS:
             continue

@@ -202,7 +202,7 @@ class Monitor:
 
         The caller then needs a `dump`. The waiting messages are discarded, because they are older than the lost ones.
         """
-        found: list[LinkEvent] = []
+        events: list[LinkEvent] = []
         for _message in range(_PER_TURN):
             try:
                 data = self._socket.recv(65536)
@@ -214,8 +214,8 @@ class Monitor:
                     raise OverflowError from error
                 raise
             for each in netlink.messages(data):
-                found += _messages_of(each.kind, bytes(each.body))
-        return found
+                events += _messages_of(each.kind, bytes(each.body))
+        return events
 
     def _discard_queued(self) -> None:
         for _message in range(_MAX_QUEUED):
@@ -234,8 +234,8 @@ class Monitor:
 
 def _messages_of(kind: int, body: bytes) -> list[LinkEvent]:
     decode: Callable[[int, bytes], LinkEvent | None] | None = _DECODERS.get(kind)
-    found = decode(kind, body) if decode else None
-    return [found] if found else []
+    event = decode(kind, body) if decode else None
+    return [event] if event else []
 
 
 def _decoded(message: Any, kind: int, body: bytes) -> Any:

@@ -18,7 +18,7 @@ _ROUTE = struct.Struct("=8BI")  # rtmsg
 _DST, _PRIORITY, _TABLE = 1, 6, 15  # RTA_*
 
 
-class Found(NamedTuple):
+class KernelRoute(NamedTuple):
     """A route to one address: its table, type (RTN_*) and metric."""
 
     address: str
@@ -38,9 +38,9 @@ class Routes:
         except OSError:
             pass  # an older kernel sends all routes, and the others are left out here
 
-    def read(self, protocol: int) -> list[Found]:
+    def read(self, protocol: int) -> list[KernelRoute]:
         """The routes of this protocol to single addresses. Raises OSError."""
-        found: list[Found] = []
+        routes: list[KernelRoute] = []
         for family in (socket.AF_INET, socket.AF_INET6):
             body = _ROUTE.pack(family, 0, 0, 0, 0, protocol, 0, 0, 0)
             self._socket.send(netlink.frame(_RTM_GETROUTE, netlink.REQUEST | netlink.DUMP, 1, body))
@@ -50,15 +50,15 @@ class Routes:
                     if answer.kind == netlink.ERROR and (number := netlink.error(answer)):
                         raise OSError(number, "the kernel does not list its routes")
                     done = done or answer.kind in (netlink.DONE, netlink.ERROR)
-                    found += decode(answer.kind, bytes(answer.body), protocol)
-        return found
+                    routes += decode(answer.kind, bytes(answer.body), protocol)
+        return routes
 
     def close(self) -> None:
         """Give the descriptor back."""
         self._socket.close()
 
 
-def decode(kind: int, body: bytes, protocol: int) -> Iterator[Found]:
+def decode(kind: int, body: bytes, protocol: int) -> Iterator[KernelRoute]:
     """The route in one message, if it is of this protocol and to a single address."""
     if kind != _RTM_NEWROUTE:
         return
@@ -69,4 +69,4 @@ def decode(kind: int, body: bytes, protocol: int) -> Iterator[Found]:
     if _DST in values:
         metric = int.from_bytes(values.get(_PRIORITY, b""), "little")
         table = int.from_bytes(values[_TABLE], "little") if _TABLE in values else table
-        yield Found(str(ip_address(bytes(values[_DST]))), table, route_type, metric)
+        yield KernelRoute(str(ip_address(bytes(values[_DST]))), table, route_type, metric)

@@ -313,14 +313,14 @@ def named(links: Links, name: str) -> Interface | None:
 
 def places(links: Links, addresses: Iterable[Address] = ()) -> dict[str, int]:
     """Interface indexes by name. A renamed interface is found under its old name by one of these addresses on it."""
-    found = {interface.name: interface.index for interface in links.values()}
+    indexes = {interface.name: interface.index for interface in links.values()}
     for address in addresses:
-        if address.interface not in found:
+        if address.interface not in indexes:
             held = (address.address, address.prefixlen)
             for interface in links.values():
                 if not interface.flags & IFF_LOOPBACK and held in map(_key, interface.addresses):
-                    found[address.interface] = interface.index
-    return found
+                    indexes[address.interface] = interface.index
+    return indexes
 
 
 def is_device_present(links: Links, device: Device) -> bool:

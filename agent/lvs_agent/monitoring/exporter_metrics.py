@@ -48,28 +48,28 @@ def render(document: model.Document, status: Mapping[str, Any], cluster: str = "
 
 
 def _families(document: model.Document, status: Mapping[str, Any]) -> dict[str, tuple[str, str, Samples]]:
-    found: dict[str, tuple[str, str, Samples]] = {"up": ("gauge", "keepalived, here lvs-agent, runs.", [({}, 1)])}
+    families: dict[str, tuple[str, str, Samples]] = {"up": ("gauge", "keepalived, here lvs-agent, runs.", [({}, 1)])}
     running = vrrp.instances(document, status)
     for name, excluded in (("vrrp_state", False), ("vrrp_excluded_state", True)):
         text = "State of the instance: 0 init, 1 backup, 2 master, 3 fault."
-        found[name] = ("gauge", text, list(_states(running, excluded=excluded)))
+        families[name] = ("gauge", text, list(_states(running, excluded=excluded)))
     counted = vrrp.counts(status)
     for name, (key, text) in COUNTED.items():
-        found[name] = ("counter", text, [(_labels(one), counted[one.block.name][key]) for one in running])
+        families[name] = ("counter", text, [(_labels(one), counted[one.block.name][key]) for one in running])
     delays = [(_labels(one), effective.garp(document, one.block).master_delay) for one in running]
-    found["gratuitous_arp_delay_total"] = ("counter", "garp_master_delay in seconds.", delays)
+    families["gratuitous_arp_delay_total"] = ("counter", "garp_master_delay in seconds.", delays)
     scripts = vrrp.scripts(document, status)
-    found["script_status"] = (
+    families["script_status"] = (
         "gauge",
         "Whether the tracked script is good.",
         [({"name": name}, int(now.good)) for name, now in scripts.items()],
     )
-    found["script_state"] = (
+    families["script_state"] = (
         "gauge",
         "Whether the tracked script runs at this moment.",
         [({"name": name}, int(now.runs)) for name, now in scripts.items()],
     )
-    return found
+    return families
 
 
 def _labels(one: vrrp.Running) -> dict[str, str]:

@@ -37,11 +37,11 @@ def interface(own: devices.Own, block: model.VrrpInstance) -> str:
 def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) -> list[Shown]:
     """The advertised or the excluded addresses of a virtual router."""
     base = block.interface or block.vrf or ""
-    found = []
+    lines = []
     for line in block.virtual_ipaddress_excluded if excluded else block.virtual_ipaddress:
-        made = plan_address.address(line, devices.place(own, line, base))
-        found.append(Shown(line, made, line.dev or base))
-    return found
+        planned = plan_address.address(line, devices.place(own, line, base))
+        lines.append(Shown(line, planned, line.dev or base))
+    return lines
 
 
 def script_command(script: model.Script | None) -> str | None:
@@ -59,8 +59,8 @@ def script_path(script: model.Script | None) -> str | None:
 
 def weight(now: Mapping[str, Any]) -> int:
     """A real server's weight. A failed one is without it in the kernel, which keepalived does not show."""
-    found: int = now["weight"] if now["alive"] and now["weight"] is not None else now["configured_weight"]
-    return found
+    current: int = now["weight"] if now["alive"] and now["weight"] is not None else now["configured_weight"]
+    return current
 
 
 def last_address(m: model.GroupMember) -> bytes | None:

@@ -48,13 +48,13 @@ class Family:
 
 
 def _instances(status: Status) -> Mapping[str, Any]:
-    found: Mapping[str, Any] = (status.get("vrrp") or {}).get("instances") or {}
-    return found
+    instances: Mapping[str, Any] = (status.get("vrrp") or {}).get("instances") or {}
+    return instances
 
 
 def _services(status: Status) -> list[Any]:
-    found: list[Any] = (status.get("checker") or {}).get("services") or []
-    return found
+    services: list[Any] = (status.get("checker") or {}).get("services") or []
+    return services
 
 
 def _one(read: Callable[[Status], float | None]) -> Callable[[Status], Iterator[Sample]]:
@@ -181,7 +181,7 @@ def _announced(status: Status) -> Iterator[Sample]:
         yield (address,), {"announced": 1.0, "last resort": 0.5}.get(word, 0.0)
 
 
-def _found(status: Status) -> Iterator[Sample]:
+def _finding_samples(status: Status) -> Iterator[Sample]:
     """A sample for every possible finding, so that an alert sees it return to 0."""
     segment = status.get("segment")
     if segment:
@@ -387,7 +387,7 @@ FAMILIES: tuple[Family, ...] = (
             for router, state in ((s.get("checker") or {}).get("announced") or {}).get("routers", {}).items()
         ),
     ),
-    Family("segment_findings", "gauge", "What segment_watch finds wrong now, by kind.", ("code",), _found),
+    Family("segment_findings", "gauge", "What segment_watch finds wrong now, by kind.", ("code",), _finding_samples),
     Family("director_answers", "gauge", "1 while it answers over the link between agents.", ("director",), _directors),
     Family(
         "connections_missing_share",

@@ -102,7 +102,7 @@ def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
 def _of_segment(status: Mapping[str, Any]) -> Iterator[Problem]:
     segment = status.get("segment") or {}
     for row in segment.get("findings", ()):
-        yield Problem("segment", CRITICAL, row.get("code", ""), f"segment: {row['what']}; mend: {row['mend']}")
+        yield Problem("segment", CRITICAL, row.get("code", ""), f"segment: {row['what']}; fix: {row['mend']}")
     if segment.get("failed"):
         yield Problem("segment-watch-failed", WARNING, "", f"the segment check failed: {segment['failed']}")
 

@@ -32,15 +32,15 @@ def counted(table: Iterable[ServiceStats]) -> Counted:
     return Counted(services, destinations)
 
 
-def summed(found: Iterable[Counters]) -> Counters:
+def summed(counters: Iterable[Counters]) -> Counters:
     """The sum of several counters, for kernel services or servers that are one in the file."""
-    return Counters(*(sum(column) for column in zip(*found, Counters())))
+    return Counters(*(sum(column) for column in zip(*counters, Counters())))
 
 
 def of_service(table: Counted, service: Service) -> Counters:
     """The counters of a virtual server."""
-    found = (table.services.get(place.key) for place in service.services)
-    return summed(each for each in found if each is not None)
+    counters = (table.services.get(place.key) for place in service.services)
+    return summed(each for each in counters if each is not None)
 
 
 def of_server(table: Counted, service: Service, server: str) -> tuple[Counters, int, int, int]:
@@ -49,22 +49,22 @@ def of_server(table: Counted, service: Service, server: str) -> tuple[Counters, 
     if wanted is None:
         return Counters(), 0, 0, 0
     rows = (table.destinations.get((place.key, wanted.key)) for place in service.services)
-    found = [each for each in rows if each is not None]
+    counters = [each for each in rows if each is not None]
     return (
-        summed(each.counters for each in found),
-        sum(each.active for each in found),
-        sum(each.inactive for each in found),
-        sum(each.persistent for each in found),
+        summed(each.counters for each in counters),
+        sum(each.active for each in counters),
+        sum(each.inactive for each in counters),
+        sum(each.persistent for each in counters),
     )
 
 
 def add(status: Any, services: Mapping[str, Service], table: Counted) -> None:
     """Add `traffic` to each virtual and real server in a status: ipvs.stats' counters, and a server's connections."""
-    for told in (status.get("checker") or {}).get("services") or ():
-        service = services.get(told["name"])
+    for reported in (status.get("checker") or {}).get("services") or ():
+        service = services.get(reported["name"])
         if service is None:
             continue
-        told["traffic"] = of_service(table, service)._asdict()
-        for server in told["servers"]:
+        reported["traffic"] = of_service(table, service)._asdict()
+        for server in reported["servers"]:
             counters, active, inactive, _persistent = of_server(table, service, server["name"])
             server["traffic"] = {**counters._asdict(), "active": active, "inactive": inactive}

@@ -16,23 +16,23 @@ class Statistics:
         self._ipvs: Ipvs | None = None
         self._namespace: str | None = None
         self._at = float("-inf")
-        self._found = Counted({}, {})
+        self._counters = Counted({}, {})
 
-    def look(self, namespace: str | None, now: float = 0.0, oldest: float = 0.0) -> Counted:
+    def read_counters(self, namespace: str | None, now: float = 0.0, oldest: float = 0.0) -> Counted:
         """Counters at most `oldest` seconds old. now: from any monotonic clock. Empty if IPVS cannot be accessed."""
         if now - self._at < oldest and namespace == self._namespace:
-            return self._found
+            return self._counters
         try:
             if self._ipvs is None or namespace != self._namespace:
                 self.close()
                 with inside(namespace):
                     self._ipvs = Ipvs()
-            self._found = counted(self._ipvs.stats())
+            self._counters = counted(self._ipvs.stats())
         except OSError:
             self.close()
-            self._found = Counted({}, {})
+            self._counters = Counted({}, {})
         self._namespace, self._at = namespace, now
-        return self._found
+        return self._counters
 
     def close(self) -> None:
         """Close the netlink socket."""

@@ -23,7 +23,7 @@ class Fifo:
 
     def __init__(self, path: str, user: str | None = None, group: str | None = None) -> None:
         self.path, self.dropped = path, 0
-        self._made = False
+        self._created = False
         self._descriptor = -1
         try:
             self._open(user, group)
@@ -33,7 +33,7 @@ class Fifo:
     def _open(self, user: str | None, group: str | None) -> None:
         try:
             os.mkfifo(self.path, 0o600)  # a second reader would take lines away from the intended one
-            self._made = True
+            self._created = True
         except FileExistsError:
             pass
         descriptor = os.open(self.path, os.O_RDWR | os.O_NONBLOCK | os.O_CLOEXEC | os.O_NOFOLLOW)
@@ -64,7 +64,7 @@ class Fifo:
         if self._descriptor >= 0:
             os.close(self._descriptor)
             self._descriptor = -1
-        if self._made:
+        if self._created:
             try:
                 os.unlink(self.path)
             except OSError as error:

@@ -82,7 +82,7 @@ class _Running:
     job: Job
     process: subprocess.Popen[bytes]
     deadline: float
-    told_to_end: bool = False
+    is_signalled: bool = False
 
 
 class Helper:
@@ -219,7 +219,7 @@ class Helper:
             )
         except (OSError, KeyError, subprocess.SubprocessError) as error:
             log.error("script %s was not started: %s", job.argv[0], error)
-            self._tell(job, NOT_STARTED)
+            self._report_status(job, NOT_STARTED)
             return False
         self._running[process.pid] = _Running(job, process, float("inf"))
         if job.queue:
@@ -238,12 +238,12 @@ class Helper:
                 return
             running = self._running.pop(ended.si_pid, None)
             if running is None:
-                self._outbox.look()
+                self._outbox.start_next()
                 with contextlib.suppress(ChildProcessError):
                     os.waitpid(ended.si_pid, os.WNOHANG)
                 continue
             status = running.process.wait()
-            self._tell(running.job, TIMED_OUT if running.told_to_end else status)
+            self._report_status(running.job, TIMED_OUT if running.is_signalled else status)
             if running.job.queue:
                 self._queues[running.job.queue].popleft()
                 self._next(running.job.queue)
@@ -255,18 +255,18 @@ class Helper:
             running = self._running.get(pid)
             if running is None or running.deadline != moment:
                 continue
-            if running.job.queue and not running.told_to_end:
+            if running.job.queue and not running.is_signalled:
                 log.warning("script %s does not end: ended", running.job.argv[0])
             with contextlib.suppress(ProcessLookupError):
-                os.killpg(pid, signal.SIGKILL if running.told_to_end else signal.SIGTERM)
-            running.told_to_end, running.deadline = True, float("inf")
+                os.killpg(pid, signal.SIGKILL if running.is_signalled else signal.SIGTERM)
+            running.is_signalled, running.deadline = True, float("inf")
             self._set_deadline(pid, now + (TERM_PATIENCE if self._open else _KILL_SOON))
 
     def _poll_timeout(self) -> float | None:
         """Milliseconds until the next time limit, None without one."""
         return max(0.0, (self._deadlines[0][0] - time.monotonic()) * 1000 + 1) if self._deadlines else None
 
-    def _tell(self, job: Job, status: int) -> None:
+    def _report_status(self, job: Job, status: int) -> None:
         if job.ident and self._open:
             with contextlib.suppress(OSError):
                 self._owner.send(pickle.dumps((job.ident, status)))

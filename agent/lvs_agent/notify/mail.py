@@ -197,7 +197,7 @@ def _text(code: int, answer: bytes) -> str:
 
 
 class Outbox:
-    """The waiting mails, and the process that sends some of them. The owner calls `look` when a child has ended."""
+    """The waiting mails, and the process that sends some of them. The owner calls `start_next` when a child ends."""
 
     def __init__(self) -> None:
         self._waiting: list[tuple[Mail, float]] = []
@@ -212,9 +212,9 @@ class Outbox:
                 log.error("%d mails wait for %s: newer ones are dropped", MOST_WAITING, mail.server.host)
             return
         self._waiting.append((mail, time.time()))
-        self.look()
+        self.start_next()
 
-    def look(self) -> None:
+    def start_next(self) -> None:
         """If the sending process has ended, start the next one for the waiting mails."""
         if self._pid:
             pid, status = os.waitpid(self._pid, os.WNOHANG)

@@ -168,7 +168,7 @@ class Scripts:
 
         Raises EOFError if the helper has ended: call `revive`.
         """
-        found: list[tuple[str, int]] = []
+        results: list[tuple[str, int]] = []
         with contextlib.suppress(BlockingIOError):
             while True:
                 try:
@@ -180,9 +180,9 @@ class Scripts:
                 if data == PING:
                     self._take_pong()
                     continue
-                found.append(pickle.loads(data))  # noqa: S301 - from our own fork
-                self.awaited.pop(found[-1][0], None)
-        return found
+                results.append(pickle.loads(data))  # noqa: S301 - from our own fork
+                self.awaited.pop(results[-1][0], None)
+        return results
 
     def close(self) -> None:
         """Send the last jobs and release the helper: it runs them, ends those that take too long, and exits."""

@@ -150,7 +150,7 @@ def _callbacks(chosen: Options, planner: _Planner) -> Callbacks:
 
     def add(document: model.Document, status: Any) -> str:
         if status.get("checker"):
-            traffic.add(status, services(), statistics.look(document.net_namespace_ipvs))
+            traffic.add(status, services(), statistics.read_counters(document.net_namespace_ipvs))
         return effective.global_defs(document).cluster or ""
 
     return Callbacks(

@@ -55,12 +55,12 @@ def peer(item: model.VirtualAddress) -> tuple[bytes | None, int | None]:
     (None, None) without one, and for anything but an address of the same family, which keepalived ignores.
     """
     try:
-        found = ip_interface(item.peer or "")
+        interface = ip_interface(item.peer or "")
     except ValueError:
         return None, None
-    if found.version != ip_address(item.address).version:
+    if interface.version != ip_address(item.address).version:
         return None, None
-    return found.ip.packed, found.network.prefixlen if "/" in (item.peer or "") else None
+    return interface.ip.packed, interface.network.prefixlen if "/" in (item.peer or "") else None
 
 
 def _scope(text: str | None) -> int:

@@ -43,13 +43,13 @@ def metrics(services: Iterable[tuple[Service, pool_state.State]]) -> dict[str, i
         for place in service.services:
             if place.key.address:
                 standings.setdefault(place.key.address, []).append((state.quorum_up, state.sorry_in))
-    return {address: _metric(found) for address, found in standings.items()}
+    return {address: _metric(states) for address, states in standings.items()}
 
 
-def _metric(found: list[tuple[bool, bool]]) -> int:
-    if all(quorum for quorum, _sorry in found):
+def _metric(states: list[tuple[bool, bool]]) -> int:
+    if all(quorum for quorum, _sorry in states):
         return PREFERRED
-    return LAST_RESORT if any(quorum or sorry for quorum, sorry in found) else 0
+    return LAST_RESORT if any(quorum or sorry for quorum, sorry in states) else 0
 
 
 def entries(table: int, wanted: Mapping[str, int]) -> frozenset[Entry]:
@@ -69,9 +69,9 @@ def _order(entry: Entry) -> tuple[bool, Entry]:
     return entry.table != LOCAL_TABLE, entry
 
 
-def routes(found: Iterable[Entry]) -> Iterator[Route]:
+def routes(table: Iterable[Entry]) -> Iterator[Route]:
     """The kernel's routes for these entries."""
-    for entry in found:
+    for entry in table:
         packed = ip_address(entry.address).packed
         length = 8 * len(packed)
         if entry.table == LOCAL_TABLE:

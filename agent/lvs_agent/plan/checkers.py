@@ -96,9 +96,9 @@ def checks_of(
         if position not in schedules:
             schedules[position] = _schedule(real, declared)
         for part in _parts(declared):
-            made = _check(real, declared, part)
-            yield CheckKey(service, server, made, earlier.count(made)), (schedules[position], made)
-            earlier.append(made)
+            check = _check(real, declared, part)
+            yield CheckKey(service, server, check, earlier.count(check)), (schedules[position], check)
+            earlier.append(check)
     agent = _agent(real)
     if agent is not None:
         pause = effective.agent_interval(real.block)
@@ -266,8 +266,8 @@ def unsupported_settings(real: Real, declared: object) -> Iterator[str]:
         return
     if (declared.http_protocol or "").upper().endswith("K"):
         yield f"http_protocol {declared.http_protocol} is not done by this version"
-    made = _http(real, declared)
-    for name in filter(None, dict.fromkeys(made.server_name(step) for step in range(made.steps))):
+    check = _http(real, declared)
+    for name in filter(None, dict.fromkeys(check.server_name(step) for step in range(check.steps))):
         try:
             name.encode("idna")
         except ValueError as error:

@@ -53,7 +53,7 @@ class Service:
     paths: tuple[ipvs.Entry, ...] = ()
 
     @property
-    def told(self) -> str:
+    def keepalived_name(self) -> str:
         """The name in FIFOs and mails as in keepalived, where two services of one mark have the same name."""
         return self.name if self.block.fwmark is None else service_name(self.block)
 
@@ -73,7 +73,7 @@ class Service:
 Checks = dict[CheckKey, tuple["Schedule", "Check"]]
 
 
-class Made(NamedTuple):
+class ServicePlan(NamedTuple):
     """The result for one virtual_server: its checks, and its service with kernel services that another may own."""
 
     service: Service
@@ -90,7 +90,7 @@ class Plan:
     services: Mapping[str, Service]
     checks: Mapping[CheckKey, tuple[Schedule, Check]]
     basis: object = field(default=None, compare=False, repr=False)
-    made: Mapping[str, Made] = field(default_factory=dict, compare=False, repr=False)
+    by_block: Mapping[str, ServicePlan] = field(default_factory=dict, compare=False, repr=False)
 
 
 def plan(
@@ -106,8 +106,8 @@ def plan(
     False plans only the table that results when all servers are up, which is faster.
     """
     basis = (replace(document, virtual_servers=()), script_user, with_checks)
-    known = before.made if before is not None and before.basis == basis else {}
-    made: dict[str, Made] = {}
+    known = before.by_block if before is not None and before.basis == basis else {}
+    planned: dict[str, ServicePlan] = {}
     services: dict[str, Service] = {}
     checks: Checks = {}
     taken: set[ipvs.ServiceKey] = set()
@@ -117,25 +117,25 @@ def plan(
         if block.real_servers:
             named.setdefault(service_name(block, number), []).append(block)
     for name, blocks in named.items():
-        found = known.get(name) if len(blocks) == 1 else None
+        previous = known.get(name) if len(blocks) == 1 else None
         # with private services it is made again, because their marks depend on those already taken
-        if found is None or found.service.block is not blocks[0] or found.service.paths:
+        if previous is None or previous.service.block is not blocks[0] or previous.service.paths:
             own_checks: Checks = {}
             service = _service(document, blocks, name, own_checks if with_checks else None, script_user, marks)
-            found = Made(service, own_checks) if service is not None else None
-        if found is None:
+            previous = ServicePlan(service, own_checks) if service is not None else None
+        if previous is None:
             continue
-        service = found.service
+        service = previous.service
         if len(blocks) == 1:
-            made[name] = found
+            planned[name] = previous
         # After the test above: a virtual server that is left out must not have checks.
-        checks.update(found.checks)
+        checks.update(previous.checks)
         # A kernel service belongs to the first virtual_server that names it.
         own = tuple(place for place in service.services if place.key not in taken)
         taken.update(place.key for place in own)
         whole = len(own) == len(service.services)
         services[service.name] = service if whole else replace(service, services=own)
-    return Plan(services, checks, basis, made)
+    return Plan(services, checks, basis, planned)
 
 
 def service_numbers(document: model.Document) -> Iterator[int]:
@@ -190,7 +190,7 @@ def known_up(
     if not places:
         return None
     key = places[0].key
-    there = {found.key: found.weight for found in have[key].destinations}
+    there = {destination.key: destination.weight for destination in have[key].destinations}
     known: dict[str, bool] = {}
     named = False
     for server in service.pool.servers:
@@ -216,15 +216,15 @@ def known_shares(service: Service, have: ipvs.Table) -> dict[str, int]:
     place = next((place.key for place in service.services if place.key in have), None)
     if place is None or service.pool.following is None or service.pool.following.dry_run:
         return {}
-    there = {found.key: found.weight for found in have[place].destinations}
-    found = (
+    there = {destination.key: destination.weight for destination in have[place].destinations}
+    destination = (
         (str(each.key), each.weight, there.get(placed(service, place, str(each.key)).key))
         for each in service.pool.servers
         if has_agent(service, str(each.key))
     )
     return {
         name: max(min(1, now), round(100 * now / whole))
-        for name, whole, now in found
+        for name, whole, now in destination
         if now is not None and now < whole
     }
 
@@ -235,7 +235,7 @@ def sorry_stands(service: Service, have: ipvs.Table) -> bool:
     if key is None or service.pool.sorry is None:
         return False
     wanted = placed(service, key, f"sorry {service.pool.sorry}").key
-    return any(found.key == wanted and found.weight > 0 for found in have[key].destinations)
+    return any(destination.key == wanted and destination.weight > 0 for destination in have[key].destinations)
 
 
 def placed(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.Destination:
@@ -316,14 +316,14 @@ def _following(block: model.VirtualServer) -> weights.LoadSettings | None:
         return None
     known = weights.LoadSettings()
 
-    def said(value: int | None, default: int) -> int:
+    def or_default(value: int | None, default: int) -> int:
         return default if value is None else value
 
     return weights.LoadSettings(
-        said(block.agent_damping, known.damping),
-        said(block.agent_step, known.step),
-        said(block.agent_floor, known.floor),
-        said(block.agent_threshold, known.threshold),
+        or_default(block.agent_damping, known.damping),
+        or_default(block.agent_step, known.step),
+        or_default(block.agent_floor, known.floor),
+        or_default(block.agent_threshold, known.threshold),
         HOLD * effective.agent_interval(block),
         bool(block.agent_dry_run),
     )
@@ -362,12 +362,12 @@ def failed_checks(service: Service, known: Mapping[str, bool]) -> dict[Hashable,
 def unsupported(document: model.Document, path: str) -> list[Finding]:
     """Findings for settings that the checker child does not support; errors if a check would otherwise be missing."""
     findings: list[Finding] = []
-    made = {line.name for one in document.vrrp_instances for line in one.track_file}  # created by the VRRP child
-    made |= {line.name for group in document.vrrp_sync_groups for line in group.track_file}
+    own_devices = {line.name for one in document.vrrp_instances for line in one.track_file}  # created by the VRRP child
+    own_devices |= {line.name for group in document.vrrp_sync_groups for line in group.track_file}
     findings += (
         _finding(path, WARNING, f"track_file {item.name}: init_file is not done, the file has to be there")
         for item in document.track_files
-        if item.init_file is not None and item.name not in made
+        if item.init_file is not None and item.name not in own_devices
     )
     for block in document.virtual_servers:
         sound = None

@@ -46,11 +46,11 @@ def own(document: model.Document) -> Mapping[str, Own]:
     """By the name of the instance."""
     taken = {name for block in document.vrrp_instances for name in _configured_names(block)}
     given: set[str] = set()
-    found = {}
+    owned = {}
     for block in document.vrrp_instances:
-        found[block.name] = _own(document, _with_default_names(block, given), taken)
+        owned[block.name] = _own(document, _with_default_names(block, given), taken)
         given.update(_configured_names(block))
-    return found
+    return owned
 
 
 def _with_default_names(block: model.VrrpInstance, given: set[str]) -> model.VrrpInstance:

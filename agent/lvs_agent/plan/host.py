@@ -61,21 +61,21 @@ def leans_on(document: model.Document, instance: str) -> tuple[str, ...]:
     """Interfaces whose loss is a fault of this instance: as in keepalived, those of its track_groups' objects."""
     groups = {group.name for group in document.track_groups if instance in (group.group or ())}
     where = default_interface(document)
-    found: list[str | None] = [
+    names: list[str | None] = [
         line.dev or where for line in document.static_ipaddress if line.track_group in groups and not line.no_track
     ]
-    found += (line.dev for line in document.static_routes if line.track_group in groups and not line.no_track)
-    found += (line.iif for line in document.static_rules if line.track_group in groups and not line.no_track)
-    return tuple(name for name in dict.fromkeys(found) if name)
+    names += (line.dev for line in document.static_routes if line.track_group in groups and not line.no_track)
+    names += (line.iif for line in document.static_rules if line.track_group in groups and not line.no_track)
+    return tuple(name for name in dict.fromkeys(names) if name)
 
 
 def settings(document: model.Document, owns: Iterable[plan_devices.Own]) -> Mapping[str, int]:
     """The minimum values of sysctls below /proc/sys/net."""
-    found = dict(plan_devices.settings(owns))
+    sysctls = dict(plan_devices.settings(owns))
     for block in document.vrrp_instances:
         if block.promote_secondaries and block.interface:
-            found[f"ipv4/conf/{block.interface}/promote_secondaries"] = 1
-    return found
+            sysctls[f"ipv4/conf/{block.interface}/promote_secondaries"] = 1
+    return sysctls
 
 
 def guard(document: model.Document, unaccepted: Iterable[Address]) -> Guard:
@@ -99,12 +99,12 @@ def delays(document: model.Document) -> Mapping[str, Delay]:
 
 def paces(document: model.Document, interfaces: Iterable[str]) -> Mapping[str, Pace]:
     """The pauses between announcements, for those of the interfaces that have any."""
-    found: dict[str, Pace] = {}
+    by_interface: dict[str, Pace] = {}
     for interface in interfaces:
         garp, gna = effective.garp_pauses(document, interface)
         if garp or gna:
-            found[interface] = Pace(_lane(document, interface), garp, gna)
-    return found
+            by_interface[interface] = Pace(_lane(document, interface), garp, gna)
+    return by_interface
 
 
 def _lane(document: model.Document, interface: str) -> str:

@@ -54,7 +54,7 @@ _CHECKS: Mapping[str, Words] = {
     "BFD_CHECK": ("=> BFD CHECK {text} succeeded on service <=", "=> BFD CHECK {text} failed on service <="),
 }
 
-TOLD_AT_FIRST = ("MISC_CHECK",)
+MAILED_AT_FIRST = ("MISC_CHECK",)
 """Checks whose first result is always mailed."""
 
 
@@ -142,14 +142,14 @@ def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Mail | No
     if not isinstance(effect, (events.QuorumUp, events.QuorumDown)):
         return None
     up = isinstance(effect, events.QuorumUp)
-    said = "Gained quorum" if up else "Lost quorum"
+    event = "Gained quorum" if up else "Lost quorum"
     if effect.at_start:
-        said = "Starting with quorum up" if up else "Starting with quorum down"
+        event = "Starting with quorum up" if up else "Starting with quorum down"
     pool = service.pool
-    body = f"=> {said} {pool.quorum}+{pool.hysteresis}={effect.threshold} <= {effect.sum} <="
+    body = f"=> {event} {pool.quorum}+{pool.hysteresis}={effect.threshold} <= {effect.sum} <="
     if isinstance(effect, events.QuorumDown) and effect.at_stop:
         body = "=> Shutting down <="
-    return post.mail(f"Virtualserver {service.told}", ("UP" if up else "DOWN", body))
+    return post.mail(f"Virtualserver {service.keepalived_name}", ("UP" if up else "DOWN", body))
 
 
 def check(post: MailPlan, service: str, server: str, name: str, text: str, *, up: bool, alive: bool) -> Mail | None:

@@ -29,10 +29,10 @@ def number(text: str, what: str) -> int:
     try:
         return int(text, 0)
     except ValueError:
-        found = dict(_read(what))
-    if text not in found:
+        numbers = dict(_read(what))
+    if text not in numbers:
         raise ValueError(f"{text} is not in /etc/iproute2/{what}: write its number")
-    return found[text]
+    return numbers[text]
 
 
 def _read(what: str) -> Iterator["tuple[str, int]"]:  # noqa: UP037 - Python 3.9

@@ -34,8 +34,8 @@ _MEANT = {"r": "\r", "n": "\n", "t": "\t", "\\": "\\"}
 def unescaped(text: str) -> bytes:
     r"""Replace the escapes \r, \n, \t, \\ and \xNN; any other backslash is kept."""
 
-    def meant(found: re.Match[str]) -> str:
-        letter, digits = found.groups()
+    def meant(match: re.Match[str]) -> str:
+        letter, digits = match.groups()
         return _MEANT[letter] if letter else bytes.fromhex(digits).decode("ascii", "surrogateescape")
 
     return octets(_ESCAPE.sub(meant, text))

@@ -19,7 +19,7 @@ PEER_WAIT = 60.0
 
 
 @dataclass(frozen=True)
-class ToldPipe:
+class NotifyPipe:
     """One notify_fifo: its path, its owner, and the script that reads it."""
 
     path: str
@@ -34,8 +34,8 @@ class Process:
 
     `after_boot`, `startup_delay`: seconds after the boot and after the start of this process before an instance may
     become MASTER. `rttime`: microseconds of real-time work without blocking after which to log a warning. `peer_wait`:
-    the longest delay in seconds of a starting instance while other directors send their connections. `tell_unknown`:
-    log adverts for virtual routers that are not configured.
+    the longest delay in seconds of a starting instance while other directors send their connections.
+    `log_unknown_vrids`: log adverts for virtual routers that are not configured.
     """
 
     rt_priority: int | None = None
@@ -43,11 +43,11 @@ class Process:
     cpus: tuple[int, ...] = ()
     script_user: model.UserGroup | None = None
     script_security: bool = False
-    pipes: tuple[ToldPipe, ...] = ()
-    tell_states_on_reload: bool = False
+    pipes: tuple[NotifyPipe, ...] = ()
+    notify_states_on_reload: bool = False
     after_boot: float = 0.0
     startup_delay: float = 0.0
-    tell_unknown: bool = False
+    log_unknown_vrids: bool = False
     rttime: int = 0
     peer_wait: float = 0.0
     no_swap: bool = False
@@ -64,17 +64,17 @@ def plan(glob: model.GlobalDefs, mailing: VrrpMail | None = None) -> Process:
         script_user=glob.script_user,
         script_security=bool(glob.enable_script_security),
         pipes=tuple(
-            ToldPipe(fifo.path, fifo.user, fifo.group, reader)
+            NotifyPipe(fifo.path, fifo.user, fifo.group, reader)
             for fifo, reader in (
                 (glob.notify_fifo, glob.notify_fifo_script),
                 (glob.vrrp_notify_fifo, glob.vrrp_notify_fifo_script),
             )
             if fifo is not None
         ),
-        tell_states_on_reload=bool(glob.fifo_write_vrrp_states_on_reload),
+        notify_states_on_reload=bool(glob.fifo_write_vrrp_states_on_reload),
         after_boot=glob.vrrp_delay_after_boot or 0.0,
         startup_delay=glob.vrrp_startup_delay or 0.0,
-        tell_unknown=bool(glob.log_unknown_vrids),
+        log_unknown_vrids=bool(glob.log_unknown_vrids),
         rttime=glob.vrrp_rlimit_rttime or 0,
         peer_wait=(glob.peer_wait or PEER_WAIT) if glob.peers and glob.peer_key else 0.0,
         name=glob.vrrp_process_name,

@@ -150,11 +150,11 @@ def route(line: model.Route) -> Route:
 def _metrics(line: model.Route) -> tuple[tuple[str, int | str], ...]:
     """The metrics by pyroute2's names. RTAX_LOCK has those that the kernel must not change."""
     given = {word: getattr(line, word) for word in _METRICS if getattr(line, word) is not None}
-    found = [(_METRICS[word], _metric(word, value)) for word, value in given.items()]
+    metrics = [(_METRICS[word], _metric(word, value)) for word, value in given.items()]
     locked = sum(1 << _LOCK_BITS[word] for word, value in given.items() if getattr(value, "lock", False))
     if line.rto_min is not None:
         locked |= 1 << _LOCK_BITS["rto_min"]  # otherwise the kernel would replace it, see ip-route(8)
-    return (*found, ("RTAX_LOCK", locked)) if locked else tuple(found)
+    return (*metrics, ("RTAX_LOCK", locked)) if locked else tuple(metrics)
 
 
 def _metric(word: str, value: object) -> int | str:

@@ -35,36 +35,36 @@ _INSTANCE = (*_STATES, "notify_deleted", "notify_master_rx_lower_pri")
 
 def only(document: Document, machine: Machine) -> tuple[Document, tuple[str, ...]]:
     """The document with runnable scripts only, with full program paths; and a text for each removed script."""
-    look = _Scripts(document, machine)
-    glob = None if document.global_defs is None else look.held(document.global_defs, _PROCESS)
-    kept = tuple(block for block in (look.held(each, ("script",)) for each in document.vrrp_scripts) if block.script)
+    checker = _Scripts(document, machine)
+    glob = None if document.global_defs is None else checker.held(document.global_defs, _PROCESS)
+    kept = tuple(block for block in (checker.held(each, ("script",)) for each in document.vrrp_scripts) if block.script)
     gone = frozenset(each.name for each in document.vrrp_scripts if each.script) - {each.name for each in kept}
     changed: dict[str, Any] = {
         "global_defs": glob,
         "vrrp_scripts": kept,
-        "vrrp_instances": tuple(_untracked(look.held(each, _INSTANCE), gone) for each in document.vrrp_instances),
-        "vrrp_sync_groups": tuple(_untracked(look.held(each, _STATES), gone) for each in document.vrrp_sync_groups),
-        "virtual_servers": tuple(look.served(each) for each in document.virtual_servers),
+        "vrrp_instances": tuple(_untracked(checker.held(each, _INSTANCE), gone) for each in document.vrrp_instances),
+        "vrrp_sync_groups": tuple(_untracked(checker.held(each, _STATES), gone) for each in document.vrrp_sync_groups),
+        "virtual_servers": tuple(checker.served(each) for each in document.virtual_servers),
     }
-    found = {name: value for name, value in changed.items() if not _unchanged(value, getattr(document, name))}
-    return (replace(document, **found) if found else document), tuple(look.refused)
+    replaced = {name: value for name, value in changed.items() if not _unchanged(value, getattr(document, name))}
+    return (replace(document, **replaced) if replaced else document), tuple(checker.refused)
 
 
-def without_unrunnable_scripts(document: Document, tell: Callable[[str, str], None]) -> Document:
-    """The document with the scripts that run on this host. tell: a logger's method, called for each removed script."""
+def without_unrunnable_scripts(document: Document, log: Callable[[str, str], None]) -> Document:
+    """The document with the scripts that run on this host. log: a logger's method, called for each removed script."""
     document, refused = only(document, Machine())
     if effective.global_defs(document).set_supplementary_groups:
         document = grouped(document)
     for each in refused:
-        tell("not run: %s", each)
+        log("not run: %s", each)
     return document
 
 
 def grouped(block: object) -> Any:
     """Put a colon before each group that scripts run as, which adds the user's supplementary groups."""
     if isinstance(block, tuple):
-        found = tuple(grouped(each) for each in block)
-        return block if _unchanged(found, block) else found
+        items = tuple(grouped(each) for each in block)
+        return block if _unchanged(items, block) else items
     if isinstance(block, (model.UserGroup, model.Script)) and block.user:
         return replace(block, group=f":{(block.group or '').lstrip(':')}")
     if not is_dataclass(block):
@@ -90,7 +90,7 @@ class _Scripts:
 
     def held(self, block: Block, words: tuple[str, ...]) -> Block:
         """The block with the scripts of these keywords replaced by runnable ones, or removed."""
-        found: dict[str, Script | None] = {}
+        by_name: dict[str, Script | None] = {}
         for word in words:
             script: Script | None = getattr(block, word)
             if script is None or not script.argv:
@@ -98,10 +98,10 @@ class _Scripts:
             run = self._runs(script, scripts.owner(self._glob, block))
             if isinstance(run, Refusal):
                 self.refused.append(f"{_name(block)}{word} {script.argv[0]}: {run.reason}")
-                found[word] = model.Script(()) if word == "notify_deleted" else None  # valid without a script
+                by_name[word] = model.Script(()) if word == "notify_deleted" else None  # valid without a script
             elif run is not script:
-                found[word] = run
-        return replace(block, **found) if found else block  # type: ignore[type-var]
+                by_name[word] = run
+        return replace(block, **by_name) if by_name else block  # type: ignore[type-var]
 
     def _runs(self, script: Script, owner: model.UserGroup | None) -> Script | Refusal:
         known = self._known.get((script, owner))

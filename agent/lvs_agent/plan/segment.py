@@ -24,14 +24,14 @@ def period(document: model.Document) -> float | None:
 
 def routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
     """The virtual routers by interface. Addresses that are not in the adverts count if they are on that interface."""
-    found: dict[str, list[Router]] = {}
+    by_interface: dict[str, list[Router]] = {}
     for instance in plan_vrrp.plan(document).instances.values():
-        told = tuple(str(ip_address(address)) for address in instance.advertised)
+        peers = tuple(str(ip_address(address)) for address in instance.advertised)
         here = [each for each in instance.addresses if each.interface == instance.interface]
         others = tuple(str(ip_address(each.address)) for each in here if each.address not in instance.advertised)
-        if told and instance.interface:
-            found.setdefault(instance.interface, []).append(Router(instance.settings.vrid, told, others))
-    return {interface: tuple(every) for interface, every in found.items()}
+        if peers and instance.interface:
+            by_interface.setdefault(instance.interface, []).append(Router(instance.settings.vrid, peers, others))
+    return {interface: tuple(every) for interface, every in by_interface.items()}
 
 
 def servers(document: model.Document) -> frozenset[str]:

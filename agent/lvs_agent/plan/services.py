@@ -107,11 +107,11 @@ def mark_family(block: model.VirtualServer) -> int:
     """The family of a firewall mark: ip_family, else that of the servers without TUN, else that of all servers."""
     if block.ip_family is not None:
         return AF_INET6 if block.ip_family == "inet6" else AF_INET
-    found = [(effective.forwarding(block, item).method, _family(item.address)) for item in block.real_servers]
+    servers = [(effective.forwarding(block, item).method, _family(item.address)) for item in block.real_servers]
     if block.sorry_server is not None:
-        found.append((effective.sorry_forwarding(block).method, _family(block.sorry_server.address)))
-    plain = [family for method, family in found if method != "TUN"]
-    families = {family for _method, family in found}
+        servers.append((effective.sorry_forwarding(block).method, _family(block.sorry_server.address)))
+    plain = [family for method, family in servers if method != "TUN"]
+    families = {family for _method, family in servers}
     return plain[0] if plain else (families.pop() if len(families) == 1 else AF_INET)
 
 

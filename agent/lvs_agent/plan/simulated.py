@@ -74,17 +74,17 @@ class _Simulation:
         if event.kind == "add":
             before, self.service = self.service, _with_server(self.service, event)
             return self.service is not before
-        found = [key for key in self.service.real_servers if event.names(self.service.destinations[key])]
+        keys = [key for key in self.service.real_servers if event.names(self.service.destinations[key])]
         if event.kind == "drain":
-            self.drained.update(found)
+            self.drained.update(keys)
         elif event.kind == "weight":
-            self.service = _with_weights(self.service, dict.fromkeys(found, event.weight))
+            self.service = _with_weights(self.service, dict.fromkeys(keys, event.weight))
         else:
-            self._fail(found)
-        return bool(found)
+            self._fail(keys)
+        return bool(keys)
 
-    def _fail(self, found: Iterable[str]) -> None:
-        for key in found:
+    def _fail(self, names: Iterable[str]) -> None:
+        for key in names:
             if self.service.pool.by_key[key].checks:
                 self.failed.append(key)
             else:
@@ -197,9 +197,9 @@ def clients(kernel: ipvs.Service, count: int, network: str | None = None) -> lis
     drawn = random.Random(0)  # noqa: S311 - no secret, and the same ones each time
     asked = servers.fold(kernel.key.address) if kernel.key.address else None
     first, bits = int(origin.network_address), origin.max_prefixlen - origin.prefixlen
-    found = []
+    result = []
     for _number in range(count):
         address = servers.folded(first + (drawn.getrandbits(bits) if bits else 0))
         port = _FIRST_PORT + drawn.getrandbits(32) % _PORTS
-        found.append(servers.Client(address, port, drawn.getrandbits(32) if asked is None else asked))
-    return found
+        result.append(servers.Client(address, port, drawn.getrandbits(32) if asked is None else asked))
+    return result

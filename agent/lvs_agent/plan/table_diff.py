@@ -27,13 +27,13 @@ def kernel_table() -> Table:
 
 def places(document: model.Document) -> list[list[Any]]:
     """A document's services and servers, ready for JSON: [service key, None] and [service key, [address, port]]."""
-    found: list[list[Any]] = []
+    rows: list[list[Any]] = []
     for service in plan_checks.plan(document).services.values():
         for place in service.services:
             key = list(astuple(place.key))
-            found.append([key, None])
-            found += ([key, list(destination.key)] for destination in service.destinations.values())
-    return found
+            rows.append([key, None])
+            rows += ([key, list(destination.key)] for destination in service.destinations.values())
+    return rows
 
 
 @dataclass(frozen=True)
@@ -44,10 +44,10 @@ class Running:
     servers: frozenset[tuple[ServiceKey, tuple[str, int]]] = frozenset()
 
     @classmethod
-    def of(cls, found: list[list[Any]]) -> Running:
+    def of(cls, rows: list[list[Any]]) -> Running:
         """From the result of `places`."""
-        services = frozenset(ServiceKey(*key) for key, _server in found)
-        return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in found if server))
+        services = frozenset(ServiceKey(*key) for key, _server in rows)
+        return cls(services, frozenset((ServiceKey(*key), tuple(server)) for key, server in rows if server))
 
 
 def changes(

@@ -67,12 +67,12 @@ class Tracks:
 def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks:
     """Make the plan. used: the tracked objects as (kind, name)."""
     scripts = {each.name: _track_script(document, each) for each in document.vrrp_scripts}
-    found = {each.name: _track_file(each) for each in document.track_files if each.file}
+    files = {each.name: _track_file(each) for each in document.track_files if each.file}
     processes = {each.name: _track_process(each) for each in document.vrrp_track_processes if each.process}
     sessions = {name for kind, name in used if kind == "bfd"}
     return Tracks(
         {name: each for name, each in scripts.items() if ("script", name) in used},
-        {name: each for name, each in found.items() if ("file", name) in used},
+        {name: each for name, each in files.items() if ("file", name) in used},
         {name: each for name, each in processes.items() if ("process", name) in used},
         plan_bfd.bfd_sessions(document, sessions | plan_bfd.checked(document) if sessions else sessions),
         frozenset(name for kind, name in used if kind == "check"),
@@ -136,19 +136,19 @@ def _carriers(block: model.VrrpInstance) -> tuple[str, ...]:
     with dont_track_primary.
     """
     own = "" if block.dont_track_primary else block.interface
-    found = [line.dev for line in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded) if not line.no_track]
-    found = [name for name in found if name != block.interface]
-    found += (line.dev for line in block.virtual_routes if not line.no_track and line.dev != own)
+    devices = [line.dev for line in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded) if not line.no_track]
+    devices = [name for name in devices if name != block.interface]
+    devices += (line.dev for line in block.virtual_routes if not line.no_track and line.dev != own)
     rules = (line for line in block.virtual_rules if not line.no_track)
-    found += (name for line in rules for name in (line.iif, line.oif) if name != own)
-    return tuple(name for name in dict.fromkeys(found) if name)
+    devices += (name for line in rules for name in (line.iif, line.oif) if name != own)
+    return tuple(name for name in dict.fromkeys(devices) if name)
 
 
 def tracked(document: model.Document, block: model.VrrpInstance | model.VrrpSyncGroup) -> tuple[Tracked, ...]:
     """The objects that a vrrp_instance or vrrp_sync_group tracks; the default weight is that of the named block."""
     own = getattr(block, "interface", None)  # dont_track_primary alone decides about it, as in keepalived
     others = (line for line in block.track_interface if line.name != own)
-    found = [Tracked("interface", line.name, line.weight or 0, bool(line.reverse)) for line in others]
+    objects = [Tracked("interface", line.name, line.weight or 0, bool(line.reverse)) for line in others]
     kinds = (
         ("script", block.track_script, document.vrrp_scripts, model.TrackWeight(0)),
         ("file", block.track_file, document.track_files, model.TrackWeight(1)),
@@ -162,5 +162,5 @@ def tracked(document: model.Document, block: model.VrrpInstance | model.VrrpSync
             own = weights.get(line.name) or otherwise
             weight = own.weight if line.weight is None else line.weight
             reverse = own.reverse if line.reverse is None else line.reverse
-            found.append(Tracked(kind, line.name, weight, reverse))
-    return tuple(found)
+            objects.append(Tracked(kind, line.name, weight, reverse))
+    return tuple(objects)

@@ -84,7 +84,7 @@ class Instance:
     scripts: Scripts
     tracked: tuple[Tracked, ...]
     track_primary: bool
-    tell_priority: bool
+    notify_priority: bool
     own: plan_devices.Own
     ttls: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
     owner_ignores: bool = False
@@ -93,7 +93,7 @@ class Instance:
     needs_peer: bool = False
     untracked: frozenset[Thing] = frozenset()
     receive_buffer: int = 0
-    tell_deleted: bool = False
+    notify_deleted: bool = False
     accepts: bool = True
 
     @property
@@ -114,8 +114,8 @@ class Instance:
     @cached_property
     def routes(self) -> tuple[Thing, ...]:
         """The routes and rules that are restored when another program removes them."""
-        found = (each for each in self.settings.addresses if isinstance(each, (Route, Rule)))
-        return tuple(each for each in found if each not in self.untracked)
+        addresses = (each for each in self.settings.addresses if isinstance(each, (Route, Rule)))
+        return tuple(each for each in addresses if each not in self.untracked)
 
     @cached_property
     def devices(self) -> tuple[Device, ...]:
@@ -161,11 +161,11 @@ class Plan:
     @property
     def members(self) -> dict[str, tuple[str, ...]]:
         """By instance: the members of its sync group, or only itself."""
-        found: dict[str, tuple[str, ...]] = {name: (name,) for name in self.instances}
+        by_name: dict[str, tuple[str, ...]] = {name: (name,) for name in self.instances}
         for each in self.groups:
             together = tuple(name for name in each.members if name in self.instances)
-            found.update((name, together) for name in together)
-        return found
+            by_name.update((name, together) for name in together)
+        return by_name
 
     @property
     def has_routes(self) -> bool:
@@ -270,7 +270,7 @@ def _instance(
         scripts=_scripts(block),
         tracked=tracked,
         track_primary=not block.dont_track_primary,
-        tell_priority=_tells_priority(document, block),
+        notify_priority=_notifies_priority(document, block),
         own=own,
         ttls=_ttls(block),
         owner_ignores=effective.owner_ignore_adverts(document, block),
@@ -279,7 +279,7 @@ def _instance(
         needs_peer=bool(block.unicast_fault_no_peer) and not block.unicast_peer,
         untracked=_untracked(block, own),
         receive_buffer=block.kernel_rx_buf_size or 0,
-        tell_deleted=block.notify_deleted is not None,
+        notify_deleted=block.notify_deleted is not None,
         accepts=effective.accept(document, block),
     )
 
@@ -311,7 +311,7 @@ def _virtual_objects(block: model.VrrpInstance, addresses: tuple[Address, ...]) 
     return tuple(dict.fromkeys((*addresses, *routes, *rules)))
 
 
-def _tells_priority(document: model.Document, block: model.VrrpInstance) -> bool:
+def _notifies_priority(document: model.Document, block: model.VrrpInstance) -> bool:
     if block.notify_priority_changes is not None:
         return block.notify_priority_changes
     return bool(effective.global_defs(document).vrrp_notify_priority_changes)

@@ -29,19 +29,19 @@ _NAME = 15  # IFNAMSIZ - 1
 
 def unsupported(document: model.Document, path: str) -> list[Finding]:
     """Findings for settings that the VRRP child would ignore: errors refuse the file, warnings are logged at start."""
-    found: list[tuple[str, str]] = []
-    found += [(level, f"static_routes, static_rules: {text}") for level, text in _static(document)]
+    refusals: list[tuple[str, str]] = []
+    refusals += [(level, f"static_routes, static_rules: {text}") for level, text in _static(document)]
     for block in document.vrrp_instances:
         place = f"vrrp_instance {block.name}"
-        found += [(level, f"{place}: {text}") for level, text in _impossible(document, block)]
+        refusals += [(level, f"{place}: {text}") for level, text in _impossible(document, block)]
     if document.vrrp_track_checks:
         from . import track_checks  # noqa: PLC0415 - it imports every check, which few files need
 
-        found += [(ERROR, text) for text in track_checks.unsupported(document)]
-    if not any(level == ERROR for level, _text in found):
-        found += _long_names(document)
+        refusals += [(ERROR, text) for text in track_checks.unsupported(document)]
+    if not any(level == ERROR for level, _text in refusals):
+        refusals += _long_names(document)
     help_text = "engine keepalived does it; or leave it out"
-    return [Finding(level, "unsupported", text, help_text, path, 1, 0, "") for level, text in found]
+    return [Finding(level, "unsupported", text, help_text, path, 1, 0, "") for level, text in refusals]
 
 
 def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator[tuple[str, str]]:

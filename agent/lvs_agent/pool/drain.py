@@ -66,10 +66,10 @@ def with_one(drains: Sequence[Drain], new: Drain) -> tuple[Drain, ...]:
 
 def out(drains: Iterable[Drain], address: str, port: int, now: float) -> bool | None:
     """None: it serves. False: it gets no new connections. True: its deadline is over, and it leaves the table."""
-    found = [each for each in drains if each.names(address, port)]
-    if not found:
+    matching = [each for each in drains if each.names(address, port)]
+    if not matching:
         return None
-    return any(each.deadline is not None and each.deadline <= now for each in found)
+    return any(each.deadline is not None and each.deadline <= now for each in matching)
 
 
 def maintained(files: frozenset[str], hosts: Mapping[str, Sequence[str]], address: str, port: int) -> bool:

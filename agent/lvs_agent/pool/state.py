@@ -143,7 +143,7 @@ def begin(
     update = _Update(pool, {server.key: ServerState(failed.get(server.key, NONE)) for server in pool.servers})
     if pool.init_notifies:
         update.effects += [ServerUp(key) for key, standing in update.standings.items() if standing.up]
-    update.look_at_quorum(at_start=True, kept=kept)
+    update.update_quorum(at_start=True, kept=kept)
     return update.close()
 
 
@@ -203,9 +203,9 @@ def reload(
         update.effects.append(ServerUp(key) if update.counts_as_up(key) else ServerDown(key))
         if share:  # the first servers that are up again may gain the quorum
             update.sum += share
-            update.look_at_quorum()
+            update.update_quorum()
     update.release_held()
-    update.look_at_quorum(at_start=pool.sorry is not None)
+    update.update_quorum(at_start=pool.sorry is not None)
     return update.close()
 
 
@@ -336,9 +336,9 @@ class _Update:
         if after.up and before.weight(server) != after.weight(server):
             self.effects.append(WeightChanged(key, after.weight(server)))
         self.release_held()
-        self.look_at_quorum()
+        self.update_quorum()
 
-    def look_at_quorum(self, *, at_start: bool = False, kept: bool = False) -> None:
+    def update_quorum(self, *, at_start: bool = False, kept: bool = False) -> None:
         """Gain or lose the quorum by the present sum."""
         pool = self.pool
         if not self.quorum_up:

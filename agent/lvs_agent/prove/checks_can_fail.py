@@ -93,7 +93,7 @@ def prove(document: model.Document) -> list[Proof]:
     stubs = Stubs(loop)
     waiting = 0
 
-    def told(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
+    def on_result(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
         nonlocal waiting
         proof, fault = key
         if fault not in proofs[proof].seen:
@@ -102,7 +102,7 @@ def prove(document: model.Document) -> list[Proof]:
             if not waiting:
                 loop.stop()
 
-    runner = Runner(loop, told, lambda: 0.0)
+    runner = Runner(loop, on_result, lambda: 0.0)
     wanted = {}
     for number, proof in enumerate(proofs):
         proof.open = _untestable_reason(proof.check, secure)
@@ -138,13 +138,13 @@ def _kind(check: Check) -> int:
 
 
 def _distinct_checks(document: model.Document) -> Iterator[Proof]:
-    found: dict[Check, Proof] = {}
+    proofs: dict[Check, Proof] = {}
     for key in plan_checks.plan(document, default_user(document)).checks:
         for check in _by_url(key.check):
-            proof = found.setdefault(_without_endpoint(check), Proof(check))
+            proof = proofs.setdefault(_without_endpoint(check), Proof(check))
             if (key.server, key.service) not in proof.servers:
                 proof.servers.append((key.server, key.service))
-    yield from found.values()
+    yield from proofs.values()
 
 
 def _by_url(check: Check) -> Iterator[Check]:
@@ -181,8 +181,8 @@ def _why_script_cannot_run(check: MiscCheck, secure: bool) -> str:
         return f"the script runs as {check.user}, who cannot be given a network of its own"
     if os.geteuid() != 0 or shutil.which("unshare") is None:
         return "a script is proven in a network of its own, which takes root and unshare"
-    found = Machine().runs(model.Script(check.argv), model.UserGroup(check.user or "0"), secure=secure)
-    return f"the agent leaves the check out: {found.reason}" if isinstance(found, Refusal) else ""
+    refusal = Machine().runs(model.Script(check.argv), model.UserGroup(check.user or "0"), secure=secure)
+    return f"the agent leaves the check out: {refusal.reason}" if isinstance(refusal, Refusal) else ""
 
 
 def _directed_to(check: Check, fault: Fault, stubs: Stubs) -> Check:
@@ -215,8 +215,8 @@ def described(check: Check) -> str:
     """A short description of a check, without its endpoint."""
     if isinstance(check, HttpCheck):
         url = check.urls[0]
-        looked = [name for name, at in (("digest", url.digest), ("regex", url.match)) if at is not None]
-        return f"{check.name} {url.path}" + (f" ({', '.join(looked)})" if looked else "")
+        criteria = [name for name, at in (("digest", url.digest), ("regex", url.match)) if at is not None]
+        return f"{check.name} {url.path}" + (f" ({', '.join(criteria)})" if criteria else "")
     if isinstance(check, SimpletcpCheck):
         return f"{check.name} {check.receive.pattern!r}"
     if isinstance(check, DnsCheck):
@@ -231,13 +231,13 @@ def described(check: Check) -> str:
     return f"{check.name} as {login}" if login else check.name
 
 
-def mended(proof: Proof) -> str:
+def suggest_remedy(proof: Proof) -> str:
     """A hint how a check could detect the faults that it misses."""
     check = proof.check
     if isinstance(check, TcpCheck):
         return "it sees only that connections are taken: a check that talks sees more"
     if isinstance(check, HttpCheck):
-        return "it looks at the status alone: digest or regex looks at the page"
+        return "it tests only the status: digest or regex tests the page"
     if isinstance(check, UdpCheck):
         return "silence is good for it: require_reply, with the bytes of a good answer, sees more"
     if isinstance(check, SimpletcpCheck):

@@ -91,19 +91,19 @@ class Stubs:
             return
         except OSError:
             data = b""
-        said = answer(data) if data else b""
+        reply = answer(data) if data else b""
         if not data:
             self._drop(sock)
-        elif said and self._send(sock, said):
+        elif reply and self._send(sock, reply):
             with contextlib.suppress(OSError):
                 sock.shutdown(socket.SHUT_WR)
 
     def _datagram(self, sock: socket.socket, answer: Answer) -> None:
         try:
             data, peer = sock.recvfrom(65536)
-            said = answer(data)
-            if said:
-                sock.sendto(said, peer)
+            reply = answer(data)
+            if reply:
+                sock.sendto(reply, peer)
         except OSError:
             return
 

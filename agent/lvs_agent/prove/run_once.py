@@ -24,14 +24,14 @@ _ONCE = Schedule(delay_loop=3600.0, warmup=0.0, retry=0)
 def once(document: model.Document) -> dict[CheckKey, Outcome]:
     """Run all checks and return their results, at the latest after the longest time limit among them."""
     loop = Loop()
-    found: dict[CheckKey, Outcome] = {}
+    outcomes: dict[CheckKey, Outcome] = {}
 
-    def told(key: CheckKey, _before: object, _after: object, outcome: Outcome) -> None:
-        found.setdefault(key, outcome)
-        if len(found) == len(wanted):
+    def on_result(key: CheckKey, _before: object, _after: object, outcome: Outcome) -> None:
+        outcomes.setdefault(key, outcome)
+        if len(outcomes) == len(wanted):
             loop.stop()
 
-    runner = Runner(loop, told, lambda: 0.0)
+    runner = Runner(loop, on_result, lambda: 0.0)
     checks = plan_checks.plan(document, default_user(document)).checks
     wanted = {key: (_ONCE, check) for key, (_schedule, check) in checks.items()}
     if wanted:
@@ -39,4 +39,4 @@ def once(document: model.Document) -> dict[CheckKey, Outcome]:
         loop.run()
     runner.stop()
     loop.close()
-    return found
+    return outcomes

@@ -50,8 +50,8 @@ def destination(servers: Sequence[Server], clients: Sequence[Client], _service: 
     """dh: the server of each client by its destination address. Weights have no effect, but 0 refuses clients."""
     if not servers:
         return [None] * len(clients)
-    found = [servers[_bucket(client.destination) % len(servers)] for client in clients]
-    return [server.name if server.weight > 0 else None for server in found]
+    chosen = [servers[_bucket(client.destination) % len(servers)] for client in clients]
+    return [server.name if server.weight > 0 else None for server in chosen]
 
 
 def dealt(servers: Sequence[Server]) -> list[Server]:
@@ -100,12 +100,12 @@ def _choose(load: Load, servers: Sequence[Server], clients: Sequence[Client], se
     parts = [whole // server.weight for server in able]
     heap = [(load(0, part, service.active), place, 0) for place, part in enumerate(parts)]
     heapify(heap)
-    found: list[str | None] = []
+    chosen: list[str | None] = []
     for _client in clients:
         _load, place, count = heap[0]
-        found.append(able[place].name)
+        chosen.append(able[place].name)
         heapreplace(heap, (load(count + 1, parts[place], service.active), place, count + 1))
-    return found
+    return chosen
 
 
 connections = partial(_choose, _connections)

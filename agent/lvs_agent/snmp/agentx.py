@@ -103,7 +103,7 @@ def encode(message: Message) -> bytes:
 
 def split(data: bytes) -> tuple[list[Message], bytes]:
     """Decode all complete messages; return them and the remaining data. Raises WrongMessageError."""
-    found, at = [], 0
+    messages, at = [], 0
     while len(data) - at >= HEADER.size:
         version, kind, flags, _reserved = data[at : at + 4]
         order = "!" if flags & _NETWORK_ORDER else "<"
@@ -114,9 +114,9 @@ def split(data: bytes) -> tuple[list[Message], bytes]:
         if len(data) < end:
             break
         body = data[at + HEADER.size : end]
-        found.append(Message(kind, session, transaction, packet, body, order, bool(flags & _OTHER_CONTEXT)))
+        messages.append(Message(kind, session, transaction, packet, body, order, bool(flags & _OTHER_CONTEXT)))
         at = end
-    return found, data[at:]
+    return messages, data[at:]
 
 
 def name(oid: Oid, *, include: bool = False) -> bytes:
@@ -180,11 +180,11 @@ class _Reader:
 
     def take(self, form: str) -> tuple[Any, ...]:
         try:
-            found = struct.unpack_from(self.order + form, self.data, self.at)
+            values = struct.unpack_from(self.order + form, self.data, self.at)
         except struct.error:
             raise WrongMessageError("an AgentX message ends too early") from None
         self.at += struct.calcsize(self.order + form)
-        return found
+        return values
 
     def octets(self) -> bytes:
         (length,) = self.take("I")
@@ -208,11 +208,11 @@ def ranges(message: Message) -> tuple[int, int, list[Range]]:
     """Decode GET, GET_NEXT or GET_BULK: (number of non-repeated ranges, repetitions of the others, all ranges)."""
     reader = _Reader(message)
     single, often = reader.take("HH") if message.kind == Pdu.GET_BULK else (0, 1)
-    found = []
+    result = []
     while reader.more:
         (start, include), (end, _unused) = reader.name(), reader.name()
-        found.append(Range(start, include, end))
-    return single, often, found
+        result.append(Range(start, include, end))
+    return single, often, result
 
 
 def error(message: Message) -> int:

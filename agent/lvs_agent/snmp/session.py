@@ -71,17 +71,17 @@ class Session:
         WrongMessageError for invalid data.
         """
         messages, self._inbox = agentx.split(self._inbox + data)
-        said, requests = [], []
+        replies, requests = [], []
         for message in messages:
             if message.kind == Pdu.RESPONSE:
-                said.append(self._answered(message))
+                replies.append(self._answered(message))
             elif message.kind == Pdu.CLOSE:
                 raise LostError("it closed the session")
             elif message.kind in _READS:
                 requests.append(message)
             elif message.kind in _WRITES:
-                said.append(self._reply(message, agentx.response(error=_WRITES[Pdu(message.kind)], index=1)))
-        return b"".join(said), requests
+                replies.append(self._reply(message, agentx.response(error=_WRITES[Pdu(message.kind)], index=1)))
+        return b"".join(replies), requests
 
     def answer(self, request: Message, bindings: Sequence[Binding]) -> bytes:
         """Encode the answer to a request."""

@@ -37,14 +37,14 @@ class Rows:
 
 def numbered(values: Iterable[object]) -> Rows:
     """Rows numbered from 1."""
-    found = tuple(values)
-    return Rows([(number,) for number in range(1, len(found) + 1)], found)
+    rows = tuple(values)
+    return Rows([(number,) for number in range(1, len(rows) + 1)], rows)
 
 
 def nested(groups: Iterable[Iterable[Any]], first: int = 1) -> Rows:
     """Rows numbered within groups, which are numbered from `first`."""
-    found = [((outer, inner), row) for outer, rows in enumerate(groups, first) for inner, row in enumerate(rows, 1)]
-    return Rows([index for index, _row in found], [row for _index, row in found])
+    pairs = [((outer, inner), row) for outer, rows in enumerate(groups, first) for inner, row in enumerate(rows, 1)]
+    return Rows([index for index, _row in pairs], [row for _index, row in pairs])
 
 
 def keyed(rows: dict[Oid, Any]) -> Rows:
@@ -63,9 +63,11 @@ class Tree:
 
     def __init__(self, parts: Iterable[tuple[Oid, Sequence[Column], Rows]]) -> None:
         """parts: the name above the columns, the columns, the rows."""
-        found = sorted(((*entry, column.number), column, rows) for entry, columns, rows in parts for column in columns)
-        self._names: list[Oid] = [name for name, _column, _rows in found]
-        self._parts = [(column, rows) for _name, column, rows in found]
+        ordered = sorted(
+            ((*entry, column.number), column, rows) for entry, columns, rows in parts for column in columns
+        )
+        self._names: list[Oid] = [name for name, _column, _rows in ordered]
+        self._parts = [(column, rows) for _name, column, rows in ordered]
 
     def get(self, name: Oid) -> Binding:
         """The value of this name (GET)."""
@@ -83,9 +85,9 @@ class Tree:
         """The first value in the range (GETNEXT)."""
         place = max(bisect_right(self._names, wanted.start) - 1, 0)
         for number in range(place, len(self._names)):
-            found = self._in_column(number, wanted)
-            if found is not None:
-                return found if not wanted.end or found.name < wanted.end else Binding(wanted.start, Kind.END)
+            binding = self._in_column(number, wanted)
+            if binding is not None:
+                return binding if not wanted.end or binding.name < wanted.end else Binding(wanted.start, Kind.END)
         return Binding(wanted.start, Kind.END)
 
     def _in_column(self, number: int, wanted: Range) -> Binding | None:
@@ -94,12 +96,12 @@ class Tree:
         if wanted.start > above:
             if wanted.start[: len(above)] != above:
                 return None
-            look = bisect_left if wanted.include else bisect_right
-            begin = look(rows.indexes, wanted.start[len(above) :])
+            bisect = bisect_left if wanted.include else bisect_right
+            begin = bisect(rows.indexes, wanted.start[len(above) :])
         for row in range(begin, len(rows.indexes)):
-            found = _binding((*above, *rows.indexes[row]), column, rows.values[row])
-            if found is not None:
-                return found
+            binding = _binding((*above, *rows.indexes[row]), column, rows.values[row])
+            if binding is not None:
+                return binding
         return None
 
     def answer(self, kind: int, single: int, often: int, asked: Sequence[Range]) -> list[Binding]:
@@ -108,15 +110,15 @@ class Tree:
             return [self.get(each.start) for each in asked]
         if kind == Pdu.GET_NEXT:
             return [self.following(each) for each in asked]
-        found = [self.following(each) for each in asked[:single]]
+        bindings = [self.following(each) for each in asked[:single]]
         repeated = list(asked[single:])
         for _round in range(often):
             row = [self.following(each) for each in repeated]
-            found += row
+            bindings += row
             if all(each.kind is Kind.END for each in row):
                 break
             repeated = [Range(each.name, include=False, end=wanted.end) for each, wanted in zip(row, repeated)]
-        return found
+        return bindings
 
 
 def _binding(name: Oid, column: Column, row: object) -> Binding | None:

@@ -112,7 +112,7 @@ _RATES = ("cps", "inpps", "outpps", "inbps", "outbps")
 
 def _counts(conns: int, packets: int, rates: int, wide: int, wide_rates: int) -> list[tuple[int, Kind, str]]:
     """The counter columns, which both tables have with different numbers."""
-    found = [
+    counts = [
         (conns, Kind.GAUGE, "conns"),
         (packets, Kind.COUNTER, "inpkts"),
         (packets + 1, Kind.COUNTER, "outpkts"),
@@ -123,13 +123,13 @@ def _counts(conns: int, packets: int, rates: int, wide: int, wide_rates: int) ->
         (wide + 2, Kind.COUNTER64, "outpkts"),
     ]
     for place, name in enumerate(_RATES):
-        found += [
+        counts += [
             (rates + place, Kind.GAUGE, name),
             (wide + 3 + 2 * place, Kind.GAUGE, f"{name}<"),
             (wide + 4 + 2 * place, Kind.GAUGE, f"{name}>"),
             (wide_rates + place, Kind.COUNTER64, name),
         ]
-    return found
+    return counts
 
 
 def _type(v: Virtual) -> int:
@@ -148,10 +148,10 @@ def _protocol(v: Virtual) -> int | None:
 
 def _granularity(v: Virtual) -> bytes:
     """The persistence netmask, or for IPv6 the prefix length, as keepalived keeps it: without one all bits are set."""
-    said = v.block.persistence_granularity
-    if not said:
+    granularity = v.block.persistence_granularity
+    if not granularity:
         return b"\xff" * 4
-    return packed(said) or b"" if "." in said else int(said).to_bytes(4, sys.byteorder)
+    return packed(granularity) or b"" if "." in granularity else int(granularity).to_bytes(4, sys.byteorder)
 
 
 def _flag(bit: int) -> Callable[[Virtual], bool]:
@@ -310,11 +310,11 @@ GROUPS = (Column(2, Kind.OCTETS, lambda name: name),)
 
 
 def _daemon(read: Callable[[model.LvsSyncDaemon], Any]) -> Callable[[Snapshot], Any]:
-    def found(w: Snapshot) -> Any:
-        said = w.glob.lvs_sync_daemon
-        return None if said is None else read(said)
+    def read_setting(w: Snapshot) -> Any:
+        daemon = w.glob.lvs_sync_daemon
+        return None if daemon is None else read(daemon)
 
-    return found
+    return read_setting
 
 
 DAEMON = (
@@ -343,21 +343,21 @@ def virtual_servers(world: Snapshot) -> list[Virtual]:
 
 def real_servers(virtual: Virtual) -> list[Real]:
     """The real servers, with the sorry server first."""
-    found = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.now["servers"]]
+    servers = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.now["servers"]]
     sorry = virtual.now["sorry_server"]
-    return [Real(virtual, None, {**sorry, "checks": ()}), *found] if sorry else found
+    return [Real(virtual, None, {**sorry, "checks": ()}), *servers] if sorry else servers
 
 
 def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables for checkers."""
-    found = virtual_servers(world)
+    virtuals = virtual_servers(world)
     groups = world.document.virtual_server_groups
     marks_first = [sorted(group.members, key=lambda member: member.fwmark is None) for group in groups]
     return [
         ((*ROOT, 1, 1), GROUPS, numbered(group.name for group in groups)),
         ((*ROOT, 2, 1), MEMBERS, nested(marks_first)),
-        ((*ROOT, 3, 1), VIRTUAL, numbered(found)),
-        ((*ROOT, 4, 1), REAL, nested(real_servers(each) for each in found)),
+        ((*ROOT, 3, 1), VIRTUAL, numbered(virtuals)),
+        ((*ROOT, 4, 1), REAL, nested(real_servers(each) for each in virtuals)),
         ((*ROOT, 6), DAEMON, scalar(world)),
         ((*ROOT, 7), TIMEOUTS, scalar(world)),
     ]

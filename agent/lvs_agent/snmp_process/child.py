@@ -64,7 +64,7 @@ def run(channel: Channel, document: model.Document, want: Want, planned: plan_ch
     subagent = Subagent(loop, channel.send, want)
 
     handlers: Handlers = {
-        messages.Status: lambda message: subagent.looked(message.text),
+        messages.Status: lambda message: subagent.on_status(message.text),
         messages.Event: lambda message: subagent.happened(message.what),
     }
     follow_parent(channel, loop, subagent.configure, handlers=handlers)
@@ -76,10 +76,10 @@ def run(channel: Channel, document: model.Document, want: Want, planned: plan_ch
 
 
 class Subagent:
-    """Answers the master agent from the last status. `tell` sends to the parent."""
+    """Answers the master agent from the last status. `send` sends to the parent."""
 
-    def __init__(self, loop: Loop, tell: messages.Send, want: Want) -> None:
-        self.loop, self._tell, self._want = loop, tell, want
+    def __init__(self, loop: Loop, send: messages.Send, want: Want) -> None:
+        self.loop, self._send_to_parent, self._want = loop, send, want
         self.wanted = plan_snmp.SnmpSettings()
         self.world: Snapshot | None = None
         self._plan: plan_checks.Plan | None = None
@@ -91,8 +91,8 @@ class Subagent:
         self._statistics = Statistics()
         self._requests: list[agentx.Message] = []
         self._late: deque[tuple[float, Happened]] = deque(maxlen=WAITING)
-        self._looking, self._good_until = 0.0, float("-inf")
-        self._said: Mapping[str, str] = {}
+        self._asked_at, self._good_until = 0.0, float("-inf")
+        self._last_report: Mapping[str, str] = {}
 
     def configure(self, document: model.Document, planned: plan_checks.Plan | None = None) -> None:
         """Use this document from now on."""
@@ -146,11 +146,11 @@ class Subagent:
             return
         served = self._session.serves
         try:
-            said, requests = self._session.take(data)
+            replies, requests = self._session.take(data)
         except (LostError, agentx.WrongMessageError) as error:
             self._connection.give_up(str(error))
             return
-        self._connection.send(said)
+        self._connection.send(replies)
         if self._session is not None and self._session.serves and not served:
             self._registered(self._session)
         if requests:
@@ -174,10 +174,10 @@ class Subagent:
         session = self._session
         refused = ", ".join(".".join(map(str, each)) for each in session.refused) if session is not None else ""
         state = "refused" if refused else "registered" if session is not None and session.serves else "away"
-        said = {"state": state, "where": self.wanted.socket, "trouble": refused or self._connection.trouble}
-        if said != self._said:
-            self._said = said
-            self._tell(messages.States(said))
+        report = {"state": state, "where": self.wanted.socket, "trouble": refused or self._connection.trouble}
+        if report != self._last_report:
+            self._last_report = report
+            self._send_to_parent(messages.States(report))
 
     # -- answers -----------------------------------------------------------------
 
@@ -185,9 +185,9 @@ class Subagent:
         """Answer the waiting requests, after getting a new status if the last one is too old."""
         now = self.loop.now()
         if now >= self._good_until:
-            if not self._looking:
-                self._looking = now
-                self._tell(messages.AskStatus())
+            if not self._asked_at:
+                self._asked_at = now
+                self._send_to_parent(messages.AskStatus())
                 self.loop.wake("snmp answer", now + STATUS_TIMEOUT, lambda _now: self._send_answers())
             return
         self._send_answers()
@@ -200,15 +200,15 @@ class Subagent:
                 bindings = self._tree.answer(request.kind, single, often, ranges)
                 self._connection.send(self._session.answer(request, bindings))
 
-    def looked(self, status: str) -> None:
+    def on_status(self, status: str) -> None:
         """Take the status as JSON, and answer the waiting requests."""
         glob, now = effective.global_defs(self.document), self.loop.now()
         oldest = min(glob.snmp_vs_stats_update_interval or 5.0, glob.snmp_rs_stats_update_interval or 5.0)
-        statistics = self._statistics.look(self.document.net_namespace_ipvs, now, oldest)
+        statistics = self._statistics.read_counters(self.document.net_namespace_ipvs, now, oldest)
         world = self._world(json.loads(status), statistics)
         self.world, self._tree = world, Tree(self._parts(world))
-        took = self.loop.now() - (self._looking or now)
-        self._looking, self._good_until = 0.0, self.loop.now() + max(FRESH, took * SHARE)
+        took = self.loop.now() - (self._asked_at or now)
+        self._asked_at, self._good_until = 0.0, self.loop.now() + max(FRESH, took * SHARE)
         self.loop.wake("snmp answer", None, lambda _now: None)
         self._send_answers()
 
@@ -218,18 +218,18 @@ class Subagent:
 
     def _parts(self, world: Snapshot) -> list[Any]:
         wanted = self.wanted
-        found: list[Any] = []
+        parts: list[Any] = []
         if wanted.vrrp or wanted.checker:
-            found += global_tables.tables(world)
+            parts += global_tables.tables(world)
         if wanted.vrrp:
-            found += vrrp_tables.tables(world) + tracking_tables.tables(world) + route_tables.tables(world)
+            parts += vrrp_tables.tables(world) + tracking_tables.tables(world) + route_tables.tables(world)
         if wanted.checker:
-            found += checker_tables.tables(world)
+            parts += checker_tables.tables(world)
         if wanted.rfcv2:
-            found += rfc_tables.tables_v2(world)
+            parts += rfc_tables.tables_v2(world)
         if wanted.rfcv3:
-            found += rfc_tables.tables_v3(world)
-        return found
+            parts += rfc_tables.tables_v3(world)
+        return parts
 
     # -- notifications -----------------------------------------------------------
 

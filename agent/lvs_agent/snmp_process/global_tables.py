@@ -17,8 +17,8 @@ if TYPE_CHECKING:
 ROOT = (*KEEPALIVED, 1)
 
 
-def _alert(said: bool | None) -> int:
-    return 3 if said is None else 1 if said else 2
+def _alert(enabled: bool | None) -> int:
+    return 3 if enabled is None else 1 if enabled else 2
 
 
 _FLUSH = {"ALL": 1, "VS": 3}

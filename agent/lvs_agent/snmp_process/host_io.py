@@ -23,8 +23,8 @@ def master(text: str) -> socket.socket:
     if isinstance(where.address, str):
         return reconnecting.begin(where.address, socket.AF_UNIX)
     family = socket.AF_INET6 if where.kind == "tcp6" else socket.AF_INET
-    found = socket.getaddrinfo(*where.address, family, socket.SOCK_STREAM)[0][-1]
-    return reconnecting.begin((str(found[0]), int(found[1])), family)
+    addresses = socket.getaddrinfo(*where.address, family, socket.SOCK_STREAM)[0][-1]
+    return reconnecting.begin((str(addresses[0]), int(addresses[1])), family)
 
 
 def links() -> dict[str, Link]:

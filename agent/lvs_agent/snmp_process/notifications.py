@@ -66,11 +66,11 @@ def _block(name: str, world: Snapshot) -> model.VrrpInstance | None:
 
 
 def _instance(what: InstanceMoved, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
-    block, found = _block(what.name, world), []
+    block, bindings = _block(what.name, world), []
     if wanted.vrrp:
         entry = (*vrrp_tables.ROOT, 3, 1)
         begun = 1 if block is None else state(effective.state(block))
-        found.append(
+        bindings.append(
             [
                 _which((*vrrp_tables.ROOT, 10, 0, 2)),
                 Binding((*entry, 2), Kind.OCTETS, what.name.encode("utf-8", "surrogateescape")),
@@ -80,22 +80,22 @@ def _instance(what: InstanceMoved, world: Snapshot, wanted: SnmpSettings) -> lis
             ]
         )
     if what.state != "MASTER" or block is None or not block.virtual_ipaddress:
-        return found
+        return bindings
     index, six = _index(block, world), effective.family(block) == 6
     if wanted.rfcv2 and effective.version(world.document, block) == 2 and not six:
         name = (*rfc_tables.V2, 1, 3, 1, 7, *index)
-        found.append([_which((*rfc_tables.V2, 0, 1)), Binding(name, Kind.ADDRESS, what.source)])
+        bindings.append([_which((*rfc_tables.V2, 0, 1)), Binding(name, Kind.ADDRESS, what.source)])
     if wanted.rfcv3:
         index = (*index, 2 if six else 1)
         reason = rfc_tables.REASONS.get(what.reason, 0)
-        found.append(
+        bindings.append(
             [
                 _which((*rfc_tables.V3, 0, 1)),
                 Binding((*rfc_tables.V3, 1, 1, 1, 1, 3, *index), Kind.OCTETS, what.source),
                 Binding((*rfc_tables.V3, 1, 2, 5, 1, 2, *index), Kind.INTEGER, reason),
             ]
         )
-    return found
+    return bindings
 
 
 def _index(block: model.VrrpInstance, world: Snapshot) -> Oid:
@@ -127,13 +127,13 @@ def _refused(what: AdvertRefused, world: Snapshot, wanted: SnmpSettings) -> list
 def _checker(what: ServerMoved | QuorumMoved, world: Snapshot) -> list[Notification]:
     service = world.services[what.service]
     block = service.block
-    found = [_which((*checker_tables.ROOT, 5, 0, 1 if isinstance(what, ServerMoved) else 2))]
+    bindings = [_which((*checker_tables.ROOT, 5, 0, 1 if isinstance(what, ServerMoved) else 2))]
     if isinstance(what, ServerMoved):
         server = service.real_servers.get(what.server)
         if server is None:
             return []
         port = effective.real_server_port(block, server)
-        found += _bound(
+        bindings += _bound(
             _REAL,
             (3, Kind.INTEGER, family(server.address)),
             (4, Kind.OCTETS, packed(server.address)),
@@ -141,24 +141,24 @@ def _checker(what: ServerMoved | QuorumMoved, world: Snapshot) -> list[Notificat
             (6, Kind.INTEGER, 1 if what.up else 2),
         )
     kind = 3 if block.group is not None else 1 if block.fwmark is not None else 2
-    found += _bound(_VIRTUAL, (2, Kind.INTEGER, kind))
+    bindings += _bound(_VIRTUAL, (2, Kind.INTEGER, kind))
     if block.group is not None:
-        found += _bound(_VIRTUAL, (3, Kind.OCTETS, block.group.encode("utf-8", "surrogateescape")))
+        bindings += _bound(_VIRTUAL, (3, Kind.OCTETS, block.group.encode("utf-8", "surrogateescape")))
     elif block.fwmark is not None:
-        found += _bound(_VIRTUAL, (4, Kind.GAUGE, block.fwmark))
+        bindings += _bound(_VIRTUAL, (4, Kind.GAUGE, block.fwmark))
     else:
-        found += _bound(
+        bindings += _bound(
             _VIRTUAL,
             (5, Kind.INTEGER, family(block.address)),
             (6, Kind.OCTETS, packed(block.address)),
             (7, Kind.GAUGE, block.port or 0),
         )
-    found += _bound(_VIRTUAL, (8, Kind.INTEGER, 1 if effective.protocol(block) == "TCP" else 2))
+    bindings += _bound(_VIRTUAL, (8, Kind.INTEGER, 1 if effective.protocol(block) == "TCP" else 2))
     if isinstance(what, QuorumMoved):
         met = 3 if what.stopping else 1 if what.up else 2
-        found += _bound(_VIRTUAL, (23, Kind.INTEGER, met), (22, Kind.GAUGE, service.pool.quorum))
-    found += _bound(_VIRTUAL, (21, Kind.GAUGE, what.servers_up), (20, Kind.GAUGE, what.servers))
-    return [[*found, _router_id(world)]]
+        bindings += _bound(_VIRTUAL, (23, Kind.INTEGER, met), (22, Kind.GAUGE, service.pool.quorum))
+    bindings += _bound(_VIRTUAL, (21, Kind.GAUGE, what.servers_up), (20, Kind.GAUGE, what.servers))
+    return [[*bindings, _router_id(world)]]
 
 
 def _bound(entry: Oid, *columns: tuple[int, Kind, Value]) -> Sequence[Binding]:

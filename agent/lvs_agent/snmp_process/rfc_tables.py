@@ -60,9 +60,9 @@ _LISTS = _discards("count_zero", "addresses")
 _CHECKSUM, _VERSION, _VRID = ("checksum",), ("version",), ("vrid",)
 
 
-def _said_authentication(r: Router) -> int:
-    said = r.block.authentication
-    return _AUTHENTICATION.get(said.auth_type or "", 1) if said is not None else 1
+def _configured_authentication(r: Router) -> int:
+    authentication = r.block.authentication
+    return _AUTHENTICATION.get(authentication.auth_type or "", 1) if authentication is not None else 1
 
 
 def master(r: Router) -> bytes:
@@ -88,7 +88,7 @@ OPERATIONS_2 = (
     Column(6, Kind.INTEGER, lambda r: len(r.block.virtual_ipaddress)),
     Column(7, Kind.ADDRESS, heard_from),
     Column(8, Kind.ADDRESS, source),
-    Column(9, Kind.INTEGER, _said_authentication),
+    Column(9, Kind.INTEGER, _configured_authentication),
     Column(11, Kind.INTEGER, lambda r: int(r.now["advert_int"])),
     Column(12, Kind.INTEGER, lambda r: not effective.nopreempt(r.block)),
     Column(13, Kind.TICKS, _uptime),

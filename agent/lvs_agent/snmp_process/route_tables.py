@@ -24,7 +24,7 @@ class Route(NamedTuple):
 
     world: Snapshot
     line: model.Route
-    made: link.Route
+    planned: link.Route
     there: bool
 
 
@@ -33,7 +33,7 @@ class Rule(NamedTuple):
 
     world: Snapshot
     line: model.Rule
-    made: link.Rule
+    planned: link.Rule
     there: bool
 
 
@@ -41,7 +41,7 @@ class Hop(NamedTuple):
     """One of several next hops of a route."""
 
     world: Snapshot
-    made: link.Hop
+    planned: link.Hop
 
 
 _TYPES = {6: 3, 4: 4, 5: 5, 3: 6, 7: 7, 8: 8, 9: 9}
@@ -55,8 +55,8 @@ def _several(r: Route) -> bool:
 
 def _metric(name: str, divisor: int = 1) -> Callable[[Route], Value]:
     def read(r: Route) -> Value:
-        found = dict(r.made.metrics).get(name)
-        return found // divisor if isinstance(found, int) else found.encode() if found is not None else None
+        value = dict(r.planned.metrics).get(name)
+        return value // divisor if isinstance(value, int) else value.encode() if value is not None else None
 
     return read
 
@@ -67,13 +67,13 @@ def _lock(word: str, bit: int) -> Callable[[Route], Any]:
     def read(r: Route) -> bool | None:
         if getattr(r.line, word) is None:
             return None
-        return bool(int(dict(r.made.metrics).get("RTAX_LOCK", 0)) >> bit & 1)
+        return bool(int(dict(r.planned.metrics).get("RTAX_LOCK", 0)) >> bit & 1)
 
     return read
 
 
 def _via(r: Route) -> bytes | None:
-    return r.made.hops[0].gateway if r.made.hops and not _several(r) else None
+    return r.planned.hops[0].gateway if r.planned.hops and not _several(r) else None
 
 
 def _realm(realms: int | None, *, source: bool) -> int | None:
@@ -81,25 +81,25 @@ def _realm(realms: int | None, *, source: bool) -> int | None:
 
 
 ROUTES = (
-    Column(2, Kind.INTEGER, lambda r: 2 if len(r.made.destination) == 16 else 1),
-    Column(3, Kind.OCTETS, lambda r: r.made.destination),
-    Column(4, Kind.GAUGE, lambda r: r.made.prefixlen),
+    Column(2, Kind.INTEGER, lambda r: 2 if len(r.planned.destination) == 16 else 1),
+    Column(3, Kind.OCTETS, lambda r: r.planned.destination),
+    Column(4, Kind.GAUGE, lambda r: r.planned.prefixlen),
     Column(5, Kind.OCTETS, _via),
-    Column(7, Kind.OCTETS, lambda r: r.made.source),
-    Column(8, Kind.GAUGE, lambda r: r.made.priority or 0),
+    Column(7, Kind.OCTETS, lambda r: r.planned.source),
+    Column(8, Kind.GAUGE, lambda r: r.planned.priority or 0),
     Column(9, Kind.INTEGER, lambda r: scope(r.line.scope)),
-    Column(10, Kind.INTEGER, lambda r: 2 if _several(r) else _TYPES.get(r.made.kind, 1)),
+    Column(10, Kind.INTEGER, lambda r: 2 if _several(r) else _TYPES.get(r.planned.kind, 1)),
     Column(11, Kind.INTEGER, lambda r: r.world.index(r.line.dev)),
     Column(12, Kind.OCTETS, lambda r: r.line.dev),
-    Column(13, Kind.GAUGE, lambda r: r.made.table),
+    Column(13, Kind.GAUGE, lambda r: r.planned.table),
     Column(14, Kind.INTEGER, lambda r: r.there),
-    Column(15, Kind.OCTETS, lambda r: r.made.sources[0] if r.made.sources else None),
-    Column(16, Kind.GAUGE, lambda r: r.made.sources[1] if r.made.sources else None),
-    Column(17, Kind.GAUGE, lambda r: r.made.tos if r.line.tos is not None else None),
-    Column(18, Kind.INTEGER, lambda r: r.made.protocol + 1),
+    Column(15, Kind.OCTETS, lambda r: r.planned.sources[0] if r.planned.sources else None),
+    Column(16, Kind.GAUGE, lambda r: r.planned.sources[1] if r.planned.sources else None),
+    Column(17, Kind.GAUGE, lambda r: r.planned.tos if r.line.tos is not None else None),
+    Column(18, Kind.INTEGER, lambda r: r.planned.protocol + 1),
     Column(19, Kind.INTEGER, lambda r: r.line.features is not None),
     Column(20, Kind.INTEGER, lambda r: r.line.quickack is not None),
-    Column(21, Kind.INTEGER, lambda r: r.made.expires),
+    Column(21, Kind.INTEGER, lambda r: r.planned.expires),
     Column(22, Kind.GAUGE, _metric("RTAX_MTU")),
     Column(23, Kind.INTEGER, _lock("mtu", 2)),
     Column(24, Kind.GAUGE, _metric("RTAX_HOPLIMIT")),
@@ -121,19 +121,21 @@ ROUTES = (
     Column(40, Kind.GAUGE, _metric("RTAX_INITCWND")),
     Column(41, Kind.GAUGE, _metric("RTAX_INITRWND")),
     Column(42, Kind.OCTETS, _metric("RTAX_CC_ALGO")),
-    Column(43, Kind.INTEGER, lambda r: None if r.made.preference is None else _PREFERENCES.get(r.made.preference, 0)),
-    Column(44, Kind.GAUGE, lambda r: _realm(r.made.realms, source=False)),
-    Column(45, Kind.GAUGE, lambda r: _realm(r.made.realms, source=True)),
+    Column(
+        43, Kind.INTEGER, lambda r: None if r.planned.preference is None else _PREFERENCES.get(r.planned.preference, 0)
+    ),
+    Column(44, Kind.GAUGE, lambda r: _realm(r.planned.realms, source=False)),
+    Column(45, Kind.GAUGE, lambda r: _realm(r.planned.realms, source=True)),
 )
 HOPS = (
-    Column(2, Kind.INTEGER, lambda h: None if h.made.gateway is None else 2 if len(h.made.gateway) == 16 else 1),
-    Column(3, Kind.OCTETS, lambda h: h.made.gateway),
-    Column(4, Kind.INTEGER, lambda h: h.world.index(h.made.interface)),
-    Column(5, Kind.OCTETS, lambda h: h.made.interface or None),
-    Column(6, Kind.GAUGE, lambda h: h.made.weight),
-    Column(7, Kind.INTEGER, lambda h: h.made.onlink),
-    Column(8, Kind.GAUGE, lambda h: _realm(h.made.realms, source=False)),
-    Column(9, Kind.GAUGE, lambda h: _realm(h.made.realms, source=True)),
+    Column(2, Kind.INTEGER, lambda h: None if h.planned.gateway is None else 2 if len(h.planned.gateway) == 16 else 1),
+    Column(3, Kind.OCTETS, lambda h: h.planned.gateway),
+    Column(4, Kind.INTEGER, lambda h: h.world.index(h.planned.interface)),
+    Column(5, Kind.OCTETS, lambda h: h.planned.interface or None),
+    Column(6, Kind.GAUGE, lambda h: h.planned.weight),
+    Column(7, Kind.INTEGER, lambda h: h.planned.onlink),
+    Column(8, Kind.GAUGE, lambda h: _realm(h.planned.realms, source=False)),
+    Column(9, Kind.GAUGE, lambda h: _realm(h.planned.realms, source=True)),
 )
 
 
@@ -143,12 +145,12 @@ def _pair(ports: tuple[int, int] | None, place: int) -> int | None:
 
 def _end(r: Rule) -> tuple[bytes, int] | None:
     """The address for the obsolete single-address columns: the destination, else the source."""
-    return r.made.destination or r.made.source
+    return r.planned.destination or r.planned.source
 
 
 def _direction(r: Rule) -> str:
     return {(0, 0): "", (1, 0): "from", (0, 1): "to", (1, 1): "both"}[
-        int(r.made.source is not None), int(r.made.destination is not None)
+        int(r.planned.source is not None), int(r.planned.destination is not None)
     ]
 
 
@@ -157,7 +159,7 @@ def _type(end: tuple[bytes, int] | None) -> int | None:
 
 
 def _table(r: Rule) -> int | None:
-    return r.made.table if r.made.action == 1 else None
+    return r.planned.table if r.planned.action == 1 else None
 
 
 RULES = (
@@ -167,31 +169,31 @@ RULES = (
     Column(5, Kind.GAUGE, lambda r: (_end(r) or (None, None))[1]),
     Column(6, Kind.GAUGE, _table),
     Column(7, Kind.INTEGER, lambda r: r.there),
-    Column(8, Kind.INTEGER, lambda r: r.made.invert),
-    Column(9, Kind.INTEGER, lambda r: _type(r.made.destination)),
-    Column(10, Kind.OCTETS, lambda r: (r.made.destination or (None,))[0]),
-    Column(11, Kind.GAUGE, lambda r: (r.made.destination or (None, None))[1]),
-    Column(12, Kind.INTEGER, lambda r: _type(r.made.source)),
-    Column(13, Kind.OCTETS, lambda r: (r.made.source or (None,))[0]),
-    Column(14, Kind.GAUGE, lambda r: (r.made.source or (None, None))[1]),
-    Column(15, Kind.GAUGE, lambda r: r.made.tos),
-    Column(16, Kind.GAUGE, lambda r: _pair(r.made.mark, 0)),
-    Column(17, Kind.GAUGE, lambda r: _pair(r.made.mark, 1) if r.line.fwmark and "/" in r.line.fwmark else None),
-    Column(18, Kind.GAUGE, lambda r: _realm(r.made.realms, source=False)),
-    Column(19, Kind.GAUGE, lambda r: _realm(r.made.realms, source=True)),
-    Column(20, Kind.OCTETS, lambda r: r.made.iif or None),
-    Column(21, Kind.OCTETS, lambda r: r.made.oif or None),
-    Column(22, Kind.GAUGE, lambda r: r.made.goto),
-    Column(23, Kind.INTEGER, lambda r: r.made.action),
+    Column(8, Kind.INTEGER, lambda r: r.planned.invert),
+    Column(9, Kind.INTEGER, lambda r: _type(r.planned.destination)),
+    Column(10, Kind.OCTETS, lambda r: (r.planned.destination or (None,))[0]),
+    Column(11, Kind.GAUGE, lambda r: (r.planned.destination or (None, None))[1]),
+    Column(12, Kind.INTEGER, lambda r: _type(r.planned.source)),
+    Column(13, Kind.OCTETS, lambda r: (r.planned.source or (None,))[0]),
+    Column(14, Kind.GAUGE, lambda r: (r.planned.source or (None, None))[1]),
+    Column(15, Kind.GAUGE, lambda r: r.planned.tos),
+    Column(16, Kind.GAUGE, lambda r: _pair(r.planned.mark, 0)),
+    Column(17, Kind.GAUGE, lambda r: _pair(r.planned.mark, 1) if r.line.fwmark and "/" in r.line.fwmark else None),
+    Column(18, Kind.GAUGE, lambda r: _realm(r.planned.realms, source=False)),
+    Column(19, Kind.GAUGE, lambda r: _realm(r.planned.realms, source=True)),
+    Column(20, Kind.OCTETS, lambda r: r.planned.iif or None),
+    Column(21, Kind.OCTETS, lambda r: r.planned.oif or None),
+    Column(22, Kind.GAUGE, lambda r: r.planned.goto),
+    Column(23, Kind.INTEGER, lambda r: r.planned.action),
     Column(24, Kind.GAUGE, _table),
-    Column(25, Kind.GAUGE, lambda r: r.made.priority or None),
-    Column(26, Kind.GAUGE, lambda r: r.made.suppress_prefixlength),
+    Column(25, Kind.GAUGE, lambda r: r.planned.priority or None),
+    Column(26, Kind.GAUGE, lambda r: r.planned.suppress_prefixlength),
     Column(27, Kind.OCTETS, lambda r: r.line.suppress_ifgroup),
-    Column(28, Kind.GAUGE, lambda r: r.made.tunnel >> 32 if r.made.tunnel else None),
-    Column(29, Kind.GAUGE, lambda r: r.made.tunnel & 0xFFFFFFFF if r.made.tunnel else None),
-    Column(30, Kind.GAUGE, lambda r: _pair(r.made.users, 0)),
-    Column(31, Kind.GAUGE, lambda r: _pair(r.made.users, 1)),
-    Column(32, Kind.INTEGER, lambda r: True if r.made.l3mdev else None),
+    Column(28, Kind.GAUGE, lambda r: r.planned.tunnel >> 32 if r.planned.tunnel else None),
+    Column(29, Kind.GAUGE, lambda r: r.planned.tunnel & 0xFFFFFFFF if r.planned.tunnel else None),
+    Column(30, Kind.GAUGE, lambda r: _pair(r.planned.users, 0)),
+    Column(31, Kind.GAUGE, lambda r: _pair(r.planned.users, 1)),
+    Column(32, Kind.INTEGER, lambda r: True if r.planned.l3mdev else None),
 )
 
 
@@ -207,9 +209,9 @@ def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     rules = [[Rule(world, line, routes.rule(line), there) for line in lines] for _routes, lines, there in owners]
     hops: dict[Oid, Hop] = {
         (owner, place, number): Hop(world, hop)
-        for owner, found in enumerate(ways)
-        for place, way in enumerate(found, 1)
-        for number, hop in enumerate(way.made.hops if _several(way) else (), 1)
+        for owner, owned in enumerate(ways)
+        for place, way in enumerate(owned, 1)
+        for number, hop in enumerate(way.planned.hops if _several(way) else (), 1)
     }
     return [
         ((*ROOT, 7, 1), ROUTES, nested(ways, first=0)),

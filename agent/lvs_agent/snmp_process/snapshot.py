@@ -75,8 +75,8 @@ class Snapshot:
     @property
     def tracking(self) -> Mapping[str, Any]:
         """The status of tracked objects, by kind and name."""
-        found: Mapping[str, Any] = (self.status.get("vrrp") or {}).get("tracking") or {}
-        return found
+        states: Mapping[str, Any] = (self.status.get("vrrp") or {}).get("tracking") or {}
+        return states
 
 
 class Router(NamedTuple):

@@ -139,10 +139,10 @@ def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
         "process": document.vrrp_track_processes,
     }
     own = {"script": (9, SCRIPTS), "file": (13, FILES), "bfd": (18, SESSIONS), "process": (21, PROCESSES)}
-    found: list[tuple[Oid, Sequence[Column], Rows]] = []
+    result: list[tuple[Oid, Sequence[Column], Rows]] = []
     for kind, (number, columns) in own.items():
         rows = numbered(Tracked(block, world.tracking.get(f"{kind} {block.name}", {})) for block in things[kind])
-        found.append(((*ROOT, number, 1), columns, rows))
+        result.append(((*ROOT, number, 1), columns, rows))
     routers = [each.block for each in world.instances]
     members = [each.block for each in groups(world)]
     for kind, of_router, of_group in (
@@ -158,5 +158,5 @@ def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
         for number, trackers in ((of_router, routers), (of_group, members)):
             lines = (getattr(each, f"track_{kind}") for each in trackers)
             uses = ([Use(line, blocks.get(line.name), by_line) for line in each] for each in lines)
-            found.append(((*ROOT, number, 1), columns, nested(uses)))
-    return found
+            result.append(((*ROOT, number, 1), columns, nested(uses)))
+    return result

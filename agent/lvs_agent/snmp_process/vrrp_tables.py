@@ -84,8 +84,12 @@ def _multicast(r: Router) -> str | None:
 
 
 def _authentication(r: Router) -> int:
-    said = r.block.authentication
-    return _AUTHENTICATION.get(said.auth_type or "", 0) if said is not None and r.now["version"] == 2 else 0
+    authentication = r.block.authentication
+    return (
+        _AUTHENTICATION.get(authentication.auth_type or "", 0)
+        if authentication is not None and r.now["version"] == 2
+        else 0
+    )
 
 
 INSTANCES = (
@@ -131,23 +135,23 @@ class Address(NamedTuple):
     """An address as it is planned, its label in the file, and whether it is set now."""
 
     world: Snapshot
-    made: link.Address
+    planned: link.Address
     there: bool
     advertised: bool
 
 
 ADDRESSES = (
-    Column(2, Kind.INTEGER, lambda a: 2 if len(a.made.address) == 16 else 1),
-    Column(3, Kind.OCTETS, lambda a: a.made.address),
-    Column(4, Kind.OCTETS, lambda a: None if len(a.made.address) == 16 else a.made.broadcast or bytes(4)),
-    Column(5, Kind.GAUGE, lambda a: a.made.prefixlen),
-    Column(6, Kind.INTEGER, lambda a: _SCOPES.get(a.made.scope, 0)),
-    Column(7, Kind.INTEGER, lambda a: a.world.index(a.made.interface)),
-    Column(8, Kind.OCTETS, lambda a: a.made.interface),
-    Column(9, Kind.OCTETS, lambda a: a.made.label or None),
+    Column(2, Kind.INTEGER, lambda a: 2 if len(a.planned.address) == 16 else 1),
+    Column(3, Kind.OCTETS, lambda a: a.planned.address),
+    Column(4, Kind.OCTETS, lambda a: None if len(a.planned.address) == 16 else a.planned.broadcast or bytes(4)),
+    Column(5, Kind.GAUGE, lambda a: a.planned.prefixlen),
+    Column(6, Kind.INTEGER, lambda a: _SCOPES.get(a.planned.scope, 0)),
+    Column(7, Kind.INTEGER, lambda a: a.world.index(a.planned.interface)),
+    Column(8, Kind.OCTETS, lambda a: a.planned.interface),
+    Column(9, Kind.OCTETS, lambda a: a.planned.label or None),
     Column(10, Kind.INTEGER, lambda a: a.there),
     Column(11, Kind.INTEGER, lambda a: a.advertised),
-    Column(12, Kind.OCTETS, lambda a: a.made.peer),
+    Column(12, Kind.OCTETS, lambda a: a.planned.peer),
 )
 
 
@@ -155,17 +159,17 @@ def addresses(world: Snapshot) -> list[list[Address]]:
     """The static addresses, then those of each virtual router: first the advertised ones, then the excluded ones."""
     default = plan_host.default_interface(world.document)
     static = (plan_address.address(line, line.dev or default) for line in world.document.static_ipaddress)
-    found = [[Address(world, made, there=True, advertised=False) for made in static]]
+    rows = [[Address(world, address, there=True, advertised=False) for address in static]]
     for one in world.instances:
         there, own = one.now["state"] == "MASTER", world.owns[one.block.name]
-        found.append(
+        rows.append(
             [
                 Address(world, each.address, there, not excluded)
                 for excluded in (False, True)
                 for each in keepalived_text.addresses(own, one.block, excluded=excluded)
             ]
         )
-    return found
+    return rows
 
 
 def groups(world: Snapshot) -> list[Group]:
@@ -178,10 +182,10 @@ def groups(world: Snapshot) -> list[Group]:
 
 def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables about VRRP."""
-    found = groups(world)
+    sync_groups = groups(world)
     return [
-        ((*ROOT, 1, 1), GROUPS, numbered(found)),
-        ((*ROOT, 2, 1), MEMBERS, nested(each.now["members"] for each in found)),
+        ((*ROOT, 1, 1), GROUPS, numbered(sync_groups)),
+        ((*ROOT, 2, 1), MEMBERS, nested(each.now["members"] for each in sync_groups)),
         ((*ROOT, 3, 1), INSTANCES, numbered(world.instances)),
         ((*ROOT, 6, 1), ADDRESSES, nested(addresses(world), first=0)),
     ]

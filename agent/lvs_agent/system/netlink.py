@@ -79,13 +79,13 @@ def error(message: Message) -> int:
 
 def attributes(view: memoryview) -> dict[int, memoryview]:
     """Decode attributes to {type: value}; the last of a type counts. Raises ValueError for an invalid length."""
-    found, offset, total = {}, 0, len(view)
+    by_type, offset, total = {}, 0, len(view)
     while offset < total:
         if total - offset < 4:
             raise ValueError("netlink attributes end within a header")
         length, kind = ATTRIBUTE.unpack_from(view, offset)
         if not 4 <= length <= total - offset:
             raise ValueError(f"netlink attribute of {length} bytes where {total - offset} are left")
-        found[kind & TYPE_MASK] = view[offset + 4 : offset + length]
+        by_type[kind & TYPE_MASK] = view[offset + 4 : offset + length]
         offset += (length + 3) & ~3
-    return found
+    return by_type

@@ -109,7 +109,7 @@ class Texts:
     def __init__(self) -> None:
         self._watch: Watch | None = None
         self._texts: dict[str, str] = {}
-        self._looked = 0.0
+        self._polled_at = 0.0
 
     def configure(self, paths: Collection[str]) -> None:
         """Track these files from now on."""
@@ -121,8 +121,8 @@ class Texts:
 
     def text(self, path: str, now: float) -> str:
         """The content of one file. Changes are collected once per `now`, for all files."""
-        if self._watch is not None and now != self._looked:
-            self._looked = now
+        if self._watch is not None and now != self._polled_at:
+            self._polled_at = now
             for changed in {*self._watch.configure(self._texts), *self._watch.changed()}:
                 self._texts[changed] = read(changed)
         return self._texts[path]

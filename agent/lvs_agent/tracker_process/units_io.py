@@ -49,7 +49,7 @@ class Units:
         self._heard = 0.0
 
     def ask(self, unit: str, answer: Callable[[str], None]) -> None:
-        """Call `answer` with the unit's ActiveState; never, if systemd does not tell it."""
+        """Call `answer` with the unit's ActiveState; never, if systemd does not report it."""
         if self._waiting and self._loop.now() - self._heard > RECONNECT_AFTER:
             self._close("no answer")
         if not self._waiting:

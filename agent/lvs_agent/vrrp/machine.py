@@ -285,8 +285,8 @@ def _master_advert(router: Router, event: AdvertReceived, now: float) -> Step:
         router = _heard_master(router, event)
         left = _backup(router, now, f"advert with {_rank(event, router)}")
         # after a partition the winner announces its addresses only if it hears that there was another master
-        tells = settings.higher_prio_send_advert or router.lost_master
-        farewell: Effects = (SendAdvert(router.priority),) if tells else ()
+        answers = settings.higher_prio_send_advert or router.lost_master
+        farewell: Effects = (SendAdvert(router.priority),) if answers else ()
         return left, (*farewell, *_left(router, Notice.BACKUP))
     if theirs == ours or not may_answer:
         return router, ()

@@ -95,8 +95,8 @@ class Datagram(NamedTuple):
     header: bytes = b""
     trailer: bytes = b""
 
-    def says_as(self, other: Datagram) -> bool:
-        """Whether all that `parse` looks at is equal; the IP header has a number that changes."""
+    def has_same_content(self, other: Datagram) -> bool:
+        """Whether all that `parse` reads is equal; the IP header has a number that changes."""
         return (
             self.payload == other.payload
             and self.source == other.source

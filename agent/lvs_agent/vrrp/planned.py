@@ -83,9 +83,9 @@ def _backup_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
 def become_master(router: Router, now: float, reason: str, taken_from: tuple[int, bytes] | None) -> Step:
     """Become MASTER while the old master still serves."""
     settings = router.settings
-    made = transitions.master(router, now, reason)
-    made = replace(
-        made,
+    step = transitions.master(router, now, reason)
+    step = replace(
+        step,
         deadline=now + LEAD,
         settle_at=now + LEAD + SETTLE,
         # do not answer the old master's adverts during the switch
@@ -93,10 +93,10 @@ def become_master(router: Router, now: float, reason: str, taken_from: tuple[int
         taken_from=taken_from,
         lost_master=False,
     )
-    return made, (
+    return step, (
         SetAddresses(settings.addresses),
         Announce(settings.addresses, settings.garp_master_repeat),
-        Notify(Notice.MASTER, made.priority),
+        Notify(Notice.MASTER, step.priority),
     )
 
 

@@ -103,15 +103,15 @@ class AdvertSocket:
 
     def receive(self, most: int) -> list[Datagram | Discard]:
         """Read at most so many packets; the rest stays for the next loop iteration."""
-        found: list[Datagram | Discard] = []
+        datagrams: list[Datagram | Discard] = []
         for _datagram in range(most):
             try:
-                found.append(self._receive4() if self.family == 4 else self._receive6())
+                datagrams.append(self._receive4() if self.family == 4 else self._receive6())
             except BlockingIOError:
                 break
             except OSError:  # a pending error of the interface (ENETDOWN); reading it has cleared it
                 break
-        return found
+        return datagrams
 
     def _receive4(self) -> Datagram | Discard:
         return datagram4(self._socket.recv(65535), self._protocol)

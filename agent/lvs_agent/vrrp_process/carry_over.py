@@ -24,19 +24,23 @@ def goes_on(running: Mapping[str, Instance], wanted: Mapping[str, Instance]) -> 
     """Present name -> name in the new file, for the routers that continue. As in keepalived a new name alone does not
     make a different virtual router; where several match, the one of the same name is chosen.
     """
-    found = {name: name for name, each in running.items() if name in wanted and wanted[name].identity == each.identity}
+    old_names = {
+        name: name for name, each in running.items() if name in wanted and wanted[name].identity == each.identity
+    }
     free: dict[object, str] = {}
     for name, each in wanted.items():
-        if name not in found:
+        if name not in old_names:
             free.setdefault(each.identity, name)
     for name, each in running.items():
-        if name not in found and each.identity in free:
-            found[name] = free.pop(each.identity)
-    return found
+        if name not in old_names and each.identity in free:
+            old_names[name] = free.pop(each.identity)
+    return old_names
 
 
-def resumed_masters(routers: Mapping[str, VirtualRouter], told: Mapping[str, str], links: link.Links) -> dict[str, str]:
-    """The states to resume. The last reported state (`told`) counts only for an instance without virtual addresses."""
-    states = {name: told[name] for name, router in routers.items() if name in told and not router.virtual}
+def resumed_masters(
+    routers: Mapping[str, VirtualRouter], last_states: Mapping[str, str], links: link.Links
+) -> dict[str, str]:
+    """The states to resume. The last reported state counts only for an instance without virtual addresses."""
+    states = {name: last_states[name] for name, router in routers.items() if name in last_states and not router.virtual}
     masters = (name for name, router in routers.items() if router.virtual and not router.missing(links))
     return {**states, **dict.fromkeys(masters, State.MASTER.value)}

@@ -49,7 +49,7 @@ class VirtualRouter:
         netlink: Netlink,
         pacer: Pacer,
         clock: Callable[[], float],
-        tell: messages.Send = lambda _message: None,
+        send_to_parent: messages.Send = lambda _message: None,
     ) -> None:
         self.plan, self.clock = plan, clock
         self.place, self.interfaces = Place(), interfaces_of(plan)
@@ -66,7 +66,7 @@ class VirtualRouter:
         self.announcements = Announcements(pacer, self.counters)
         self.announcer = pacer.announcer
         self.since = 0.0  # when the state was entered, in seconds since the epoch
-        self.reasons = Reasons(tell)
+        self.reasons = Reasons(send_to_parent)
         self.sequence = 0  # the highest AH sequence number sent or received
         self.identification = 0  # of IP packets that are signed with their header
         self.signed = 0  # auth_hmac's last sequence
@@ -92,7 +92,7 @@ class VirtualRouter:
         """Whether a change of these interfaces may concern it."""
         return bool(names) and (self.plan.source is not None or not self.interfaces.isdisjoint(names))
 
-    def look(self, links: link.Links) -> Place:
+    def read_place(self, links: link.Links) -> Place:
         """The interface's present index, MAC, source address and faults."""
         return read_place(self.plan, links)
 
@@ -357,7 +357,7 @@ class VirtualRouter:
             if refused is not None:
                 return refused
         known = self._accepted
-        if known is not None and known[0] is expect and datagram.says_as(known[1]):
+        if known is not None and known[0] is expect and datagram.has_same_content(known[1]):
             return known[2]  # a master sends the same advert again and again
         heard = packet.parse(datagram, expect)
         if isinstance(heard, packet.Heard):

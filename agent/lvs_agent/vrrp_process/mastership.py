@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-LOOK = 0.01
+POLL_INTERVAL = 0.01
 """Seconds between two checks whether a switch is done."""
 EVENTS: Mapping[str, Event] = {"takeover": PlannedTakeOver(), "standby": PlannedStandBy(), "end": PlannedEnd()}
 MastershipRequests = dict[str, tuple[str, float]]
@@ -37,14 +37,14 @@ MastershipRequests = dict[str, tuple[str, float]]
 @dataclass(frozen=True)
 class Ports:
     """Access to the virtual routers of this host. `groups` gives the members of each sync group by its name, `members`
-    those of an instance's group (at least itself); `give` delivers an event, `tell` sends to the parent.
+    those of an instance's group (at least itself); `give` delivers an event, `send` sends to the parent.
     """
 
     routers: Mapping[str, VirtualRouter]
     groups: Callable[[], Mapping[str, tuple[str, ...]]]
     members: Callable[[str], tuple[str, ...]]
     give: Callable[[str, Event], None]
-    tell: messages.Send
+    send: messages.Send
     asked: Callable[[Sequence[str]], None] = lambda _names: None
     """Called with the instances of each accepted request."""
 
@@ -145,7 +145,7 @@ class Mastership:
         for name in names:
             self.mastership_requests[name] = (kind, until)
             self.loop.wake(("mastership", name), until, functools.partial(self._expired, name))
-        self._tell()
+        self._publish_requests()
 
     def _expired(self, name: str, _now: float) -> None:
         kind, _until = self.mastership_requests.get(name, ("", 0.0))
@@ -158,10 +158,10 @@ class Mastership:
         for name in names:
             self.mastership_requests.pop(name, None)
             self.loop.wake(("mastership", name), None, lambda _now: None)
-        self._tell()
+        self._publish_requests()
 
-    def _tell(self) -> None:
-        self.ports.tell(messages.MastershipRequests(dict(self.mastership_requests)))
+    def _publish_requests(self) -> None:
+        self.ports.send(messages.MastershipRequests(dict(self.mastership_requests)))
 
     # result
 
@@ -170,7 +170,9 @@ class Mastership:
         moving = any(r.farewells is not None or r.settle_at is not None for r in routers.values())
         if moving and now < patience:
             self.loop.wake(
-                ("asked", number), now + LOOK, lambda later: self._await_switch(number, kind, names, patience, later)
+                ("asked", number),
+                now + POLL_INTERVAL,
+                lambda later: self._await_switch(number, kind, names, patience, later),
             )
             return
         states = {name: router.state.value for name, router in routers.items()}
@@ -183,11 +185,11 @@ class Mastership:
         self._answer(number, {"ok": False, "error": _failure_text(kind, failed), "instances": states})
 
     def _answer(self, number: int, answer: dict[str, Any]) -> None:
-        self.ports.tell(messages.Answer(number, answer))
+        self.ports.send(messages.Answer(number, answer))
 
 
 def _failure_text(kind: str, names: Sequence[str]) -> str:
-    said = ", ".join(dict.fromkeys(names))
+    listed = ", ".join(dict.fromkeys(names))
     if kind == "standby":
-        return f"{said}: nobody took over; it stays MASTER here, with its own priority"
-    return f"{said}: it did not become MASTER; the log says why"
+        return f"{listed}: nobody took over; it stays MASTER here, with its own priority"
+    return f"{listed}: it did not become MASTER; the log says why"

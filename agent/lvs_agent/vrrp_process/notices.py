@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..notify.mail import Mail
-    from ..plan.process import Process, ToldPipe
+    from ..plan.process import NotifyPipe, Process
     from ..plan.vrrp import Group, Instance, Scripts
 
 
@@ -28,27 +28,27 @@ def _nobody(_happened: Happened) -> None:
 
 
 class Notices:
-    """`start` runs a script without waiting for it; `tell` passes the change on to SNMP and D-Bus."""
+    """`start` runs a script without waiting for it; `send` passes the change on to SNMP and D-Bus."""
 
-    def __init__(self, start: Callable[[Job], None], tell: Callable[[Happened], None] = _nobody) -> None:
-        self._start, self._tell = start, tell
+    def __init__(self, start: Callable[[Job], None], send: Callable[[Happened], None] = _nobody) -> None:
+        self._start, self._send = start, send
         self._process: Process | None = None
-        self._pipes: dict[ToldPipe, Fifo] = {}
+        self._pipes: dict[NotifyPipe, Fifo] = {}
 
     def configure(self, process: Process) -> None:
         """Use this configuration's FIFOs and script user; unchanged FIFOs stay open."""
         self._process = process
-        for told in [told for told in self._pipes if told not in process.pipes]:
-            self._pipes.pop(told).close()
-        for told in process.pipes:
-            if told not in self._pipes:
-                self._pipes[told] = Fifo(told.path, told.user, told.group)
-                self._read(told)
+        for fifo in [fifo for fifo in self._pipes if fifo not in process.pipes]:
+            self._pipes.pop(fifo).close()
+        for fifo in process.pipes:
+            if fifo not in self._pipes:
+                self._pipes[fifo] = Fifo(fifo.path, fifo.user, fifo.group)
+                self._read(fifo)
 
     def revived(self) -> None:
         """Start the FIFOs' readers again, because the helper process that ran them was replaced."""
-        for told in self._pipes:
-            self._read(told)
+        for fifo in self._pipes:
+            self._read(fifo)
 
     def close(self) -> None:
         """Close all FIFOs."""
@@ -61,14 +61,14 @@ class Notices:
     ) -> None:
         """Notify of one virtual router in `state`. source: its adverts' address; reason: why it became MASTER."""
         if notice is Notice.PRIORITY:
-            if plan.tell_priority:
+            if plan.notify_priority:
                 self._write(f'INSTANCE "{plan.name}" {state}_PRIORITY {priority}')
             return
         self._write(f'INSTANCE "{plan.name}" {notice.value} {priority}')
         words = ("INSTANCE", plan.name, notice.value, str(priority))
         self._run(plan.scripts, notice, () if notice is Notice.MASTER_RX_LOWER_PRI else words, f"instance {plan.name}")
         if notice in _MOVES:
-            self._tell(InstanceMoved(plan.name, notice.value, source, reason))
+            self._send(InstanceMoved(plan.name, notice.value, source, reason))
         if self._process is not None and self._process.mailing is not None:
             self._mail(self._process.mailing.instance(plan.name, notice))
 
@@ -76,7 +76,7 @@ class Notices:
         """Notify of one sync group; the priority given is always 0, as in keepalived."""
         self._write(f'GROUP "{each.name}" {notice.value} 0')
         self._run(each.scripts, notice, ("GROUP", each.name, notice.value, "0"), f"group {each.name}")
-        self._tell(GroupMoved(each.name, notice.value))
+        self._send(GroupMoved(each.name, notice.value))
         if self._process is not None and self._process.mailing is not None:
             self._mail(self._process.mailing.group(each.name, notice))
 
@@ -104,9 +104,9 @@ class Notices:
         if mail is not None:
             self._start(Job((), mail=mail))
 
-    def _read(self, told: ToldPipe) -> None:
-        if told.reader is not None:
-            self._start(replace(self._job(told.reader, (told.path,)), keep=True))
+    def _read(self, fifo: NotifyPipe) -> None:
+        if fifo.reader is not None:
+            self._start(replace(self._job(fifo.reader, (fifo.path,)), keep=True))
 
     def _job(self, script: model.Script, words: tuple[str, ...]) -> Job:
         user, owners_group = script.user, script.group

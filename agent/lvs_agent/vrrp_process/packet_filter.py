@@ -17,7 +17,7 @@ from ..link.guard import Guard
 from ..notify.scripts import NOT_STARTED, Job
 
 if TYPE_CHECKING:
-    from .watching import Tell
+    from .watching import OnVerdict
 
 log = logging.getLogger("lvs-agent")
 
@@ -31,10 +31,10 @@ Later = Callable[[float, Callable[[], None]], None]
 
 
 class Filter:
-    """`start` runs a job, `tell` gets the verdict, `later` calls a function after some seconds."""
+    """`start` runs a job, `on_verdict` gets the verdict, `later` calls a function after some seconds."""
 
-    def __init__(self, start: Callable[[Job], None], tell: Tell, later: Later) -> None:
-        self._start, self._tell, self._later = start, tell, later
+    def __init__(self, start: Callable[[Job], None], on_verdict: OnVerdict, later: Later) -> None:
+        self._start, self._on_verdict, self._later = start, on_verdict, later
         self._wait, self._logged = _FIRST, ""
         self._guard = Guard()
         self._number = 0
@@ -101,4 +101,4 @@ class Filter:
 
     def _publish(self, up: int | None) -> None:
         self._up = up
-        self._tell(_KIND, _NAME, up)
+        self._on_verdict(_KIND, _NAME, up)

@@ -22,13 +22,13 @@ SETTLING_TIME = 1.0
 def find(routers: Routers) -> list[Problem]:
     """All problems."""
     host = [*routers.static_objects.problems(routers.view.reported), *routers.sysctls.problems()]
-    found = [Problem("vrrp-kernel-differs", CRITICAL, "", text) for text in host]
+    problems = [Problem("vrrp-kernel-differs", CRITICAL, "", text) for text in host]
     for name, one in routers.routers.items():
-        found += [Problem("vrrp-kernel-differs", CRITICAL, name, text) for text in one.kernel.problems()]
+        problems += [Problem("vrrp-kernel-differs", CRITICAL, name, text) for text in one.kernel.problems()]
         if one.router.state is State.MASTER:
             unsent = (*one.sending.problems(), *one.announcements.problems())
-            found += [Problem("vrrp-cannot-send", WARNING, name, f"({name}) {text}") for text in unsent]
-    return [*found, *_stray_addresses(routers)]
+            problems += [Problem("vrrp-cannot-send", WARNING, name, f"({name}) {text}") for text in unsent]
+    return [*problems, *_stray_addresses(routers)]
 
 
 def _stray_addresses(routers: Routers) -> Iterator[Problem]:

@@ -10,16 +10,16 @@ from ..vrrp.packet import Discard
 from ..vrrp.router import OWNER
 
 _PROTOCOL = (Discard.TTL, Discard.VERSION, Discard.CHECKSUM, Discard.VRID)
-_TOLD = (*_PROTOCOL, Discard.AUTH_TYPE, Discard.AUTH_DATA, Discard.REPLAY)
+_REPORTED = (*_PROTOCOL, Discard.AUTH_TYPE, Discard.AUTH_DATA, Discard.REPLAY)
 PERIOD = 0.1
 """Minimum seconds between two reports of refused packets."""
 
 
 class Reasons:
-    """For one virtual router; `tell` passes refused packets on to SNMP."""
+    """For one virtual router; `send` passes refused packets on to SNMP."""
 
-    def __init__(self, tell: messages.Send) -> None:
-        self._tell = tell
+    def __init__(self, send: messages.Send) -> None:
+        self._send = send
         self._heard: int | None = None  # the priority of the last advert
         self._refused_at = float("-inf")
         self.heard_from = b""
@@ -37,9 +37,9 @@ class Reasons:
         """Record and report a discarded packet."""
         if cause in _PROTOCOL:
             self.protocol_error = cause.value
-        if cause in _TOLD and now - self._refused_at >= PERIOD:
+        if cause in _REPORTED and now - self._refused_at >= PERIOD:
             self._refused_at = now
-            self._tell(messages.Event(AdvertRefused(name, cause.value, source)))
+            self._send(messages.Event(AdvertRefused(name, cause.value, source)))
 
     def became_master(self, priority: int) -> str:
         """Determine why it became MASTER; `priority` is its own."""

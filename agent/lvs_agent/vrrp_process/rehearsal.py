@@ -40,7 +40,7 @@ def rehearse(plan: Plan) -> None:
         batch(things, {each.name: each.index for each in links.values()}, remove=remove)
     for each in plan.instances.values():
         router = VirtualRouter(each, None, _NoPacer(), float)  # type: ignore[arg-type]
-        router.place = router.look(links)
+        router.place = router.read_place(links)
         router.prepare(links, lambda _interface: True)
         router.expect()
 

@@ -34,16 +34,16 @@ _EVENTS: Mapping[Effect, Event] = {
 
 
 class Returning:
-    """The delayed routers. `give` delivers an event to a router, `tell` a message to the parent process."""
+    """The delayed routers. `give` delivers an event to a router, `send` a message to the parent process."""
 
     def __init__(
         self,
         loop: Loop,
         routers: Mapping[str, VirtualRouter],
         give: Callable[[str, Event], None],
-        tell: messages.Send,
+        send: messages.Send,
     ) -> None:
-        self._loop, self._routers, self._give, self._tell = loop, routers, give, tell
+        self._loop, self._routers, self._give, self._send = loop, routers, give, send
         self.wait = 0.0
         """The longest delay in seconds; 0: the file names no other director."""
         self._holds: dict[str, Hold] = {}
@@ -97,12 +97,12 @@ class Returning:
         if not self.wait or router.state is not State.BACKUP or router.deadline is None:
             return
 
-        def tell(_now: float) -> None:
+        def send_notice(_now: float) -> None:
             if name in self._routers and self._routers[name].router.deadline == router.deadline:
-                self._tell(messages.TakingOver())
+                self._send(messages.TakingOver())
 
         notice = min(PREEMPTION_NOTICE, 2 * router.active_adver_interval)
-        self._loop.wake(("preempts", name), router.deadline - notice, tell)
+        self._loop.wake(("preempts", name), router.deadline - notice, send_notice)
 
     def give_way(self, *, gives: bool) -> None:
         """Yield to a director that reaches more ping nodes, or stop doing so. It ends unless it is repeated."""
@@ -169,5 +169,5 @@ class Returning:
 
     def _ask_peers(self, now: float) -> None:
         if any(one.is_delayed for one in self._holds.values()):
-            self._tell(messages.Returning())
+            self._send(messages.Returning())
             self._loop.wake("returning", now + machine.ASK_INTERVAL, self._ask_peers)

@@ -75,31 +75,38 @@ _READ, _WRITE = 0x001, 0x004  # EPOLLIN, EPOLLOUT
 
 
 class Routers:
-    """All virtual routers of this host. `tell` sends to the parent, `clock` gives seconds since the epoch."""
+    """All virtual routers of this host. `send_to_parent` sends to the parent, `clock` gives seconds since the epoch."""
 
-    def __init__(self, loop: Loop, tell: messages.Send, scripts: Scripts, clock: Callable[[], float]) -> None:
-        self.loop, self.tell, self.scripts, self.clock = loop, tell, scripts, clock
+    def __init__(self, loop: Loop, send_to_parent: messages.Send, scripts: Scripts, clock: Callable[[], float]) -> None:
+        self.loop, self.send_to_parent, self.scripts, self.clock = loop, send_to_parent, scripts, clock
         self.netlink, self.view = Netlink(), KernelView(loop, self._on_link_messages)
         self.static_objects = StaticObjects(self.netlink, self.view.read_all)
         self.pacer = Pacer(loop, Announcer())
         self.plan = plan_vrrp.Plan()
-        self.notices = Notices(self._run, lambda happened: tell(messages.Event(happened)))
+        self.notices = Notices(self._run, lambda happened: send_to_parent(messages.Event(happened)))
         self.tracking = Tracking(
-            loop, self._run, self._verdicts_changed, lambda states: tell(messages.BfdStates(dict(states)))
+            loop, self._run, self._verdicts_changed, lambda states: send_to_parent(messages.BfdStates(dict(states)))
         )
         self.filter = Filter(
             self._start_job,
-            self.tracking.told,
+            self.tracking.set_verdict,
             lambda seconds, call: loop.wake("packet filter", loop.now() + seconds, lambda _now: call()),
         )
         self.routers: dict[str, VirtualRouter] = {}
         self.sockets = AdvertSockets(loop, self._on_advert)
         self.members: dict[str, tuple[str, ...]] = {}
-        self.returning = Returning(loop, self.routers, self._deliver, tell)
+        self.returning = Returning(loop, self.routers, self._deliver, send_to_parent)
         asked = self.returning.asked
         self.mastership = Mastership(
             loop,
-            Ports(self.routers, self._groups, lambda name: self.members.get(name, (name,)), self._deliver, tell, asked),
+            Ports(
+                self.routers,
+                self._groups,
+                lambda name: self.members.get(name, (name,)),
+                self._deliver,
+                send_to_parent,
+                asked,
+            ),
         )
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
         self.last_resort = LastResort(
@@ -188,7 +195,7 @@ class Routers:
         for name in changed:
             router = self.routers[name]
             router.plan = plan.instances[name]
-            router.place = router.look(self.links)
+            router.place = router.read_place(self.links)
             router.prepare(self.links, is_ipv6_router)
             router.sending.reset()
         if changed:
@@ -205,7 +212,7 @@ class Routers:
         self.static_objects.restore_routes(self.view.read_all())
         self._on_link_messages()
         self.repairs.repair_all()
-        if plan.process.tell_states_on_reload:
+        if plan.process.notify_states_on_reload:
             for router in self.routers.values():  # to the pipes only
                 self.notices.state(router.plan.name, router.router.state.value, router.router.priority)
 
@@ -225,12 +232,12 @@ class Routers:
 
     def _group_states(self) -> dict[str, State]:
         """The states of sync groups whose members all run."""
-        found = {}
+        states = {}
         for each in self.plan.groups:
             members = [name for name in each.members if name in self.plan.instances]
             if all(name in self.routers for name in members):
-                found[each.name] = group.state({name: self.routers[name].router for name in members})
-        return found
+                states[each.name] = group.state({name: self.routers[name].router for name in members})
+        return states
 
     def _regroup(self, before: Mapping[str, State]) -> None:
         """Align the members of changed sync groups. As in keepalived, there is no MASTER notice for a new group."""
@@ -253,8 +260,10 @@ class Routers:
         """Create the new routers and configure everything they use."""
         self.returning.wait = plan.process.peer_wait
         for name in new:
-            self.routers[name] = VirtualRouter(plan.instances[name], self.netlink, self.pacer, self.clock, self.tell)
-        self.sockets.tell_unknown = plan.process.tell_unknown
+            self.routers[name] = VirtualRouter(
+                plan.instances[name], self.netlink, self.pacer, self.clock, self.send_to_parent
+            )
+        self.sockets.log_unknown_vrids = plan.process.log_unknown_vrids
         for name in new:
             self._settle(self.routers[name])
         self._arrange_sockets()
@@ -302,7 +311,7 @@ class Routers:
         affected = [each for each in self.routers.values() if each.depends_on(changes.names)]
         for router in affected:
             router.listen(self.links)
-        changed = [router for router in affected if router.look(self.links) != router.place]
+        changed = [router for router in affected if router.read_place(self.links) != router.place]
         for router in changed:
             self._settle(router)
         if changed:
@@ -343,7 +352,7 @@ class Routers:
         last advert must have the old source address, and addresses are removed from an interface even if it was
         renamed.
         """
-        place = router.look(self.links)
+        place = router.read_place(self.links)
         if router.router.state is State.MASTER:
             self._raise_faults(router, (*place.faults, *self._effective(router)[1]))
         before, router.place = router.place, place
@@ -393,7 +402,7 @@ class Routers:
     def _track_interfaces(self) -> None:
         """Pass the state of tracked interfaces to the tracking."""
         tracked = (each for plan in self.plan.instances.values() for each in plan.tracked)
-        self.tracking.look(self.links, {each.name for each in tracked if each.kind == "interface"})
+        self.tracking.update_interfaces(self.links, {each.name for each in tracked if each.kind == "interface"})
 
     def _verdicts_changed(self) -> None:
         """Apply changed verdicts at once or, with many tracked objects, collect them for up to a second."""
@@ -432,7 +441,7 @@ class Routers:
         advert, name = heard.advert, router.plan.name
         priority = advert.priority or self.last_resort.interpret(router.router, advert.priority)
         event = _advert_received(priority, advert.interval / 100, heard.source)
-        router.sending.hear(
+        router.sending.record_advert(
             heard.source if router.plan.peers else router.plan.group, advert.priority, event.interval, now
         )
         if advert.priority and (router.sending.is_blocked or router.sending.faults):
@@ -539,7 +548,7 @@ class Routers:
     def _report(self) -> None:
         self._is_report_due = False
         states = {name: router.router.state.value for name, router in self.routers.items()}
-        self.tell(messages.States({**states, **self.sysctls.report}))
+        self.send_to_parent(messages.States({**states, **self.sysctls.report}))
 
     # notifications
 
@@ -556,7 +565,7 @@ class Routers:
         router = self.routers[name]
         notice = notify.notice
         if self.gone and notice is Notice.STOP:  # as keepalived
-            notice = Notice.DELETED if router.plan.tell_deleted else Notice.FAULT
+            notice = Notice.DELETED if router.plan.notify_deleted else Notice.FAULT
         reason = router.reasons.became_master(router.router.own) if notice is Notice.MASTER else ""
         state, source = router.router.state.value, router.place.source
         self.notices.instance(router.plan, notice, state, notify.priority, source, reason)

@@ -37,7 +37,7 @@ class Sending:
             if not self.is_blocked:
                 self.faults, self._has_diverted = (), False
 
-    def hear(self, destination: bytes, priority: int, interval: float, now: float) -> None:
+    def record_advert(self, destination: bytes, priority: int, interval: float, now: float) -> None:
         """Record the advert of another router, to which ours go by `destination`: its address, or the group."""
         self._other = destination
         self._other_until = now + SILENT_INTERVALS * interval if priority else now

@@ -39,7 +39,7 @@ class AdvertSockets:
 
     def __init__(self, loop: Loop, heard: Callable[[VirtualRouter, packet.Heard, float], None]) -> None:
         self.unheard = 0  # packets for virtual routers that are not ours, and invalid packets
-        self.tell_unknown = False
+        self.log_unknown_vrids = False
         self._loop, self._heard = loop, heard
         self._sockets: dict[Key, AdvertSocket] = {}
         self._receivers: dict[Key, Receivers] = {}
@@ -111,7 +111,7 @@ class AdvertSockets:
             receivers = () if vrid is None else self._receivers.get(key, {}).get(vrid, ())
             if not receivers or isinstance(item, packet.Discard):
                 self.unheard += 1
-                if vrid is not None and self.tell_unknown:
+                if vrid is not None and self.log_unknown_vrids:
                     self._log_unknown(key[0], vrid)
                 continue
             for router, expect in receivers:

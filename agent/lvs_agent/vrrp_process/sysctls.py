@@ -108,12 +108,12 @@ def states_of(report: Mapping[str, str]) -> dict[str, str]:
 
 
 def _originals(report: Mapping[str, str]) -> settings_io.Originals:
-    found = {}
+    originals = {}
     for path, words in report.items():
         if path.startswith(_MARK):
             was, _space, now = words.partition(" ")
-            found[path[len(_MARK) :]] = (int(was), int(now))
-    return found
+            originals[path[len(_MARK) :]] = (int(was), int(now))
+    return originals
 
 
 def restore(report: Mapping[str, str]) -> None:

@@ -47,12 +47,12 @@ class Tracking:
         self._generation = 0
         self._running: set[str] = set()
         self._late: set[str] = set()  # scripts that exceed their interval, already logged
-        self._said: dict[str, int] = {}
+        self._exit_statuses: dict[str, int] = {}
         self._check_names: frozenset[str] = frozenset()
         self._check_verdicts: Mapping[str, bool] = {}
         self._check_texts: Mapping[str, str] = {}
-        self._files, self._processes = Files(loop, self.told), Processes(loop, self.told)
-        self._bfd_states = BfdSessions(loop, lambda name, verdict: self.told("bfd", name, verdict), settled)
+        self._files, self._processes = Files(loop, self.set_verdict), Processes(loop, self.set_verdict)
+        self._bfd_states = BfdSessions(loop, lambda name, verdict: self.set_verdict("bfd", name, verdict), settled)
 
     def configure(self, plan: Tracks, *, presumed: bool) -> None:
         """Track these from now on. Unchanged ones keep their verdict; presumed: the others count as good at first."""
@@ -90,7 +90,7 @@ class Tracking:
         """Close the BFD sessions as administratively down, so that the peers see no failure."""
         self._bfd_states.close()
 
-    def told(self, kind: str, name: str, verdict: track.Verdict) -> None:
+    def set_verdict(self, kind: str, name: str, verdict: track.Verdict) -> None:
         """Take a verdict that another object determined."""
         if (kind, name) not in self.verdicts or self.verdicts[kind, name] != verdict:
             self.verdicts[kind, name] = verdict
@@ -112,7 +112,7 @@ class Tracking:
                 self._publish(name)
                 self._run(name)
 
-    def look(self, links: link.Links, names: set[str]) -> None:
+    def update_interfaces(self, links: link.Links, names: set[str]) -> None:
         """Update the verdicts of the interfaces in `names`."""
         for key in [key for key in self.verdicts if key[0] == "interface" and key[1] not in names]:
             del self.verdicts[key]
@@ -133,9 +133,9 @@ class Tracking:
                 continue  # a reload changed or removed the script during this run
             self._running.discard(name)
             self._late.discard(name)
-            if status != self._said.get(name):
+            if status != self._exit_statuses.get(name):
                 log.info("script %s %s", name, _how(status))
-                self._said[name] = status
+                self._exit_statuses[name] = status
             self._scores[name] = track.judged(self._scores[name], success=status in (0, NOT_STARTED))
             before = self.verdicts.get(("script", name))
             self._publish(name)
@@ -175,9 +175,9 @@ class Tracking:
             return {"last": self._check_texts.get(name, "")}
         if kind != "script":
             return {}
-        status = self._said.get(name)
-        found: dict[str, object] = {} if status is None else {"last": _how(status)}
-        return {**found, "running": True} if name in self._running else found
+        status = self._exit_statuses.get(name)
+        fields: dict[str, object] = {} if status is None else {"last": _how(status)}
+        return {**fields, "running": True} if name in self._running else fields
 
     def _publish(self, name: str) -> None:
         verdict = self._scores[name].verdict

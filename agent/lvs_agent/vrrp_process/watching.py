@@ -27,15 +27,15 @@ EVERY = 1.0
 PER_TURN = 64
 """Processes checked per loop iteration; each takes reading two small files."""
 _READ = 0x001  # EPOLLIN
-Tell = Callable[[str, str, Optional[int]], None]
+OnVerdict = Callable[[str, str, Optional[int]], None]
 """(kind, name, verdict)."""
 
 
 class Files:
     """track_file: reports the number in each file by name."""
 
-    def __init__(self, loop: Loop, tell: Tell) -> None:
-        self._loop, self._tell = loop, tell
+    def __init__(self, loop: Loop, on_verdict: OnVerdict) -> None:
+        self._loop, self._on_verdict = loop, on_verdict
         self._plans: Mapping[str, TrackFile] = {}
         self._watch: files.Watch | None = None
         self._reported: set[str] = set()
@@ -75,17 +75,17 @@ class Files:
             number = parse(files.read(plan.path))
             if number is not None or name not in self._reported:
                 self._reported.add(name)
-                self._tell("file", name, number or 0)
+                self._on_verdict("file", name, number or 0)
 
 
 class Processes:
     """track_process: reports 1 or 0 by name, None until all processes were checked once."""
 
-    def __init__(self, loop: Loop, tell: Tell) -> None:
-        self._loop, self._tell = loop, tell
+    def __init__(self, loop: Loop, on_verdict: OnVerdict) -> None:
+        self._loop, self._on_verdict = loop, on_verdict
         self._plans: Mapping[str, TrackProcess] = {}
         self._standings: dict[str, process.ProcessState] = {}
-        self._found: dict[str, set[int]] = {}
+        self._pids: dict[str, set[int]] = {}
         self._new: dict[str, set[int]] = {}
         self._left: list[int] = []
         self._ends = processes.Ends()
@@ -95,7 +95,7 @@ class Processes:
         kept = {name for name, plan in plans.items() if self._plans.get(name) == plan}
         first = process.ProcessState(True if presumed else None)
         self._standings = {name: self._standings[name] if name in kept else first for name in plans}
-        self._found = {name: self._found.get(name, set()) if name in kept else set() for name in plans}
+        self._pids = {name: self._pids.get(name, set()) if name in kept else set() for name in plans}
         self._plans = plans
         for name in plans:
             self._publish(name)
@@ -124,9 +124,9 @@ class Processes:
         self._scanned()
 
     def _scanned(self) -> None:
-        before = set().union(*self._found.values())
-        self._found = self._new
-        now_there = set().union(*self._found.values())
+        before = set().union(*self._pids.values())
+        self._pids = self._new
+        now_there = set().union(*self._pids.values())
         for pid in before - now_there:
             self._forget(pid)
         for pid in now_there:
@@ -143,14 +143,14 @@ class Processes:
 
     def _ended(self, pid: int) -> None:
         self._forget(pid)
-        for found in (*self._found.values(), *self._new.values()):
-            found.discard(pid)
+        for pids in (*self._pids.values(), *self._new.values()):
+            pids.discard(pid)
         self._judge()
 
     def _judge(self) -> None:
         now, moments = self._loop.now(), []
         for name, plan in self._plans.items():
-            standing = process.judged(self._standings[name], plan.quorum, len(self._found[name]), now)
+            standing = process.judged(self._standings[name], plan.quorum, len(self._pids[name]), now)
             self._standings[name] = standing
             moments += [standing.wake_at(plan.quorum)]
             self._publish(name)
@@ -159,4 +159,4 @@ class Processes:
 
     def _publish(self, name: str) -> None:
         up = self._standings[name].up
-        self._tell("process", name, None if up is None else int(up))
+        self._on_verdict("process", name, None if up is None else int(up))

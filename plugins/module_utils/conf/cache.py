@@ -58,7 +58,7 @@ class Piece(NamedTuple):
     of: Spec
     kept: list[Any]
     # the findings of the rules for real servers, by the keywords of the virtual server that contains them
-    found: dict[Any, list[Finding]]
+    findings_by_place: dict[Any, list[Finding]]
 
 
 class Cache:
@@ -122,7 +122,7 @@ class _Pieces:
             piece = self._read(of, text)
         self.now[key] = piece
         self.placed.append((piece, lines))
-        self.findings += [moved(found, lines) for found in piece.findings]
+        self.findings += [moved(finding, lines) for finding in piece.findings]
         return piece
 
     def _read(self, of: Spec, text: str, *, whole: bool = True) -> Piece:
@@ -145,15 +145,15 @@ class _Pieces:
         servers = piece.values.get("virtual_servers", ())
         if not servers:
             return
-        if () not in piece.found:
+        if () not in piece.findings_by_place:
             context = RuleContext(model.Document(), lambda block: [_part(piece, block, 0)])
             for server in servers:
                 for rule in SERVER_RULES:
                     rule(context, server)
                 real_servers_are_sound(context, server, server.real_servers)
-            piece.found[()] = _self_contained(context.findings, context.left_out)
+            piece.findings_by_place[()] = _self_contained(context.findings, context.left_out)
         self.servers.update(map(id, servers))
-        self.findings += [moved(found, lines) for found in piece.found[()]]
+        self.findings += [moved(finding, lines) for finding in piece.findings_by_place[()]]
 
     def _large(self, text: str, lines: int, values: dict[str, Any]) -> None:
         """Parse a large block in pieces."""
@@ -195,13 +195,13 @@ class _Pieces:
     def _large_server(self, server: model.VirtualServer, pieces: list[tuple[Piece, int]]) -> None:
         around = tuple((name, value) for name, value in sorted(vars(server).items()) if name != "real_servers")
         for piece, lines in pieces:
-            found = piece.found.get(around)
-            if found is None:
+            findings = piece.findings_by_place.get(around)
+            if findings is None:
                 context = RuleContext(model.Document(), lambda block, piece=piece: [_part(piece, block, 0)])  # type: ignore[misc]
                 real_servers_are_sound(context, server, piece.values.get("real_servers", ()))
-                piece.found.clear()
-                found = piece.found[around] = _self_contained(context.findings, context.left_out)
-            self.findings += [moved(one, lines) for one in found]
+                piece.findings_by_place.clear()
+                findings = piece.findings_by_place[around] = _self_contained(context.findings, context.left_out)
+            self.findings += [moved(one, lines) for one in findings]
         context = RuleContext(model.Document(), self._written)
         for rule in SERVER_RULES:
             rule(context, server)
@@ -219,7 +219,7 @@ class _Pieces:
 def _self_contained(findings: list[Finding], left_out: Collection[Left] = ()) -> list[Finding]:
     """The findings, if none of them mentions a line number or excludes a part of the document. Otherwise raises
     NotPieced, because such a finding would be wrong after the piece has moved."""
-    if left_out or any(_NAMES_LINE.search(f"{found.message} {found.help}") for found in findings):
+    if left_out or any(_NAMES_LINE.search(f"{finding.message} {finding.help}") for finding in findings):
         raise NotCacheable
     return findings
 

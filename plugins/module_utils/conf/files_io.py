@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from .result import Reading
 
 Noted = Callable[[str, str, Any], None]
-"""Called for everything that an include looks at: ("file", path, its text or None), ("folder", path, its names or None)
+"""Called for everything that an include reads: ("file", path, its text or None), ("folder", path, its names or None)
 where wildcards are in the last part of a pattern, and ("pattern", path, None) where they are in an earlier one."""
 _MOST = 32 << 20
 _PART = 1 << 20  # read in parts of this size, so that a small file needs little memory
@@ -91,7 +91,7 @@ class Opener:
         """(path, text) of every file that matches the pattern. The text is None if the file is missing. Raises
         OSError."""
         folder = os.path.dirname(os.path.abspath(including) if os.path.exists(including) else self._main)
-        found: list[str] = []
+        paths: list[str] = []
         for alternative in expand_braces(pattern):
             path = os.path.join(folder, alternative)
             wild = glob.has_magic(alternative)
@@ -102,10 +102,10 @@ class Opener:
             missing = not matches or (not wild and not os.path.exists(path))
             if missing and variant and (not wild or variant in ("w", "b", "a")):
                 raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
-            found += matches
+            paths += matches
         texts: list[tuple[str, str | None]] = []
         size = 0
-        for path in found:
+        for path in paths:
             text = _text(path) if os.path.lexists(path) else None
             self._noted("file", path, text)
             texts.append((path, text))

@@ -124,4 +124,6 @@ def fold(findings: Iterable[Finding]) -> list[Finding]:
 
 def strictly(findings: Iterable[Finding]) -> tuple[Finding, ...]:
     """The findings for a new file. Mistakes that are tolerated in an existing file are errors here."""
-    return tuple(replace(found, level=ERROR, tolerated=False) if found.tolerated else found for found in findings)
+    return tuple(
+        replace(finding, level=ERROR, tolerated=False) if finding.tolerated else finding for finding in findings
+    )

@@ -128,7 +128,7 @@ class _Layout:
         return len(self.blocks) - 1
 
     def _no_braces(self, words: str, what: str) -> None:
-        if any(found in "{}" for found in _PIECES.findall(_VARIABLE.sub("", words))):
+        if any(piece in "{}" for piece in _PIECES.findall(_VARIABLE.sub("", words))):
             raise CannotFormat(self.number, f"{what} opens or closes a block")
 
     def _empty(self, comment: str) -> None:
@@ -140,14 +140,14 @@ class _Layout:
             self.entries.append(_Entry(0, ""))
 
     def _statement(self, words: str, comment: str) -> None:
-        hidden = _VARIABLE.sub(lambda found: "x" * len(found.group()), words)
+        hidden = _VARIABLE.sub(lambda match: "x" * len(match.group()), words)
         start, before = 0, len(self.entries)
-        for found in _PIECES.finditer(hidden):
-            if found.group() not in "{}":
+        for match in _PIECES.finditer(hidden):
+            if match.group() not in "{}":
                 continue
-            self._words(words[start : found.start()])
-            start = found.end()
-            if found.group() == "{":
+            self._words(words[start : match.start()])
+            start = match.end()
+            if match.group() == "{":
                 self._open()
             else:
                 self._close()

@@ -85,16 +85,16 @@ class Span(NamedTuple):
 def spans(text: str) -> list[Span]:
     """The positions of all secrets in a text, in order."""
     misspelt = frozenset(word for word in set(_FIRST.findall(text)) if _misspelt(word))
-    found: list[Span] = []
+    result: list[Span] = []
     for lead in _lines(misspelt).finditer(text):
-        if not found or lead.start() >= found[-1].end:
-            found.append(_trimmed(text, lead.end(), text.find("\n", lead.end())))
+        if not result or lead.start() >= result[-1].end:
+            result.append(_trimmed(text, lead.end(), text.find("\n", lead.end())))
     if "$" not in text:
-        return found
+        return result
     definitions = [
         (one["name"] or one["of"], *one.span("value" if one["name"] else "list")) for one in _DEFINITION.finditer(text)
     ]
-    names = {name for one in found for name in _USE.findall(text, *one)}
+    names = {name for one in result for name in _USE.findall(text, *one)}
     names |= {name for name, _start, _end in definitions if _ALIKE.search(name)}
     known: set[str] = set()
     while names - known:  # a variable can contain other variables
@@ -102,15 +102,15 @@ def spans(text: str) -> list[Span]:
         for name, *place in definitions:
             if name in known:
                 names |= set(_USE.findall(text, *place))
-    known -= _numbers_in_the_open(text, found, definitions)
-    return _apart(sorted([*found, *(_trimmed(text, *place) for name, *place in definitions if name in known)]))
+    known -= _numbers_in_the_open(text, result, definitions)
+    return _apart(sorted([*result, *(_trimmed(text, *place) for name, *place in definitions if name in known)]))
 
 
-def _numbers_in_the_open(text: str, found: list[Span], definitions: list[tuple[str, int, int]]) -> set[str]:
+def _numbers_in_the_open(text: str, hidden: list[Span], definitions: list[tuple[str, int, int]]) -> set[str]:
     """The variables with a number that is also used elsewhere, for example as an ID or port. They are not masked,
     because the masked text could otherwise not be parsed."""
-    ends = [0, *(one.end for one in found)]
-    starts = [*(one.start for one in found), len(text)]
+    ends = [0, *(one.end for one in hidden)]
+    starts = [*(one.start for one in hidden), len(text)]
     used = {name for start, end in zip(ends, starts) for name in _OPEN_USE.findall(text[start:end])}
     return {name for name, start, end in definitions if name in used and text[start:end].strip().isdigit()}
 
@@ -121,13 +121,13 @@ def _trimmed(text: str, start: int, end: int) -> Span:
 
 
 def _apart(ordered: Iterable[Span]) -> list[Span]:
-    made: list[Span] = []
+    merged: list[Span] = []
     for one in ordered:
-        if made and one.start < made[-1].end:
-            made[-1] = Span(made[-1].start, max(one.end, made[-1].end))
+        if merged and one.start < merged[-1].end:
+            merged[-1] = Span(merged[-1].start, max(one.end, merged[-1].end))
         else:
-            made.append(one)
-    return made
+            merged.append(one)
+    return merged
 
 
 def masked(text: str, key_mask: str = MASK) -> str:
@@ -145,16 +145,16 @@ def masked(text: str, key_mask: str = MASK) -> str:
 
 def secrets(text: str) -> tuple[str, ...]:
     """The secrets of a configuration as single words, in the order in which they must be masked."""
-    found = []
+    values = []
     for start, end in spans(text):
         value = text[start:end]
         for word in (value.strip("\"'"), *_WORD.findall(value)):
-            found += [word, word[:_USED]]
-    return _longest_first(found)
+            values += [word, word[:_USED]]
+    return _longest_first(values)
 
 
-def _longest_first(found: Iterable[str]) -> tuple[str, ...]:
-    words = dict.fromkeys(one.strip() for one in found)
+def _longest_first(texts: Iterable[str]) -> tuple[str, ...]:
+    words = dict.fromkeys(one.strip() for one in texts)
     return tuple(sorted((one for one in words if any(map(str.isalnum, one))), key=len, reverse=True))
 
 
@@ -172,9 +172,9 @@ def without(message: str, known: Sequence[str]) -> str:
 
 def without_secrets(findings: Iterable[Finding]) -> list[Finding]:
     """The findings with secrets masked in their messages and in the lines that they show."""
-    found = list(findings)
-    known = secrets("\n".join(dict.fromkeys(one.source_line for one in found)))
-    return [_hidden(one, known) for one in found]
+    result = list(findings)
+    known = secrets("\n".join(dict.fromkeys(one.source_line for one in result)))
+    return [_hidden(one, known) for one in result]
 
 
 def _hidden(finding: Finding, known: Sequence[str]) -> Finding:

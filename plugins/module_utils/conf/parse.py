@@ -83,7 +83,7 @@ def _whole(text: str, file: str, sources: Sources, exists: Callable[[str], bool]
     document = reader.document(builder.top)
     if reader.extra_brace:
         extra(builder, places)
-    found: list[Finding] = places.findings
+    findings: list[Finding] = places.findings
     left_out: frozenset[Left] = frozenset()
     if not reader.broken:
 
@@ -93,5 +93,5 @@ def _whole(text: str, file: str, sources: Sources, exists: Callable[[str], bool]
 
         context = RuleContext(document, written, exists)
         run(context)
-        found, left_out = found + context.findings, frozenset(context.left_out)
-    return Reading(document, in_order(found), left_out)
+        findings, left_out = findings + context.findings, frozenset(context.left_out)
+    return Reading(document, in_order(findings), left_out)

@@ -62,8 +62,8 @@ class Expression:
         Raises ValueError with the reason if the search is aborted.
         """
         pcre2 = _library()
-        made = _compiled(self.pattern, self.options)
-        code, whole = made.code, made.whole
+        compiled = _compiled(self.pattern, self.options)
+        code, whole = compiled.code, compiled.whole
         width, end = len(text) + 1 - start, 0.0
         while start <= len(text):
             # PCRE2 counts the steps separately for each start position, so more bytes mean fewer steps for each.
@@ -71,7 +71,7 @@ class Expression:
             pcre2.set_offset_limit(pcre2.context, start + width - 1)
             result = pcre2.match(code, text, len(text), start, 0, pcre2.data, pcre2.context)
             if result >= 0:
-                begin: int = pcre2.found[0]
+                begin: int = pcre2.ovector[0]
                 return begin
             if result == _NO_MATCH:
                 start, width = start + width, width * 2
@@ -162,7 +162,7 @@ def _library() -> Any:
             error=c_int(),
             offset=c_size_t(),
         )
-        pcre2.found = call("get_ovector_pointer", size_p, c_void_p)(pcre2.data)
+        pcre2.ovector = call("get_ovector_pointer", size_p, c_void_p)(pcre2.data)
         stack = call("jit_stack_create", c_void_p, c_size_t, c_size_t, c_void_p)(*_JIT_STACK, None)
         call("jit_stack_assign", None, c_void_p, c_void_p, c_void_p)(pcre2.context, None, stack)
         call("set_heap_limit", c_int, c_void_p, c_uint32)(pcre2.context, _JIT_STACK[1] >> 10)  # for (*NO_JIT)

@@ -84,7 +84,7 @@ class Reading:
     @property
     def errors(self) -> tuple[Finding, ...]:
         """The findings that are errors. With any of them, the document must not be used."""
-        return tuple(found for found in self.findings if found.level == ERROR)
+        return tuple(finding for finding in self.findings if finding.level == ERROR)
 
 
 def in_order(findings: Iterable[Finding]) -> tuple[Finding, ...]:

@@ -73,11 +73,11 @@ def _distance(left: str, right: str, limit: int) -> int:
 
 def odd_character(text: str) -> SuspectCharacter | None:
     """The first suspicious character outside quotes."""
-    bare = _STRING.sub(lambda found: " " * len(found.group()), text)
+    bare = _STRING.sub(lambda match: " " * len(match.group()), text)
     for at, char in enumerate(bare):
         if char in _ODD:
-            what, mend = _ODD[char]
-            return SuspectCharacter(at, f"{what} (U+{ord(char):04X})", mend)
+            what, remedy = _ODD[char]
+            return SuspectCharacter(at, f"{what} (U+{ord(char):04X})", remedy)
     return None
 
 

@@ -42,8 +42,8 @@ def digest(data: bytes) -> str:
 
 def is_private(path: str) -> bool:
     """Whether the file has the right mode and owner."""
-    found = os.stat(path)
-    return stat.S_IMODE(found.st_mode) == MODE and (found.st_uid, found.st_gid) == (os.geteuid(), os.getegid())
+    status = os.stat(path)
+    return stat.S_IMODE(status.st_mode) == MODE and (status.st_uid, status.st_gid) == (os.geteuid(), os.getegid())
 
 
 def stage(path: str, data: bytes) -> str:

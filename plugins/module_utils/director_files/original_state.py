@@ -47,14 +47,14 @@ def read_file_state(path: str) -> File:
     content = None if data is None else data.decode("latin-1")
     if not os.path.lexists(path):
         return File(None, folder)
-    found, link = os.lstat(path), os.readlink(path) if os.path.islink(path) else None
-    return File(content, folder, stat.S_IMODE(found.st_mode), found.st_uid, found.st_gid, link)
+    status, link = os.lstat(path), os.readlink(path) if os.path.islink(path) else None
+    return File(content, folder, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid, link)
 
 
 def file(path: str) -> File | None:
     """The saved state of a file. None if this collection never changed it."""
-    found = _read(path)
-    return None if found is None else File(**found)
+    saved = _read(path)
+    return None if saved is None else File(**saved)
 
 
 def remember(path: str, was: File) -> bool:
@@ -102,8 +102,8 @@ class Service(NamedTuple):
 
 def service() -> Service | None:
     """The saved state of keepalived. None if this collection has never changed a service."""
-    found = _read(KEEPALIVED)
-    return None if found is None else Service(**found)
+    saved = _read(KEEPALIVED)
+    return None if saved is None else Service(**saved)
 
 
 def remember_service(was: Service) -> bool:

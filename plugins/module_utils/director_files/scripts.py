@@ -29,14 +29,14 @@ class Script(NamedTuple):
     gid: int
 
     @classmethod
-    def of(cls, said: Mapping[str, object], data: bytes) -> Script:
+    def of(cls, options: Mapping[str, object], data: bytes) -> Script:
         """The script from the options of the module. Raises KeyError for an unknown user or group, ValueError for a
         mode."""
-        said = {**DEFAULTS, **{key: value for key, value in said.items() if value is not None}}
-        owner, group = str(said["owner"]), str(said["group"])
+        options = {**DEFAULTS, **{key: value for key, value in options.items() if value is not None}}
+        owner, group = str(options["owner"]), str(options["group"])
         uid = int(owner) if owner.isdigit() else pwd.getpwnam(owner).pw_uid
         gid = int(group) if group.isdigit() else grp.getgrnam(group).gr_gid
-        return cls(str(said["dest"]), data, int(str(said["mode"]), 8), uid, gid)
+        return cls(str(options["dest"]), data, int(str(options["mode"]), 8), uid, gid)
 
     @property
     def file(self) -> original_state.File:

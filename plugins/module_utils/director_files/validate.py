@@ -43,8 +43,8 @@ def scripts_refused(path: str, scripts: Sequence[str]) -> list[str]:
     script_user."""
     from ..conf.files_io import read_file  # noqa: PLC0415
 
-    found = (one for one in read_file(path).findings if one.code == "unusable-script")
-    return [one.message for one in found if one.message.split(" ", 1)[0] in scripts]
+    findings = (one for one in read_file(path).findings if one.code == "unusable-script")
+    return [one.message for one in findings if one.message.split(" ", 1)[0] in scripts]
 
 
 def _keepalived(run: Run, staged: str, path: str) -> tuple[list[str], list[str]]:
@@ -52,13 +52,13 @@ def _keepalived(run: Run, staged: str, path: str) -> tuple[list[str], list[str]]
     if program is None:
         return ["keepalived is not installed on this host"], []
     status, out, error = run(file_io.config_test(program, staged))
-    said = f"{out}{error}".replace(staged, path).strip()
+    message = f"{out}{error}".replace(staged, path).strip()
     if status == RUNS_ANYHOW:
-        return [], [f"{program} --config-test: {said}"]
-    if status < 0 and not said:
+        return [], [f"{program} --config-test: {message}"]
+    if status < 0 and not message:
         # keepalived 2.2.7 in Debian crashes here if a script runs as another user. 2.2.8 fixes that.
-        return [], [f"{program} --config-test ended by signal {-status} and said nothing; the file is taken untested"]
-    return ([f"{program} --config-test: exit {status}: {said}"], []) if status else ([], [])
+        return [], [f"{program} --config-test ended by signal {-status} without output; the file is taken untested"]
+    return ([f"{program} --config-test: exit {status}: {message}"], []) if status else ([], [])
 
 
 def without_secrets(message: str, path: str = file_io.PATH) -> str:

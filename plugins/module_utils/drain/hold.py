@@ -69,28 +69,28 @@ def followed(document: model.Document) -> set[str]:
     return {path for name, path in paths.items() if name in names}
 
 
-def numbers(found: Sequence[ConfiguredServer], others: set[str], asked: Asked) -> dict[str, int]:
+def numbers(servers: Sequence[ConfiguredServer], others: set[str], asked: Asked) -> dict[str, int]:
     """The number to write to each file so that only this server is taken out. others: files that must not be
     written."""
-    mine = [entry for entry in found if asked.means(entry.place[1], entry.place[0])]
-    others = others | {watch.path for entry in found if entry not in mine for watch in entry.watches}
-    made: dict[str, int] = {}
+    mine = [entry for entry in servers if asked.means(entry.place[1], entry.place[0])]
+    others = others | {watch.path for entry in servers if entry not in mine for watch in entry.watches}
+    by_path: dict[str, int] = {}
     for path in dict.fromkeys(watch.path for entry in mine for watch in entry.watches if watch.path not in others):
         uses = [(entry.weight, watch) for entry in mine for watch in entry.watches if watch.path == path]
         good = [number for number in (_number(*use) for use in uses) if all(_out(number, *use) for use in uses)]
         if good:
-            made[path] = good[0]
-    return made
+            by_path[path] = good[0]
+    return by_path
 
 
 def doubts(
-    found: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
+    servers: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
 ) -> Iterator[str]:
     """Warnings about services in which keepalived may send new connections to this server again.
 
     rows: its current entries in the kernel's table. files: the files that keep it out.
     """
-    for entry in found:
+    for entry in servers:
         service, destination = entry.place
         if not asked.means(destination, service) or any(watch.path in files for watch in entry.watches):
             continue

@@ -26,12 +26,12 @@ FILES = "/var/lib/lvs-cluster/maintenance.json"
 
 
 class Held(NamedTuple):
-    """A file that keeps servers (`ADDRESS:PORT`) out of service. says: its content for that. said: its previous
+    """A file that keeps servers (`ADDRESS:PORT`) out of service. content: its content for that. original: its previous
     content, or None if it did not exist."""
 
     servers: list[str]
-    says: str
-    said: str | None
+    content: str
+    original: str | None
 
     def of(self, asked: Asked) -> bool:
         """Whether the file keeps this server out of service."""
@@ -57,13 +57,13 @@ def held() -> dict[str, Held]:
 def hold(texts: Mapping[str, str], servers: list[str]) -> None:
     """Save the previous contents of these files, then write the new ones. texts: the new contents by path."""
     known = held()
-    for path, says in texts.items():
-        said = text(path)
-        ours = path in known and known[path].says == said
-        known[path] = Held(servers, says, known[path].said if ours else said)
+    for path, wanted in texts.items():
+        present = text(path)
+        ours = path in known and known[path].content == present
+        known[path] = Held(servers, wanted, known[path].original if ours else present)
     _save_files(known)
-    for path, says in texts.items():
-        _write_in_place(path, says)
+    for path, wanted in texts.items():
+        _write_in_place(path, wanted)
 
 
 def release_drain(asked: Asked) -> None:
@@ -89,12 +89,12 @@ def forget() -> None:
 def _restore_contents(files: Mapping[str, Held]) -> None:
     """Restore the previous content of each file, unless another program has changed it since."""
     for path, one in files.items():
-        if text(path) != one.says:
+        if text(path) != one.content:
             continue
-        if one.said is None:
+        if one.original is None:
             os.unlink(path)
         else:
-            _write_in_place(path, one.said)
+            _write_in_place(path, one.original)
 
 
 def document(path: str) -> model.Document | None:
@@ -107,10 +107,10 @@ def document(path: str) -> model.Document | None:
         return None
 
 
-def _write_in_place(path: str, says: str) -> None:
+def _write_in_place(path: str, content: str) -> None:
     """Write the file in place, so that it keeps its mode and owner."""
     with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:
-        file.write(says)
+        file.write(content)
 
 
 def text(path: str) -> str | None:
@@ -141,7 +141,7 @@ def _remove(path: str) -> None:
 
 def _read(path: str) -> dict[str, Any]:
     try:
-        found = json.loads(observer.text_of(path))
+        content = json.loads(observer.text_of(path))
     except ValueError:
         return {}
-    return found if isinstance(found, dict) else {}
+    return content if isinstance(content, dict) else {}

@@ -25,7 +25,7 @@ from ..host.detach import detach
 from . import records
 
 if TYPE_CHECKING:
-    from ..host.detach import Told
+    from ..host.detach import Report
 
 FOLDER = "/run/lvs-drill"
 COMMAND_LIMIT = 60.0
@@ -76,11 +76,11 @@ def arm(fault: Fault) -> None:
     if state(fault.name).get("armed"):
         raise FaultError(f"{fault.name} is armed already")
     if fault.undo:
-        detach(lambda tell: _repair_later(fault, tell))
-    detach(lambda tell: _cause(fault, tell))
+        detach(lambda report: _repair_later(fault, report))
+    detach(lambda report: _cause(fault, report))
 
 
-def _repair_later(fault: Fault, tell: Told) -> None:
+def _repair_later(fault: Fault, report: Report) -> None:
     # The lock shows that this process is running, so it is taken before the process reports that it is ready.
     fd = os.open(_path(fault.name + ".armed"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -90,7 +90,7 @@ def _repair_later(fault: Fault, tell: Told) -> None:
         signal.signal(number, signal.SIG_IGN)
     # SIGUSR1 asks for an immediate repair. It is blocked, so that it is not lost if it arrives before the wait.
     signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGUSR1})
-    tell("armed")
+    report("armed")
     signal.sigtimedwait({signal.SIGUSR1}, fault.delay + fault.hold)
     began = time.time()
     fault.mark("undo", began)
@@ -105,10 +105,10 @@ def _repair_later(fault: Fault, tell: Told) -> None:
     os.unlink(_path(fault.name + ".armed"))
 
 
-def _cause(fault: Fault, tell: Told) -> None:
+def _cause(fault: Fault, report: Report) -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.SIG_IGN)
-    tell("waiting")
+    report("waiting")
     time.sleep(fault.delay)
     fault.mark("fault", time.time())
     results = _run(fault.do)

@@ -33,10 +33,10 @@ class Response:
         if len(self._data) > LONGEST:
             raise ResponseError("longer than a probe reads")
         if self.status is None and (b"\n" in self._data or len(self._data) > 64):
-            found = _STATUS.match(self._data)
-            if not found:
+            match = _STATUS.match(self._data)
+            if not match:
                 raise ResponseError("not HTTP")
-            self.status = int(found.group(1))
+            self.status = int(match.group(1))
         if self._head is None and b"\r\n\r\n" in self._data:
             self._head, _end, self._data = self._data.partition(b"\r\n\r\n")
 

@@ -83,7 +83,7 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
             jobs.extend(_jobs(loop, settings, log))
 
     if settings.mark_port:
-        _hear_marks(loop, settings, log, observe)
+        _receive_marks(loop, settings, log, observe)
     if settings.waits:
         why = f"no director proved that it has {settings.address}"
         loop.at(socket_io.now() + proof.LIMIT, lambda _now: None if jobs else loop.stop(why))
@@ -149,7 +149,7 @@ def _begin(settings: Settings, log: Log) -> None:
     )
 
 
-def _hear_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[], None]) -> None:
+def _receive_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[], None]) -> None:
     """Receive marks and write them into the log.
 
     A proof that a director sends from the virtual address is returned to it. After the second one, the requests start.
@@ -187,9 +187,9 @@ def _boot_id() -> str:
 def start(settings: Settings) -> int:
     """Start the probe in the background and wait until it is ready. Returns its process ID. Raises ProbeError."""
 
-    def work(tell: Callable[[str], None]) -> None:
+    def work(report: Callable[[str], None]) -> None:
         try:
-            serve(settings, lambda: tell(str(os.getpid())))
+            serve(settings, lambda: report(str(os.getpid())))
         except BlockingIOError as error:
             raise ProbeError("a probe already writes this log") from error
 

@@ -37,9 +37,9 @@ def prove(address: str, probe: tuple[str, int], token: str, host: str, limit: fl
                 if label == proof.PROVE:
                     sockets.append(opened.enter_context(socket.socket(socket_io.family(address), socket.SOCK_DGRAM)))
                     _bind(sockets[-1], address, routed=routed)
-                found = _returned(sockets, data, probe)
-                if found:
-                    sockets = [found]
+                returned = _returned(sockets, data, probe)
+                if returned:
+                    sockets = [returned]
                     break
                 if time.monotonic() > until:
                     raise ProverError(

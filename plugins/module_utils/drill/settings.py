@@ -82,13 +82,13 @@ def rate(settings: Settings) -> float:
 
 def problems(settings: Settings) -> list[str]:
     """The errors in the settings as texts. Empty if there are none."""
-    found = []
+    messages = []
     for name, (low, high) in LIMITS.items():
         value = getattr(settings, name)
         if not low <= value <= high:
-            found.append(f"{name}: {value} is not within {low:g} and {high:g}")
-    if not found and rate(settings) > MOST:
-        found.append(f"rate: {rate(settings):.0f} requests a second are more than {MOST}: make the intervals longer")
+            messages.append(f"{name}: {value} is not within {low:g} and {high:g}")
+    if not messages and rate(settings) > MOST:
+        messages.append(f"rate: {rate(settings):.0f} requests a second are more than {MOST}: make the intervals longer")
     for name in ("address", "source", *(f"watch {entry}" for entry in settings.watch)):
         text = name[6:] if name.startswith("watch ") else getattr(settings, name)
         if not text and name == "source":
@@ -96,11 +96,11 @@ def problems(settings: Settings) -> list[str]:
         try:
             ipaddress.ip_address(text)
         except ValueError:
-            found.append(f"{name}: {text!r} is no IP address")
+            messages.append(f"{name}: {text!r} is no IP address")
     if settings.waits and not (settings.mark_port and settings.mark_token):
-        found.append("mark_port, mark_token: a director behind a router proves there that it has the address")
+        messages.append("mark_port, mark_token: a director behind a router proves there that it has the address")
     if settings.protocol not in ("http", "tcp"):
-        found.append(f"protocol: {settings.protocol!r} is neither http nor tcp")
+        messages.append(f"protocol: {settings.protocol!r} is neither http nor tcp")
     if any(sign in settings.path + settings.virtualhost for sign in "\r\n "):
-        found.append("path and virtualhost: no spaces and line ends")
-    return found
+        messages.append("path and virtualhost: no spaces and line ends")
+    return messages

@@ -134,9 +134,9 @@ def unpack(archive: str, digest: str) -> None:
     The directory gets its final name only when it is complete.
     """
     with open(archive, "rb") as file:
-        found = hashlib.sha256(file.read()).hexdigest()
-    if not found.startswith(digest):
-        raise PackageError(f"the archive arrived damaged: its digest is {found}, not {digest}")
+        actual = hashlib.sha256(file.read()).hexdigest()
+    if not actual.startswith(digest):
+        raise PackageError(f"the archive arrived damaged: its digest is {actual}, not {digest}")
     os.makedirs(layout.TOP, exist_ok=True)
     os.chmod(layout.TOP, 0o755)  # noqa: S103 - all users can read programs, whatever the umask
     place = tempfile.mkdtemp(dir=layout.TOP, prefix=".new-")

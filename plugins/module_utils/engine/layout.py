@@ -102,7 +102,7 @@ def bus_policy() -> str:
     """The D-Bus policy for keepalived's name on the system bus. Only root can own it and call methods; all users can
     read."""
     name = "org.keepalived.Vrrp1"
-    looks = "".join(
+    read_rules = "".join(
         f'    <allow send_destination="{name}" send_interface="org.freedesktop.DBus.{interface}"/>\n'
         for interface in ("Introspectable", "Peer", "Properties")
     )
@@ -116,7 +116,7 @@ def bus_policy() -> str:
     <allow send_destination="{name}"/>
   </policy>
   <policy context="default">
-{looks}  </policy>
+{read_rules}  </policy>
 </busconfig>
 """
 

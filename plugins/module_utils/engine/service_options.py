@@ -30,7 +30,7 @@ def named_file(texts: Mapping[str, str]) -> str | None:
 
     texts: the contents of the existing files among FILES, by path.
     """
-    found = None
+    file = None
     for path, name in FILES.items():
         words = _words(texts.get(path, ""), name)
         while words:
@@ -38,7 +38,7 @@ def named_file(texts: Mapping[str, str]) -> str | None:
             if word.startswith("--"):
                 option, given, value = word[2:].partition("=")
                 if option and "use-file".startswith(option):
-                    found = value if given else words.pop(0) if words else found
+                    file = value if given else words.pop(0) if words else file
             elif word.startswith("-"):
                 # Short options can be combined in one word. The first one with a value gets the rest of the word, or
                 # the next word.
@@ -47,8 +47,8 @@ def named_file(texts: Mapping[str, str]) -> str | None:
                     value = word[place + 1 :]
                     if not value and word[place] in _VALUED and words:
                         value = words.pop(0)
-                    found = value or found if word[place] == "f" else found
-    return found
+                    file = value or file if word[place] == "f" else file
+    return file
 
 
 def other_file(texts: Mapping[str, str], path: str) -> str | None:

@@ -12,14 +12,14 @@ import gc
 import os
 from typing import Callable
 
-Told = Callable[[str], None]
+Report = Callable[[str], None]
 
 
 class DetachError(Exception):
     """The process ended before it was ready. The message says why."""
 
 
-def detach(work: Callable[[Told], None]) -> str:
+def detach(work: Callable[[Report], None]) -> str:
     """Run `work` in a background process and wait until it is ready.
 
     `work` gets a function, which it calls once, with a text, as soon as it is ready. That text is returned here. `work`
@@ -45,14 +45,14 @@ def detach(work: Callable[[Told], None]) -> str:
     return rest
 
 
-def _serve(work: Callable[[Told], None], writer: int) -> None:
+def _serve(work: Callable[[Report], None], writer: int) -> None:
     """Run `work` in the child process, after a second fork, so that no process has to wait for its end. Never
     returns."""
-    told = False
+    reported = False
 
-    def tell(words: str) -> None:
-        nonlocal told
-        told = True
+    def report(words: str) -> None:
+        nonlocal reported
+        reported = True
         os.write(writer, f"ready {words}".encode())
         os.close(writer)
 
@@ -71,9 +71,9 @@ def _serve(work: Callable[[Told], None], writer: int) -> None:
                     os.close(int(name))
                 except OSError:
                     pass
-        work(tell)
+        work(report)
     except BaseException as error:  # noqa: BLE001
-        if not told:
+        if not reported:
             os.write(writer, f"failed {error or type(error).__name__}".encode())
     finally:
         os._exit(0)

@@ -74,7 +74,7 @@ def passages(
     A director counts as a peer on an interface if its address is in a network of that interface. widen: where no
     other director is known, accept the networks of the interface, because a closed firewall would give two masters.
     """
-    found: list[Passage] = []
+    result: list[Passage] = []
     unknown: list[str] = []
     for router in needs.get("routers") or ():
         interface, family = str(router["interface"]), int(router.get("family") or 4)
@@ -89,13 +89,13 @@ def passages(
             continue
         kinds = ("vrrp", "ah") if router.get("ah") else ("vrrp",)
         names = (interface, *router.get("devices", ()))  # a macvlan gets the adverts that have its own MAC address
-        found.extend(Passage(kind, name, family, tuple(sorted(sources))) for kind in kinds for name in names)
+        result.extend(Passage(kind, name, family, tuple(sorted(sources))) for kind in kinds for name in names)
     link = needs.get("link") or {}
     for interface, own in networks.items():
         for family in (4, 6):
             sources = _in_networks(link.get("peers") or (), own, family)
             if sources:
-                found.append(Passage("link", interface, family, tuple(sorted(sources)), int(link["port"])))
+                result.append(Passage("link", interface, family, tuple(sorted(sources)), int(link["port"])))
     sync = needs.get("sync")
     if sync:
         interface = str(sync["interface"])
@@ -108,17 +108,19 @@ def passages(
         if sources:
             if link and family == 4:  # the agent passes connections from the link to the kernel, from its own address
                 sources += [str(one.ip) for one in map(ipaddress.ip_interface, networks[interface]) if one.version == 4]
-            found.append(Passage("sync", interface, family, tuple(sorted(sources)), int(sync.get("port") or SYNC_PORT)))
+            result.append(
+                Passage("sync", interface, family, tuple(sorted(sources)), int(sync.get("port") or SYNC_PORT))
+            )
         else:
             unknown.append(interface)
-    return sorted(set(found)), sorted(set(unknown))
+    return sorted(set(result)), sorted(set(unknown))
 
 
-def openings(found: Sequence[Passage]) -> list[Opening]:
+def openings(allowed: Sequence[Passage]) -> list[Opening]:
     """What a firewall must accept for this traffic."""
     return [
         Opening(one.family, PROTOCOLS.get(one.kind, one.kind), str(one.port or ""), source, "", one.interface, True)
-        for one in found
+        for one in allowed
         for source in one.sources
     ]
 
@@ -134,15 +136,15 @@ def _in_networks(peers: Sequence[str], own: Sequence[str], family: int) -> list[
     return [str(peer) for peer in near if peer.version == family and any(peer in network for network in networks)]
 
 
-def nftables(found: Sequence[Passage], systemd: bool = True) -> Want:
+def nftables(allowed: Sequence[Passage], systemd: bool = True) -> Want:
     """The nftables table, the file with its rules, and the unit that loads the file.
 
     The unit loads it at boot and after each start of nftables.service, which deletes all tables. systemd: whether
     systemd runs on this host. The unit must be active there, or it is not notified when nftables.service changes.
     """
-    if not found:
+    if not allowed:
         return {}
-    rules = "".join(f"    {_drop(passage)}\n" for passage in found)
+    rules = "".join(f"    {_drop(passage)}\n" for passage in allowed)
     digest = hashlib.sha256(rules.encode()).hexdigest()[:16]
     text = (
         f"{_HEAD}table {TABLE}\ndelete table {TABLE}\ntable {TABLE} {{\n  chain digest_{digest} {{\n  }}\n"
@@ -171,15 +173,15 @@ def _drop(passage: Passage) -> str:
     return f'iifname "{passage.interface}" meta nfproto {nfproto} {what} {words} saddr != {{ {sources} }} counter drop'
 
 
-def firewalld(found: Sequence[Passage], zones: Mapping[str, str]) -> Want:
+def firewalld(allowed: Sequence[Passage], zones: Mapping[str, str]) -> Want:
     """Rich rules of firewalld, for now and for the next boot. zones: the zone of each interface. The default zone is
     used for the others."""
-    return syntax.firewalld(openings(found), zones)
+    return syntax.firewalld(openings(allowed), zones)
 
 
-def ufw(found: Sequence[Passage]) -> Want:
+def ufw(allowed: Sequence[Passage]) -> Want:
     """Rules of ufw, in the format of `ufw show added`. ufw saves them itself. It supports vrrp since 0.36.2."""
-    return syntax.ufw(openings(found))
+    return syntax.ufw(openings(allowed))
 
 
 BACKENDS = ("nftables", "firewalld", "ufw")

@@ -39,8 +39,8 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
     if host.backend == "none":
         return Choice("none", policy or None, [])
     networks, systemd = linux_io.networks(run), linux_io.has_systemd()
-    found, unknown = firewall.passages(needs, networks)
-    limited = firewall.nftables(found, systemd=systemd) if backend == "nftables" else {}
+    passages, unknown = firewall.passages(needs, networks)
+    limited = firewall.nftables(passages, systemd=systemd) if backend == "nftables" else {}
     needed = [*firewall.openings(firewall.passages(needs, networks, widen=True)[0]), *_other_openings(needs, networks)]
     devices = {str(one["name"]): str(one["interface"]) for one in needs.get("devices") or ()}
     parts = [firewall_host.accept(run, host, _NAME, needed, devices)]
@@ -59,14 +59,14 @@ def _other_openings(needs: Mapping[str, Any], networks: Mapping[str, Sequence[st
     neighbors = forwarded.read_endpoints(needs.get("neighbors"))
     link = needs.get("link") or {}
     routed = [peer for peer in link.get("peers") or () if not firewall_host.interface_of(peer, networks)]
-    found = []
+    openings = []
     for address, protocol, port in [*neighbors, *((peer, "tcp", str(link["port"])) for peer in routed)]:
         near = firewall_host.interface_of(address, networks)
         links = [near] if near else [name for name in networks if name != "lo"]
-        found += [Opening(family_of(address), protocol, port, address, interface=name) for name in links]
+        openings += [Opening(family_of(address), protocol, port, address, interface=name) for name in links]
     for address, protocol, port in forwarded.read_endpoints(needs.get("open_ports")):
-        found += [Opening(family_of(address), protocol, port, "", address, name) for name in interfaces]
-    return found
+        openings += [Opening(family_of(address), protocol, port, "", address, name) for name in interfaces]
+    return openings
 
 
 def _forwarding(

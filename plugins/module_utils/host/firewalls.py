@@ -33,16 +33,16 @@ def values(run: Run, settings: Sequence[Setting]) -> dict[Setting, Value]:
             answers[tuple(words)] = run(words, text)
         return answers[tuple(words)]
 
-    found: dict[Setting, Value] = {}
+    by_setting: dict[Setting, Value] = {}
     for setting in settings:
         if setting.kind in _FIREWALLD_WORDS:
             where, entry = _split_zone(setting.name)
             lists = [["firewall-cmd", *when, *where, "--list-all"] for when in ([], ["--permanent"])]
             running, permanent = (entry in _zone_entries(run_once(words, None)[1]) for words in lists)
-            found[setting] = _PRESENCE[running, permanent]
+            by_setting[setting] = _PRESENCE[running, permanent]
         else:
-            found[setting] = value(run_once, setting)
-    return found
+            by_setting[setting] = value(run_once, setting)
+    return by_setting
 
 
 def value(run: Run, setting: Setting) -> Value:
@@ -137,8 +137,8 @@ def _zone_entries(listing: str) -> list[str]:
 
 def _read_digest(run: Run, *words: str) -> Value:
     status, out, _error = run(["nft", "list", *words], None)
-    found = _DIGEST.search(out)
-    return None if status else found.group(1) if found else ""
+    match = _DIGEST.search(out)
+    return None if status else match.group(1) if match else ""
 
 
 def _jump_handles(run: Run, words: Sequence[str]) -> list[str]:

@@ -26,20 +26,20 @@ Service = dict[str, Any]
 
 def services(text: str) -> list[Service]:
     """The virtual services in the kernel's order, each with its real servers."""
-    found: list[Service] = []
+    result: list[Service] = []
     for line in text.splitlines():
         words = line.split()
         if len(words) < 3 or words[0] in ("IP", "Prot") or words[1] == "RemoteAddress:Port":
             continue
         if words[0] == "->":
-            found[-1]["real_servers"].append(_real_server(words))
+            result[-1]["real_servers"].append(_real_server(words))
         else:
-            found.append(_service(words))
-    for service in found:
+            result.append(_service(words))
+    for service in result:
         if service["fwmark"] is not None:
             first = next(iter(service["real_servers"]), None)
             service["ip_family"] = None if first is None else _family(first["address"])
-    return found
+    return result
 
 
 def _service(words: list[str]) -> Service:
@@ -140,8 +140,8 @@ def local_servers(text: str, own: Container[str]) -> frozenset[str]:
 
 def servers_up(text: str) -> dict[str, frozenset[str]]:
     """The real servers that accept connections, by service."""
-    found: dict[str, set[str]] = {}
+    by_service: dict[str, set[str]] = {}
     for row in rows(text):
         if row.weight > 0:
-            found.setdefault(row.service, set()).add(row.destination)
-    return {service: frozenset(each) for service, each in found.items()}
+            by_service.setdefault(row.service, set()).add(row.destination)
+    return {service: frozenset(each) for service, each in by_service.items()}

@@ -112,15 +112,15 @@ def _add(setup: Setup, role: str, path: str) -> None:
         setup["left"][path] = reason
         return
     with open(path, "rb") as file:
-        data, found = file.read(), os.fstat(file.fileno())
+        data, status = file.read(), os.fstat(file.fileno())
     try:
         content = data.decode()
     except UnicodeDecodeError:
         setup["left"][path] = "it is not UTF-8 text; copy it to a new host yourself"
         return
-    owner = next((each.pw_name for each in pwd.getpwall() if each.pw_uid == found.st_uid), str(found.st_uid))
-    group = next((each.gr_name for each in grp.getgrall() if each.gr_gid == found.st_gid), str(found.st_gid))
-    mode = f"{stat.S_IMODE(found.st_mode):04o}"
+    owner = next((each.pw_name for each in pwd.getpwall() if each.pw_uid == status.st_uid), str(status.st_uid))
+    group = next((each.gr_name for each in grp.getgrall() if each.gr_gid == status.st_gid), str(status.st_gid))
+    mode = f"{stat.S_IMODE(status.st_mode):04o}"
     setup["files"][path] = File(role=role, content=content, mode=mode, owner=owner, group=group)
 
 

@@ -88,8 +88,8 @@ def carry_out(run: Run, plan: Plan, path: str = RECORD) -> None:
     for setting, _now, value in plan.steps:  # a module stayed if one that was removed later depended on it
         if setting.kind is Kind.MODULE and value is None and os.path.isdir(f"/sys/module/{setting.name}"):
             run(["rmmod", setting.name], None)
-    found = {setting: value for setting, value in late.items() if setting in plan.after.before}
-    _save_record(Record(plan.after.owners, {**plan.after.before, **found}), path)
+    late_values = {setting: value for setting, value in late.items() if setting in plan.after.before}
+    _save_record(Record(plan.after.owners, {**plan.after.before, **late_values}), path)
 
 
 def missing_modules(run: Run, plan: Plan) -> list[str]:
@@ -117,12 +117,12 @@ def sysctl_files() -> dict[str, str]:
 
     If several directories have a file of the same name, only that of the first directory is read.
     """
-    found: dict[str, str] = {}
+    contents: dict[str, str] = {}
     for folder in sysctl_order.FOLDERS:
         for name in os.listdir(folder) if os.path.isdir(folder) else ():
             if name.endswith(".conf"):
-                found.setdefault(name, f"{folder}/{name}")
-    paths = [*(found[name] for name in sorted(found)), sysctl_order.LAST]
+                contents.setdefault(name, f"{folder}/{name}")
+    paths = [*(contents[name] for name in sorted(contents)), sysctl_order.LAST]
     texts: dict[str, str] = {}
     for path in dict.fromkeys(os.path.realpath(path) for path in paths):
         try:
@@ -283,17 +283,17 @@ def _links(run: Run) -> tuple[dict[str, str], set[str]]:
 
 def networks(run: Run) -> dict[str, list[str]]:
     """The addresses of each link, with prefix length. Raises HostError."""
-    found: dict[str, list[str]] = {}
+    by_interface: dict[str, list[str]] = {}
     for name in sorted(_links(run)[1]):
         address, link = name.split()
-        found.setdefault(link, []).append(address)
-    return found
+        by_interface.setdefault(link, []).append(address)
+    return by_interface
 
 
 def link_mtus(run: Run) -> dict[str, int]:
     """The MTU of each link. Raises HostError."""
-    found = re.findall(r"^\d+: ([^:@]+)\S* \S+ mtu (\d+)", _run_checked(run, ["ip", "-o", "link"]), re.MULTILINE)
-    return {name: int(mtu) for name, mtu in found}
+    pairs = re.findall(r"^\d+: ([^:@]+)\S* \S+ mtu (\d+)", _run_checked(run, ["ip", "-o", "link"]), re.MULTILINE)
+    return {name: int(mtu) for name, mtu in pairs}
 
 
 def _gue_ports(run: Run) -> set[str]:
@@ -306,19 +306,19 @@ def _gue_ports(run: Run) -> set[str]:
 
 def _routes_and_rules(run: Run) -> dict[Setting, str]:
     """The routes and policy routing rules of both address families."""
-    found: dict[Setting, str] = {}
+    present: dict[Setting, str] = {}
     for version in ("4", "6"):
         for row in _listed(run, version, "route", "show", "table", "all"):
             name = f"{version} table {row.get('table', 'main')} {row['dst']} via {row.get('gateway')}"
-            found[Setting(Kind.ROUTE, name)] = "local" if row.get("dev") == "lo" else "present"
+            present[Setting(Kind.ROUTE, name)] = "local" if row.get("dev") == "lo" else "present"
         for row in _listed(run, version, "rule", "show"):
             words = [version, str(row["priority"]), "from", row["src"]]
             for word in ("ipproto", "sport"):
                 words += [word, str(row[word])] if word in row else []
             words += ["lookup", str(row.get("table"))]
             words += ["suppress_prefixlength", str(row["suppress_prefixlen"])] if "suppress_prefixlen" in row else []
-            found[Setting(Kind.RULE, " ".join(words))] = "present"
-    return found
+            present[Setting(Kind.RULE, " ".join(words))] = "present"
+    return present
 
 
 def _listed(run: Run, version: str, *words: str) -> list[dict[str, Any]]:

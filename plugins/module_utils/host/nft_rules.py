@@ -60,7 +60,7 @@ class Rules(NamedTuple):
 
 def base_chains(listing: str) -> list[BaseChain]:
     """The filter chains in the output of `nft list chains`, without those that another program manages."""
-    found = []
+    chains = []
     family = table = name = ""
     for words in map(str.split, listing.splitlines()):
         if words[:1] == ["table"]:
@@ -70,8 +70,8 @@ def base_chains(listing: str) -> list[BaseChain]:
         elif words[:3] == ["type", "filter", "hook"] and words[3] in ("input", "forward") and family in _FAMILIES:
             is_iptables = family != "inet" and name in ("INPUT", "FORWARD")  # iptables refuses a table with our rules
             if not is_iptables and table != "firewalld" and not table.startswith("lvs_"):
-                found.append(BaseChain(family, table, name, words[3]))
-    return found
+                chains.append(BaseChain(family, table, name, words[3]))
+    return chains
 
 
 def is_restrictive(listing: str) -> bool:

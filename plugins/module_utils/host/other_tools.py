@@ -58,12 +58,12 @@ def text_of(path: str) -> str:
 
 def files() -> dict[str, str]:
     """The texts of these tools' files on this host, by path. authkeys is not read."""
-    found = {path: text for path in FILES for text in [text_of(path)] if text}
-    for name in _RESOURCE.findall(found.get("/etc/ha.d/haresources", "")):
+    texts = {path: text for path in FILES for text in [text_of(path)] if text}
+    for name in _RESOURCE.findall(texts.get("/etc/ha.d/haresources", "")):
         for path in (f"/etc/ha.d/{name}", f"/etc/ha.d/conf/{name}", name):
-            if path.startswith("/") and path not in found and text_of(path):
-                found[path] = text_of(path)
-    return found
+            if path.startswith("/") and path not in texts and text_of(path):
+                texts[path] = text_of(path)
+    return texts
 
 
 def running() -> list[str]:
@@ -87,7 +87,7 @@ def held(text: str) -> list[Held]:
 def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict[str, Any]]:
     """The lines in these files that contain one of the addresses, each with its path, line number and address."""
     wanted = {address: re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)") for address in addresses}
-    found: list[dict[str, Any]] = []
+    units: list[dict[str, Any]] = []
     seen = set()
     for path in sorted({path for place in places for path in glob(place)}):
         real = os.path.realpath(path)
@@ -97,12 +97,12 @@ def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict
         for number, line in enumerate(text_of(path).splitlines(), 1):
             if line.lstrip().startswith("#"):
                 continue
-            found += [
+            units += [
                 {"path": path, "line": number, "address": address}
                 for address, mark in wanted.items()
                 if mark.search(line)
             ]
-    return found
+    return units
 
 
 def sysctls(links: Iterable[str]) -> dict[str, str]:
@@ -136,10 +136,10 @@ def _addresses(name: str) -> list[str]:
 
 
 def _ports(name: str) -> dict[str, int]:
-    found = {}
+    ports = {}
     for protocol in ("tcp", "udp"):
         try:
-            found[protocol] = socket.getservbyname(name, protocol)
+            ports[protocol] = socket.getservbyname(name, protocol)
         except OSError:
             continue
-    return found
+    return ports

@@ -25,12 +25,12 @@ The last one is Ubuntu's setting of rp_filter."""
 
 def lines(text: str) -> dict[str, str]:
     """The sysctls that a file sets, by their dotted names, without patterns."""
-    found: dict[str, str] = {}
+    by_name: dict[str, str] = {}
     for line in text.splitlines():
         name, given, value = line.strip().partition("=")
         if given and not name.startswith(("#", ";")) and "*" not in name:
-            found[_dotted(name.strip().lstrip("-"))] = " ".join(value.split())
-    return found
+            by_name[_dotted(name.strip().lstrip("-"))] = " ".join(value.split())
+    return by_name
 
 
 def warnings(want: Want, files: Mapping[str, str]) -> list[str]:

@@ -88,7 +88,7 @@ def _device_type(tunnel: Tunnel) -> str:
 def _modules(tunnel: Tunnel) -> list[str]:
     if tunnel.type == "gre":
         return ["ip_gre"] if tunnel.outer == 4 else ["ip6_gre", "ip6_tunnel"]
-    found = ["ip6_tunnel" if tunnel.outer == 6 else "ipip" if tunnel.inner == 4 else "sit"]
+    modules = ["ip6_tunnel" if tunnel.outer == 6 else "ipip" if tunnel.inner == 4 else "sit"]
     if tunnel.type == "gue":
-        found += ["fou", "fou6"] if tunnel.outer == 6 else ["fou"]
-    return found
+        modules += ["fou", "fou6"] if tunnel.outer == 6 else ["fou"]
+    return modules

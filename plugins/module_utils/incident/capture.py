@@ -83,10 +83,10 @@ def form(data: bytes) -> tuple[str, int] | None:
 
 def records(data: bytes) -> Iterator[tuple[int, int]]:
     """The places (begin, end) of the complete records in a file."""
-    found = form(data)
+    file_format = form(data)
     place = _HEADER
-    while found and place + _RECORD <= len(data):
-        end = place + _RECORD + int(struct.unpack_from(f"{found[0]}I", data, place + 8)[0])
+    while file_format and place + _RECORD <= len(data):
+        end = place + _RECORD + int(struct.unpack_from(f"{file_format[0]}I", data, place + 8)[0])
         if end > len(data):
             return
         yield place, end
@@ -105,10 +105,10 @@ def whole(data: bytes, most: int) -> tuple[bytes, int, bool]:
 
 def shifted(data: bytes, seconds: float) -> bytes:
     """The file with `seconds` added to all times."""
-    found = form(data)
-    if not found:
+    file_format = form(data)
+    if not file_format:
         return data
-    order, parts = found
+    order, parts = file_format
     moved, forward = bytearray(data), round(seconds * parts)
     for place, _end in records(data):
         full, part = struct.unpack_from(f"{order}II", data, place)

@@ -87,7 +87,7 @@ def _end_of_time(
 
 
 def _by_probe(loop: Loop, segment: socket_io.Segment, most: int, begun: Callable[[], None]) -> bytes:
-    found = bytearray(capture.header())
+    captured = bytearray(capture.header())
     moment, seconds = socket_io.clocks()
 
     def ready(_events: int) -> None:
@@ -96,8 +96,8 @@ def _by_probe(loop: Loop, segment: socket_io.Segment, most: int, begun: Callable
             if received is None:
                 return
             frame, when, _own = received
-            found.extend(capture.record(seconds + when - moment, frame))
-            if len(found) > most:
+            captured.extend(capture.record(seconds + when - moment, frame))
+            if len(captured) > most:
                 loop.stop("full")
                 return
 
@@ -105,7 +105,7 @@ def _by_probe(loop: Loop, segment: socket_io.Segment, most: int, begun: Callable
     loop.watch(segment.socket.fileno(), READ, ready)
     begun()
     loop.run()
-    return bytes(found)
+    return bytes(captured)
 
 
 def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]) -> bytes:
@@ -120,30 +120,31 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
         raise CaptureError(f"tcpdump: {error.strerror}") from error
     if program.stdout is None or program.stderr is None:
         raise AssertionError("both are pipes")
-    found, said = bytearray(), bytearray()
+    captured, error_output = bytearray(), bytearray()
     output, errors = program.stdout.fileno(), program.stderr.fileno()
 
     def ready(_events: int) -> None:
         part = os.read(output, 1 << 16)
-        found.extend(part)
-        if not part or len(found) > most:
+        captured.extend(part)
+        if not part or len(captured) > most:
             loop.forget(output)
             loop.stop("full" if part else "ended")
 
-    def told(_events: int) -> None:
+    def read_errors(_events: int) -> None:
         part = os.read(errors, 1 << 12)
-        heard = b"listening on" in said
-        said.extend(part)
+        heard = b"listening on" in error_output
+        error_output.extend(part)
         if not part:
             loop.forget(errors)
-        if not heard and b"listening on" in said:
+        if not heard and b"listening on" in error_output:
             begun()
 
     with program:
         loop.watch(output, READ, ready)
-        loop.watch(errors, READ, told)
+        loop.watch(errors, READ, read_errors)
         loop.at(
-            socket_io.now() + PROGRAM_TIMEOUT, lambda _now: None if b"listening on" in said else loop.stop("silent")
+            socket_io.now() + PROGRAM_TIMEOUT,
+            lambda _now: None if b"listening on" in error_output else loop.stop("silent"),
         )
         loop.run()
         program.send_signal(signal.SIGINT)
@@ -152,10 +153,10 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
         except subprocess.TimeoutExpired:
             program.kill()
             rest, last = program.communicate()
-    if b"listening on" not in said:
-        text = (said + last).decode("utf-8", "replace").strip()
+    if b"listening on" not in error_output:
+        text = (error_output + last).decode("utf-8", "replace").strip()
         raise CaptureError(f"tcpdump: {text or 'it did not begin to listen'}")
-    return bytes(found + rest)
+    return bytes(captured + rest)
 
 
 def kept(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dict[str, str]]:
@@ -163,7 +164,7 @@ def kept(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dic
 
     Together they are at most KEPT MiB; a text about each other one is added to `left_out`.
     """
-    found, room = [], KEPT << 20
+    captures, room = [], KEPT << 20
     for path in sorted({path for pattern in patterns for path in glob.glob(pattern)}, key=_written, reverse=True):
         if _written(path) < since or not os.path.isfile(path):
             continue
@@ -177,8 +178,8 @@ def kept(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dic
             left_out.append(f"{path}: {error.strerror}")
             continue
         room -= len(data)
-        found.append({"path": path, "data": base64.b64encode(data).decode()})
-    return found
+        captures.append({"path": path, "data": base64.b64encode(data).decode()})
+    return captures
 
 
 def _written(path: str) -> float:

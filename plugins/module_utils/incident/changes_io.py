@@ -41,28 +41,28 @@ def document(path: str) -> model.Document:
         return model.Document()
 
 
-def hider(found: dict[str, str], served: model.Document) -> Callable[[str], str]:
+def hider(by_name: dict[str, str], served: model.Document) -> Callable[[str], str]:
     """A function that masks the secrets of these files in a text, and everything after a keyword with a secret."""
-    known = masking.secrets("\n".join([*found.values(), write(served)]))
+    known = masking.secrets("\n".join([*by_name.values(), write(served)]))
     return lambda line: masking.without(masking.masked(line), known)
 
 
-def history(path: str, found: dict[str, str]) -> list[dict[str, Any]]:
+def history(path: str, by_name: dict[str, str]) -> list[dict[str, Any]]:
     """{at, what, reasons, difference} for each known change. Times are by the host's clock."""
     rows: list[dict[str, Any]] = []
     current, previous = (_written(f"{director_io.STORE}/{name}.conf") for name in ("current", "previous"))
-    if current is not None and "current" in found:
-        differs = previous is not None and abs(current - previous) < _TOGETHER and "previous" in found
-        difference = _difference(found["previous"], found["current"]) if differs else []
+    if current is not None and "current" in by_name:
+        differs = previous is not None and abs(current - previous) < _TOGETHER and "previous" in by_name
+        difference = _difference(by_name["previous"], by_name["current"]) if differs else []
         rows.append({"at": current, "what": "confirmed", "reasons": [], "difference": difference})
-    said = director_io.state()
-    if said.get("state") == watch.BACK:
-        at = said.get("at") or _written(director_io.STATE)
-        reasons = [str(reason) for reason in said.get("reasons", ())]
+    state = director_io.state()
+    if state.get("state") == watch.BACK:
+        at = state.get("at") or _written(director_io.STATE)
+        reasons = [str(reason) for reason in state.get("reasons", ())]
         rows.append({"at": at, "what": "taken back", "reasons": reasons, "difference": []})
     written = _written(path)
-    if written is not None and found.get("now") != found.get("current"):
-        difference = _difference(found["current"], found["now"]) if {"current", "now"} <= set(found) else []
+    if written is not None and by_name.get("now") != by_name.get("current"):
+        difference = _difference(by_name["current"], by_name["now"]) if {"current", "now"} <= set(by_name) else []
         rows.append({"at": written, "what": "written", "reasons": [], "difference": difference})
     return [row for row in rows if row["at"]]
 
@@ -85,8 +85,8 @@ def _difference(before: str, after: str) -> list[str]:
 
 def known_routers(served: model.Document) -> list[dict[str, Any]]:
     """Those of the file, and those that only the file confirmed last has: one with a mistake is not what is served."""
-    found = {row["instance"]: row for row in routers(document(f"{director_io.STORE}/current.conf"))}
-    return list({**found, **{row["instance"]: row for row in routers(served)}}.values())
+    by_instance = {row["instance"]: row for row in routers(document(f"{director_io.STORE}/current.conf"))}
+    return list({**by_instance, **{row["instance"]: row for row in routers(served)}}.values())
 
 
 def routers(served: model.Document) -> list[dict[str, Any]]:

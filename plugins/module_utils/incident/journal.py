@@ -34,7 +34,7 @@ STOPPED = "d93fb3c9c24d451a97cea615ce59c00b"
 """The ID of journald's last message in a regular shutdown: SD_MESSAGE_JOURNAL_STOP."""
 _PREFIX = "LVS_"
 _NO_ARGUMENTS = ("LVS_EVENT", "LVS_LOGGER")
-_TELLING = re.compile(
+_RELEVANT = re.compile(
     r"\blink (?:is |becomes |status )?(?:now )?(?:definitely )?(?:up|down|ready)\b"
     r"|entered (?:disabled|forwarding) state|carrier|Out of memory|oom-kill|soft lockup|table full"
     r"|neighbour: .* overflow",
@@ -45,42 +45,42 @@ _TELLING = re.compile(
 def is_relevant(entry: Mapping[str, Any]) -> bool:
     """Whether a message of the kernel is about a network link, or about a problem that blocks the director."""
     loud = entry["text"].startswith("IPVS: ") and entry["level"] <= 4  # it greets at each start
-    return loud or bool(_TELLING.search(entry["text"]))
+    return loud or bool(_RELEVANT.search(entry["text"]))
 
 
 def entry(line: str) -> dict[str, Any] | None:
     """The entry from one line of `journalctl --output=json`. None if the line is not valid."""
     try:
-        found = json.loads(line)
-        made: dict[str, Any] = {
-            "at": int(found["__REALTIME_TIMESTAMP"]) / 1e6,
-            "mono": int(found["__MONOTONIC_TIMESTAMP"]) / 1e6,
-            "boot": str(found["_BOOT_ID"]),
-            "by": _text(found.get("SYSLOG_IDENTIFIER") or found.get("_COMM") or ""),
-            "level": int(_text(found.get("PRIORITY", "6"))),
-            "text": _text(found.get("MESSAGE")),
+        fields = json.loads(line)
+        result: dict[str, Any] = {
+            "at": int(fields["__REALTIME_TIMESTAMP"]) / 1e6,
+            "mono": int(fields["__MONOTONIC_TIMESTAMP"]) / 1e6,
+            "boot": str(fields["_BOOT_ID"]),
+            "by": _text(fields.get("SYSLOG_IDENTIFIER") or fields.get("_COMM") or ""),
+            "level": int(_text(fields.get("PRIORITY", "6"))),
+            "text": _text(fields.get("MESSAGE")),
         }
     except (ValueError, KeyError, TypeError):
         return None
-    if found.get("_TRANSPORT") == "kernel" and "_SOURCE_MONOTONIC_TIMESTAMP" in found:
-        _date_by_kernel(made, _text(found["_SOURCE_MONOTONIC_TIMESTAMP"]))
-    if found.get("MESSAGE_ID") == STOPPED:
-        made["stopped"] = True
-    if "LVS_EVENT" in found:
-        made["event"] = _text(found["LVS_EVENT"])
-        made["fields"] = {
+    if fields.get("_TRANSPORT") == "kernel" and "_SOURCE_MONOTONIC_TIMESTAMP" in fields:
+        _date_by_kernel(result, _text(fields["_SOURCE_MONOTONIC_TIMESTAMP"]))
+    if fields.get("MESSAGE_ID") == STOPPED:
+        result["stopped"] = True
+    if "LVS_EVENT" in fields:
+        result["event"] = _text(fields["LVS_EVENT"])
+        result["fields"] = {
             name[len(_PREFIX) :].lower(): _text(value)
-            for name, value in found.items()
+            for name, value in fields.items()
             if name.startswith(_PREFIX) and name not in _NO_ARGUMENTS
         }
-    return made
+    return result
 
 
-def _date_by_kernel(made: dict[str, Any], microseconds: str) -> None:
+def _date_by_kernel(parsed: dict[str, Any], microseconds: str) -> None:
     """Set the time of a kernel message. journald gives all messages from before its own start the time of that."""
     if microseconds.isdigit():
         mono = int(microseconds) / 1e6
-        made.update(at=made["at"] - made["mono"] + mono, mono=mono)
+        parsed.update(at=parsed["at"] - parsed["mono"] + mono, mono=mono)
 
 
 def _text(value: object) -> str:

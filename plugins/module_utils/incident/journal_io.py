@@ -20,7 +20,7 @@ LINES, MEBIBYTES = 100_000, 256
 READ_TIMEOUT = 60.0
 """The time limit in seconds for one call of journalctl."""
 STARTS = 5
-"""Starts of the host in one window that are told."""
+"""Starts of the host in one window that are reported."""
 
 
 class JournalError(Exception):
@@ -45,7 +45,7 @@ def read(
     """The entries for these matches, the oldest first, until the limits are reached. Raises JournalError."""
     words = ["journalctl", "--quiet", "--no-pager", "--output=json", *asked]
     words += [word for match in matches for word in ("+", match)][1:]
-    found: list[dict[str, Any]] = []
+    result: list[dict[str, Any]] = []
     over = error_text = ""
     ends = time.monotonic() + READ_TIMEOUT
     try:
@@ -63,22 +63,22 @@ def read(
             entry = journal.entry(line.decode("utf-8", "replace"))
             if entry is None:
                 continue
-            telling = wanted(entry)
-            over = _limit_reached(bounds, telling, time.monotonic() > ends)
+            relevant = wanted(entry)
+            over = _limit_reached(bounds, relevant, time.monotonic() > ends)
             if over:
                 what = "the kernel's lines" if matches == journal.KERNEL else "lines"
                 bounds.left_out.append(f"{what} after {_clock(entry['at'])} by its own clock, {over}")
                 program.kill()
                 break
-            if telling:
+            if relevant:
                 bounds.lines -= 1
-                found.append(entry)
+                result.append(entry)
         else:
             error_text = program.stderr.read().decode("utf-8", "replace").strip() if program.stderr else ""
         silent.cancel()
     if program.returncode and not over:
         raise JournalError(f"journalctl: {error_text or f'exit {program.returncode}'}")
-    return found
+    return result
 
 
 def _limit_reached(bounds: Bounds, one_more: bool, late: bool) -> str:
@@ -98,11 +98,11 @@ def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str,
     begins: dict[str, float] = {}
     for one in (*entries, now):
         begins.setdefault(one["boot"], one["at"] - one["mono"])
-    found = []
+    result = []
     for boot, at in sorted(begins.items(), key=lambda each: each[1])[-STARTS:]:
         if at >= since:
-            found.append({"boot": boot, "at": at, "last": _last_before(at)})
-    return found
+            result.append({"boot": boot, "at": at, "last": _last_before(at)})
+    return result
 
 
 def before(at: float, lines: int, matches: Sequence[str]) -> list[dict[str, Any]]:

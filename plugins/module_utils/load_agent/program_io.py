@@ -88,7 +88,7 @@ class Figure(NamedTuple):
 
 
 class Settings(NamedTuple):
-    """allow: who is answered. listen: the own address, "" for all. floor: the least share that is ever told."""
+    """allow: who is answered. listen: the own address, "" for all. floor: the least share that is ever reported."""
 
     allow: tuple[Network, ...]
     figures: tuple[Figure, ...] = (Figure("processor"),)
@@ -103,20 +103,20 @@ def figure(words: Sequence[str]) -> Figure:
     if of not in FIGURES:
         raise SettingsError(f"{of!r} cannot be measured: {', '.join(FIGURES)} can")
     known = ("importance", "threshold", *FIGURES[of])
-    found: dict[str, Any] = {}
+    fields: dict[str, Any] = {}
     for word in rest:
         name, _equals, value = word.partition("=")
         if name not in known:
             raise SettingsError(f"{of}: {name!r} is not known, only {', '.join(known)}")
-        found[name] = value if name == "run" else _number(f"{of}: {name}", value, *RANGES[name])
-    lacking = [name for name in FIGURES[of] if name not in found and of != "run_queue"]
+        fields[name] = value if name == "run" else _number(f"{of}: {name}", value, *RANGES[name])
+    lacking = [name for name in FIGURES[of] if name not in fields and of != "run_queue"]
     if lacking:
         raise SettingsError(f"{of}: {' and '.join(lacking)} must be given")
-    if "port" in found:
-        found["port"] = int(found["port"])
-    if "run" in found and not _command(found["run"]):
-        raise SettingsError(f"{of}: run={found['run']!r} is no command; quotes come in pairs")
-    return Figure(of, **found)
+    if "port" in fields:
+        fields["port"] = int(fields["port"])
+    if "run" in fields and not _command(fields["run"]):
+        raise SettingsError(f"{of}: run={fields['run']!r} is no command; quotes come in pairs")
+    return Figure(of, **fields)
 
 
 def settings(arguments: Sequence[str]) -> Settings:
@@ -127,19 +127,19 @@ def settings(arguments: Sequence[str]) -> Settings:
     )
     parser.add_argument("--listen", default="", metavar="ADDRESS", help="own address to listen on; default: all")
     parser.add_argument("--port", default="3333", help="default: 3333")
-    parser.add_argument("--floor", default="10", metavar="PERCENT", help="smallest share that is told; default: 10")
+    parser.add_argument("--floor", default="10", metavar="PERCENT", help="smallest share that is reported; default: 10")
     words = "; ".join(" ".join((of, *(f"{name}=..." for name in own))) for of, own in FIGURES.items())
     text = f"what counts: {words}; each also with importance=1 threshold=90; may be repeated; default: processor"
     parser.add_argument("--figure", action="append", nargs="+", metavar="WORD", help=text)
-    said = parser.parse_args(arguments)
-    if not said.allow:
+    parsed = parser.parse_args(arguments)
+    if not parsed.allow:
         raise SettingsError("--allow: nobody would be answered: give the directors' addresses")
-    figures = tuple(figure(words) for words in said.figure or [["processor"]])
+    figures = tuple(figure(words) for words in parsed.figure or [["processor"]])
     twice = [name for name, times in collections.Counter(one.name for one in figures).items() if times > 1]
     if twice:
         raise SettingsError(f"--figure: {twice[0]} is there twice")
-    port, floor = _number("--port", said.port, 1, 65535), _number("--floor", said.floor, 1, 100)
-    return Settings(tuple(_network(one) for one in said.allow), figures, int(port), said.listen, int(floor))
+    port, floor = _number("--port", parsed.port, 1, 65535), _number("--floor", parsed.floor, 1, 100)
+    return Settings(tuple(_network(one) for one in parsed.allow), figures, int(port), parsed.listen, int(floor))
 
 
 class _Parser(argparse.ArgumentParser):
@@ -204,12 +204,12 @@ def connections(table: bytes, port: int) -> int:
     return len(re.findall(rb"^ *[0-9]+: [0-9A-F]+:%04X [0-9A-F]+:[0-9A-F]{4} 01 " % port, table, re.MULTILINE))
 
 
-def command_busy(said: bytes) -> float:
+def command_busy(output: bytes) -> float:
     """The percent that a command's first line begins with; raises ValueError."""
-    found = re.match(rb"\s*([0-9]{1,9}(?:\.[0-9]{1,9})?)\s*(?:%|\s|$)", said)
-    if not found:
-        raise ValueError(f"said {said[:40]!r}, not a number from 0 to 100")
-    return float(found[1])
+    match = re.match(rb"\s*([0-9]{1,9}(?:\.[0-9]{1,9})?)\s*(?:%|\s|$)", output)
+    if not match:
+        raise ValueError(f"printed {output[:40]!r}, not a number from 0 to 100")
+    return float(match[1])
 
 
 def load(busy: Mapping[Figure, float | None]) -> float | None:
@@ -228,9 +228,9 @@ def load(busy: Mapping[Figure, float | None]) -> float | None:
     return max([mean, *beyond])
 
 
-def line(found: float | None, floor: int) -> bytes:
-    """What directors are told of a load; nothing when it is not known."""
-    return b"" if found is None else b"%d%%\n" % max(floor, round(100 - found))
+def line(busy: float | None, floor: int) -> bytes:
+    """The line that reports a load to directors; nothing when it is not known."""
+    return b"" if busy is None else b"%d%%\n" % max(floor, round(100 - busy))
 
 
 def metrics(busy: Mapping[Figure, float | None], share: bytes, refused: int) -> str:
@@ -240,15 +240,15 @@ def metrics(busy: Mapping[Figure, float | None], share: bytes, refused: int) -> 
         for one, value in busy.items()
         if value is not None
     ]
-    told = [f"lvs_load_agent_share_ratio {int(share[:-2]) / 100}"] if share else []
+    lines = [f"lvs_load_agent_share_ratio {int(share[:-2]) / 100}"] if share else []
     return "\n".join(
         [
             "# HELP lvs_load_agent_busy_ratio How much of what the server can take is taken, 0 to 1.",
             "# TYPE lvs_load_agent_busy_ratio gauge",
             *rows,
-            "# HELP lvs_load_agent_share_ratio The share of its weight that directors are told, 0 to 1.",
+            "# HELP lvs_load_agent_share_ratio The share of its weight that is reported to directors, 0 to 1.",
             "# TYPE lvs_load_agent_share_ratio gauge",
-            *told,
+            *lines,
             "# HELP lvs_load_agent_refused_total Connections from addresses that are not allowed, or too many.",
             "# TYPE lvs_load_agent_refused_total counter",
             f"lvs_load_agent_refused_total {refused}",
@@ -343,24 +343,24 @@ def _table(name: str) -> bytes:
 def first_line(command: Sequence[str]) -> bytes:
     """The first line that a command says. Then it is ended, and so is all that it started; raises OSError."""
     end = time.monotonic() + COMMAND_LIMIT
-    said = b""
+    received = b""
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
         command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, start_new_session=True
     ) as process:
         if process.stdout is None:
             raise AssertionError("it is a pipe")
         try:
-            while b"\n" not in said and len(said) < MOST_LINE:
+            while b"\n" not in received and len(received) < MOST_LINE:
                 if not select.select([process.stdout], [], [], max(0.0, end - time.monotonic()))[0]:
-                    raise TimeoutError(f"said nothing in {COMMAND_LIMIT:g} s")
+                    raise TimeoutError(f"printed nothing in {COMMAND_LIMIT:g} s")
                 part = os.read(process.stdout.fileno(), MOST_LINE)
                 if not part:
                     break
-                said += part
+                received += part
         finally:
             with contextlib.suppress(ProcessLookupError, PermissionError):
                 os.killpg(process.pid, signal.SIGKILL)
-    return said
+    return received
 
 
 class Server:
@@ -393,7 +393,7 @@ class Server:
     def _welcome(self, address: str) -> bool:
         try:
             own = ipaddress.ip_address(address)
-        except ValueError:  # gone before it was looked at
+        except ValueError:  # gone before it was read
             return False
         if any(own in network for network in self._settings.allow):
             return self._open.get(address, 0) < MOST_OF_ONE and sum(self._open.values()) < MOST_CLIENTS

@@ -88,8 +88,8 @@ def arguments(options: Mapping[str, Any]) -> list[str]:
     words = [word for address in sorted(set(options["allow"])) for word in ("--allow", address)]
     words += ["--port", str(options["port"]), "--floor", str(options["floor"])]
     for figure in options["figures"]:
-        said = {name: value for name, value in figure.items() if name != "name" and value is not None}
-        words += ["--figure", figure["name"], *(f"{name}={_text(value)}" for name, value in said.items())]
+        given = {name: value for name, value in figure.items() if name != "name" and value is not None}
+        words += ["--figure", figure["name"], *(f"{name}={_text(value)}" for name, value in given.items())]
     return words
 
 
@@ -103,9 +103,9 @@ def want(words: Sequence[str], source: str, python: str, *, systemd: bool) -> Wa
     command = " ".join(argument(word) for word in (python, "-ISB", "-X", "utf8", PROGRAM, *words))
     version = hashlib.sha256(source.encode()).hexdigest()[:16]
     file = f"{UNITS}/{UNIT}"
-    found: dict[Setting, str] = {
+    wanted: dict[Setting, str] = {
         Setting(Kind.FILE, PROGRAM): source,
         Setting(Kind.FILE, file): _SERVICE.format(unit=UNIT, version=version, command=command),
         Setting(Kind.SYMLINK, f"{UNITS}/multi-user.target.wants/{UNIT}"): file,
     }
-    return {**found, Setting(Kind.UNIT, UNIT): "active"} if systemd else found
+    return {**wanted, Setting(Kind.UNIT, UNIT): "active"} if systemd else wanted

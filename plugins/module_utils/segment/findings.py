@@ -51,15 +51,15 @@ class Cluster:
 
 def judge(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """All findings. For each address, the most serious ones come first."""
-    found: list[Finding] = []
+    findings: list[Finding] = []
     for address in cluster.addresses:
-        found += answers(cluster, views, address)
-        found += leaks(cluster, views, address)
-        found += holders(cluster, views, address)
-    found += unheard(cluster, views)
-    found += clashes(cluster, views)
-    found += routes(cluster, views)
-    return list(dict.fromkeys(found))
+        findings += answers(cluster, views, address)
+        findings += leaks(cluster, views, address)
+        findings += holders(cluster, views, address)
+    findings += unheard(cluster, views)
+    findings += clashes(cluster, views)
+    findings += routes(cluster, views)
+    return list(dict.fromkeys(findings))
 
 
 def _hosts(views: Mapping[str, View]) -> dict[str, str]:
@@ -68,12 +68,12 @@ def _hosts(views: Mapping[str, View]) -> dict[str, str]:
 
 def _seen(views: Mapping[str, View], address: str, kinds: Iterable[str]) -> dict[str, list[str]]:
     """The MAC addresses that used the address in frames of these kinds, each with the hosts that saw it."""
-    found: dict[str, list[str]] = {}
+    seen: dict[str, list[str]] = {}
     for observer, view in views.items():
         for row in view["sightings"]:
-            if row["address"] == address and row["how"] in kinds and observer not in found.get(row["mac"], []):
-                found.setdefault(row["mac"], []).append(observer)
-    return found
+            if row["address"] == address and row["how"] in kinds and observer not in seen.get(row["mac"], []):
+                seen.setdefault(row["mac"], []).append(observer)
+    return seen
 
 
 def is_virtual(mac: str) -> bool:
@@ -83,7 +83,7 @@ def is_virtual(mac: str) -> bool:
 
 def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
     """Findings about hosts that answer for the address but are no directors."""
-    found = []
+    findings = []
     hosts = _hosts(views)
     for mac, observers in _seen(views, address, ("reply", "announce")).items():
         host = hosts.get(mac, "")
@@ -93,19 +93,19 @@ def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
             where = f"on {place[0]}" if place else "on none of its interfaces"
             what = f"real server {host} ({mac}) answers for {address}, as seen from {in_words(observers)}"
             if ":" in address:
-                mend = _put_on_lo(address, place)
+                remedy = _put_on_lo(address, place)
             else:
                 what += f"; it has the address {where} and arp_ignore is {ignored}"
-                mend = REAL_SERVER_ARP
+                remedy = REAL_SERVER_ARP
                 if place and place[0] != "lo" and not place[0].startswith("tunl"):
-                    mend = _put_on_lo(address, place) + "; " + mend
-            found.append(Finding("answers-for-vip", host, what, mend, address))
+                    remedy = _put_on_lo(address, place) + "; " + remedy
+            findings.append(Finding("answers-for-vip", host, what, remedy, address))
         elif not host and not is_virtual(mac) and mac not in cluster.allowed:
             seen = f"as seen from {in_words(observers)}"
             what = f"{mac} answers for {address}, {seen}, and no known host has that MAC address"
-            mend = "find the port of that MAC address in the switch; name it in allowed when it may answer"
-            found.append(Finding("unknown-holder", "", what, mend, address))
-    return found
+            remedy = "find the port of that MAC address in the switch; name it in allowed when it may answer"
+            findings.append(Finding("unknown-holder", "", what, remedy, address))
+    return findings
 
 
 def _put_on_lo(address: str, place: Sequence[str]) -> str:
@@ -117,7 +117,7 @@ def _put_on_lo(address: str, place: Sequence[str]) -> str:
 def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Finding]:
     """Findings about real servers that send ARP requests with the address as sender. Other hosts store that in their
     caches."""
-    found = []
+    findings = []
     hosts = _hosts(views)
     for mac, observers in _seen(views, address, ("request",)).items():
         host = hosts.get(mac, "")
@@ -127,9 +127,9 @@ def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Fin
                 f"real server {host} ({mac}) uses {address} as sender of its questions, as seen from"
                 f" {in_words(observers)}; arp_announce is {announce}"
             )
-            mend = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            found.append(Finding("vip-as-sender", host, what, mend, address))
-    return found
+            remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
+            findings.append(Finding("vip-as-sender", host, what, remedy, address))
+    return findings
 
 
 def _directors(cluster: Cluster, views: Mapping[str, View]) -> list[str]:
@@ -165,8 +165,8 @@ def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
         if any(holds(views[host], address) for host in directors):
             return []
         what = f"no director of {in_words(directors)} announces {address} to the routers"
-        mend = "look at lvs-agent status: the directors are withdrawn, or no virtual server has its quorum"
-        return [Finding("no-holder", "", what, mend, address)]
+        remedy = "look at lvs-agent status: the directors are withdrawn, or no virtual server has its quorum"
+        return [Finding("no-holder", "", what, remedy, address)]
     asked = any(view["asked"] for view in views.values())
     if not have and asked and not answering:
         what = f"no host answers for {address}, and no director of {in_words(directors)} has it"
@@ -195,8 +195,8 @@ def _split(views: Mapping[str, View], address: str, have: Sequence[str]) -> Find
             "split-brain", lost[0][1], what, _advice_for_lost_adverts(views, lost[0][0], lost[0][1]), address
         )
     what = f"{both} although they hear each other: " + "; ".join(_sent_adverts_text(host, views[host]) for host in have)
-    mend = "compare virtual_router_id, version, advert_int, authentication and the addresses of both files"
-    return Finding("split-brain", have[0], what, mend, address)
+    remedy = "compare virtual_router_id, version, advert_int, authentication and the addresses of both files"
+    return Finding("split-brain", have[0], what, remedy, address)
 
 
 def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, hearer: str) -> str:
@@ -238,7 +238,7 @@ def _sent_adverts_text(host: str, view: View) -> str:
 
 def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about directors that do not receive the adverts of another one, even if that has caused no fault yet."""
-    found = []
+    findings = []
     directors = _directors(cluster, views)
     for sender in directors:
         sent = {
@@ -251,8 +251,8 @@ def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
             if hearer != sender and sent and not _heard(views[hearer], sent):
                 count = sum(sent.values())
                 what = f"{sender} sent {count} adverts and {hearer} heard none of them: lost on the way"
-                found.append(Finding("adverts-lost", hearer, what, _advice_for_lost_adverts(views, sender, hearer)))
-    return found
+                findings.append(Finding("adverts-lost", hearer, what, _advice_for_lost_adverts(views, sender, hearer)))
+    return findings
 
 
 def speakers(views: Mapping[str, View]) -> list[dict[str, Any]]:
@@ -274,7 +274,7 @@ def speakers(views: Mapping[str, View]) -> list[dict[str, Any]]:
 def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about a VRID of this cluster that another cluster uses too, or that two directors use for different
     addresses."""
-    found = []
+    findings = []
     heard = speakers(views)
     # After a takeover, two directors have sent adverts. The one with more adverts counts as the master.
     ours = {
@@ -291,16 +291,16 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
                 f"VRID {row['vrid']} is spoken by a stranger: {row['source']} ({row['mac']}), version {row['version']},"
                 f" priority {row['priority']}, for {in_words(row['addresses'])}; ours is {mine['host']}'s"
             )
-            mend = f"give one of the two another virtual_router_id; free here: {_free(heard)}"
-            found.append(Finding("vrid-clash", mine["host"], what, mend))
+            remedy = f"give one of the two another virtual_router_id; free here: {_free(heard)}"
+            findings.append(Finding("vrid-clash", mine["host"], what, remedy))
         elif set(row["addresses"]) != set(mine["addresses"]):
             what = (
                 f"VRID {row['vrid']}: {mine['host']} says {in_words(mine['addresses'])},"
                 f" {row['host']} says {in_words(row['addresses'])}"
             )
-            mend = "make virtual_ipaddress the same in both files, or virtual_router_id different"
-            found.append(Finding("vrid-clash", row["host"], what, mend))
-    return found
+            remedy = "make virtual_ipaddress the same in both files, or virtual_router_id different"
+            findings.append(Finding("vrid-clash", row["host"], what, remedy))
+    return findings
 
 
 def _family(source: str) -> int:
@@ -319,7 +319,7 @@ def _free(heard: Sequence[Mapping[str, Any]]) -> str:
 
 def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about real servers behind NAT that do not send their answers through the directors."""
-    found = []
+    findings = []
     for host, allowed in cluster.gateways.items():
         if host not in views or not allowed:
             continue
@@ -331,8 +331,8 @@ def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
                 f"through {way['via']}" if way.get("via") else "straight, through no gateway" if way else "nowhere"
             )
             what = f"real server {host} sends its answers {gateway}, not through {in_words(allowed)}: NAT is not undone"
-            found.append(Finding("route-back", host, what, f"ip route replace default via {allowed[0]}"))
-    return found
+            findings.append(Finding("route-back", host, what, f"ip route replace default via {allowed[0]}"))
+    return findings
 
 
 def in_words(words: Iterable[str]) -> str:

@@ -51,15 +51,15 @@ class Own:
 
 def judge(own: Own, view: View) -> list[Finding]:
     """All findings. An address that is moving between directors at this moment causes none."""
-    found: list[Finding] = []
+    findings: list[Finding] = []
     for router in own.routers:
         peers = _peers(router, view)
         for address in (*router.addresses, *router.others):
-            found += _answers(own, view, router, address, peers)
-            found += _leaks(own, view, address)
-        found += _split(own, view, router, peers)
-        found += _clash(own, view, router, peers)
-    return list(dict.fromkeys(found))
+            findings += _answers(own, view, router, address, peers)
+            findings += _leaks(own, view, address)
+        findings += _split(own, view, router, peers)
+        findings += _clash(own, view, router, peers)
+    return list(dict.fromkeys(findings))
 
 
 def _peers(router: Router, view: View) -> list[dict[str, Any]]:
@@ -86,15 +86,15 @@ def _answers(own: Own, view: View, router: Router, address: str, peers: list[dic
     masters = {row["mac"] for row in peers}
     seen = _macs(_seen(view, address, "reply", "announce"))
     lasting = [row["mac"] for row in _seen(view, address, "reply") if row["span"] >= view["seconds"] * LASTING]
-    found = []
+    findings = []
     for mac in seen:
         if mac in masters or is_virtual(mac):
             continue
         server = own.servers.get(mac)
         if server is not None:
             what = f"real server {server} ({mac}) answers for {address}, as seen from {own.name}"
-            mend = f"ip address replace {address}/128 dev lo" if ":" in address else REAL_SERVER_ARP
-            found.append(Finding("answers-for-vip", server, what, mend, address))
+            remedy = f"ip address replace {address}/128 dev lo" if ":" in address else REAL_SERVER_ARP
+            findings.append(Finding("answers-for-vip", server, what, remedy, address))
             continue
         # A holder answers every request. This host got or gave up the address during the observation.
         if mac not in lasting:
@@ -103,23 +103,23 @@ def _answers(own: Own, view: View, router: Router, address: str, peers: list[dic
         host = own.others.get(mac, "")
         who = f"{host} ({mac})" if host else mac
         what = f"{who} answers for {address}, {besides}: a director whose daemon is gone or frozen, or a stranger"
-        mend = f"ip address del {address} there; the switch says at which port that MAC address is"
-        found.append(Finding("unknown-holder", host, what, mend, address))
+        remedy = f"ip address del {address} there; the switch says at which port that MAC address is"
+        findings.append(Finding("unknown-holder", host, what, remedy, address))
     if not seen and not peers and not _has(view, address) and view["asked"]:
         what = f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} has it not"
-        found.append(Finding("no-holder", "", what, "look at the state of the directors' VRRP instances", address))
-    return found
+        findings.append(Finding("no-holder", "", what, "look at the state of the directors' VRRP instances", address))
+    return findings
 
 
 def _leaks(own: Own, view: View, address: str) -> list[Finding]:
-    found = []
+    findings = []
     for mac in _macs(_seen(view, address, "request")):
         server = own.servers.get(mac)
         if server is not None:
             what = f"real server {server} ({mac}) uses {address} as sender of its questions, as seen from {own.name}"
-            mend = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            found.append(Finding("vip-as-sender", server, what, mend, address))
-    return found
+            remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
+            findings.append(Finding("vip-as-sender", server, what, remedy, address))
+    return findings
 
 
 def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) -> list[Finding]:
@@ -129,7 +129,7 @@ def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) ->
         row["count"] for row in view["adverts"] if row["sent"] and row["vrid"] == router.vrid and row["priority"]
     )
     holds = any(_has(view, address) for address in router.addresses)
-    found = []
+    findings = []
     for peer in peers:
         heard = any(row["vrid"] == router.vrid and row["source"] == peer["source"] for row in view["heard"])
         if set(peer["addresses"]) != set(router.addresses):  # a virtual router of another cluster: see _clash
@@ -140,23 +140,23 @@ def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) ->
         if not heard:
             code = "split-brain" if holds and sent > 1 else "adverts-lost"
             what = f"adverts of {peer['source']} reach {device} and do not come through to {own.name}"
-            mend = f"let IP protocol 112 from {peer['source']} into the firewall of {own.name}"
-            found.append(Finding(code, own.name, what, mend))
+            remedy = f"let IP protocol 112 from {peer['source']} into the firewall of {own.name}"
+            findings.append(Finding(code, own.name, what, remedy))
             continue
         what = (
             f"{own.name} and {peer['source']} are both master of VRID {router.vrid}; {own.name} hears the other, so"
             f" the other does not hear or does not accept {own.name}: adverts are lost one way, or the files differ"
         )
-        mend = (
+        remedy = (
             f"on {peer['source']}: let IP protocol 112 in, look for IGMP snooping between them; compare version,"
             " advert_int and authentication of both files"
         )
-        found.append(Finding("split-brain", peer["source"], what, mend))
-    return found
+        findings.append(Finding("split-brain", peer["source"], what, remedy))
+    return findings
 
 
 def _clash(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) -> list[Finding]:
-    found = []
+    findings = []
     for peer in peers:
         if set(peer["addresses"]) == set(router.addresses):
             continue
@@ -165,6 +165,8 @@ def _clash(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) ->
             f" {peer['priority']}, for {in_words(peer['addresses'])}; {own.name}'s file says"
             f" {in_words(router.addresses)}"
         )
-        mend = f"make virtual_ipaddress the same, or give one another virtual_router_id; free here: {free_vrids(view)}"
-        found.append(Finding("vrid-clash", own.name, what, mend))
-    return found
+        remedy = (
+            f"make virtual_ipaddress the same, or give one another virtual_router_id; free here: {free_vrids(view)}"
+        )
+        findings.append(Finding("vrid-clash", own.name, what, remedy))
+    return findings

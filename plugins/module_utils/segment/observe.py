@@ -139,15 +139,15 @@ def sysctls(interface: str) -> dict[str, int]:
     """The effective values for the interface. The kernel uses the larger value of `all` and of the interface."""
     values = {}
     for name in SYSCTLS:
-        found = []
+        result = []
         for place in ("all", interface):
             try:
                 with open(f"/proc/sys/net/ipv4/conf/{place}/{name}", encoding="ascii") as file:
-                    found.append(int(file.read()))
+                    result.append(int(file.read()))
             except (OSError, ValueError):
                 pass
-        if found:
-            values[name] = max(found)
+        if result:
+            values[name] = max(result)
     return values
 
 

@@ -71,13 +71,13 @@ def clocks() -> tuple[float, float]:
     This is the fastest of five readings. If the process was interrupted between reading the two clocks, their
     difference would be wrong.
     """
-    found = []
+    samples = []
     for _turn in range(5):
         before = now()
         seconds = wall()
         after = now()
-        found.append((after - before, before, seconds))
-    _took, moment, seconds = min(found)
+        samples.append((after - before, before, seconds))
+    _took, moment, seconds = min(samples)
     return moment, seconds
 
 
@@ -105,9 +105,9 @@ def family(address: str) -> int:
 
 def plain(address: str) -> str:
     """The usual form of an address from a socket for both families, without scope and IPv4-mapped prefix."""
-    found = ipaddress.ip_address(address.partition("%")[0])
-    mapped = found.ipv4_mapped if isinstance(found, ipaddress.IPv6Address) else None
-    return str(mapped or found)
+    parsed = ipaddress.ip_address(address.partition("%")[0])
+    mapped = parsed.ipv4_mapped if isinstance(parsed, ipaddress.IPv6Address) else None
+    return str(mapped or parsed)
 
 
 def connecting(address: str, port: int, source: str) -> tuple[socket.socket, int]:

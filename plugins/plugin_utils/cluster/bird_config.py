@@ -32,13 +32,13 @@ def of_host(document: model.Document, host: str, known: Inventory) -> str | None
     return of_description(known.description(host), document, known.addresses(host))
 
 
-def of_description(said: object, document: model.Document, addresses: Sequence[str]) -> str | None:
+def of_description(description: object, document: model.Document, addresses: Sequence[str]) -> str | None:
     """The file for a valid description and the configuration that follows from it. None without `announce`."""
     table = effective.global_defs(document).announce_table
-    if not isinstance(said, dict) or "announce" not in said or table is None:
+    if not isinstance(description, dict) or "announce" not in description or table is None:
         return None
-    found, _findings = settings.read(said["announce"], "announce")
-    return None if found is None else render(found, table, addresses)
+    announced, _findings = settings.read(description["announce"], "announce")
+    return None if announced is None else render(announced, table, addresses)
 
 
 def render(announce: Announce, table: int, addresses: Sequence[str]) -> str:

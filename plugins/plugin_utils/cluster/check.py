@@ -39,12 +39,12 @@ class Outcome(NamedTuple):
     texts: dict[str, str]
 
 
-def check(made: Mapping[str, render.Described], engines: Mapping[str, str]) -> Outcome:
+def check(rendered: Mapping[str, render.Described], engines: Mapping[str, str]) -> Outcome:
     """Check the files of the directors of one cluster, and compare them with each other."""
     out = Outcome([], [], {}, {}, {})
-    common = _common(list(made.values()))
+    common = _common(list(rendered.values()))
     out.errors.extend(common)
-    for host, described in made.items():
+    for host, described in rendered.items():
         out.errors.extend(f"{host}: {error}" for error in described.errors if error not in common)
         if described.text is None:
             continue
@@ -65,15 +65,15 @@ def check(made: Mapping[str, render.Described], engines: Mapping[str, str]) -> O
                     " routers\n  help: director_engine: agent"
                 )
     if out.documents and not out.errors:
-        wrong, odd = render.between(made, out.documents)
+        wrong, odd = render.between(rendered, out.documents)
         out.errors.extend(wrong)
         out.odd.extend(odd)
     return out
 
 
-def _common(made: Sequence[render.Described]) -> list[str]:
+def _common(rendered: Sequence[render.Described]) -> list[str]:
     """The errors that all directors have. They come from the shared description and are reported only once."""
-    first, *others = made or [render.Described(None, [], [])]
+    first, *others = rendered or [render.Described(None, [], [])]
     return [error for error in first.errors if all(error in other.errors for other in others)]
 
 
@@ -85,16 +85,16 @@ def check_all(inventory: Inventory) -> Outcome:
     except ValueError as error:
         whole.errors.append(str(error))
     for directors in inventory.clusters().values():
-        made, engines = {}, {}
+        rendered, engines = {}, {}
         for host in directors:
-            said = inventory.description(host)
-            if said is None:
+            description = inventory.description(host)
+            if description is None:
                 whole.errors.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
                 continue
             name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
-            made[host] = render.of_host(said, host, inventory, name)
+            rendered[host] = render.of_host(description, host, inventory, name)
             engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
-        out = check(made, engines)
+        out = check(rendered, engines)
         whole.errors.extend(out.errors)
         whole.odd.extend(out.odd)
         whole.warnings.update(out.warnings)
@@ -139,18 +139,18 @@ def all_memberships(
         for name, hosts in inventory.clusters().items()
     ]
     servers = inventory.groups.get(inventory.real_servers_group, ())
-    found: dict[str, list[Membership]] = {}
+    by_host: dict[str, list[Membership]] = {}
     unknown: list[str] = []
     for host in dict.fromkeys([*servers, *inventory.every_director()]):
         variables = inventory.variables(host)
         if variables.get("real_server_state") == "absent":
-            found[host] = []
+            by_host[host] = []
         elif not variables.get("real_server_virtual_ipaddress"):
             try:
-                found[host] = _memberships(host, clusters, inventory)
+                by_host[host] = _memberships(host, clusters, inventory)
             except ValueError as error:  # a director without a known address is rarely also a real server
                 unknown += [str(error)] if host in servers else []
-    return found, unknown
+    return by_host, unknown
 
 
 def _memberships(
@@ -159,7 +159,7 @@ def _memberships(
     addresses = inventory.addresses(host)
     if not addresses:
         raise ValueError(f"the address of {host} is not known: set lvs_address (or ansible_host) in the inventory")
-    found: list[Membership] = []
+    result: list[Membership] = []
     for name, directors, served in clusters:
         marks = inventory.marks(directors[0])
         for error in real_server_findings.errors(served, addresses, marks):
@@ -169,10 +169,10 @@ def _memberships(
         if director:  # its answers need no route through a director
             services = [one for one in services if one["lvs_method"] != "NAT"]
         if services:
-            found.append({"name": name, "services": services, **({"director": True} if director else {})})
+            result.append({"name": name, "services": services, **({"director": True} if director else {})})
             if inventory.opens_ports(directors[0]):
-                found[-1]["open_ports"] = real_server_plan.ports(served, addresses, marks)
-    return found
+                result[-1]["open_ports"] = real_server_plan.ports(served, addresses, marks)
+    return result
 
 
 def document(directors: Sequence[str], inventory: Inventory) -> model.Document:
@@ -181,10 +181,10 @@ def document(directors: Sequence[str], inventory: Inventory) -> model.Document:
     Raises ValueError if the description has errors, or if no director has one.
     """
     for host in directors:
-        said = inventory.description(host)
-        if said is None:
+        description = inventory.description(host)
+        if description is None:
             continue
-        described = render.of_host(said, host, inventory, "lvs_cluster")
+        described = render.of_host(description, host, inventory, "lvs_cluster")
         if described.text is None:
             raise ValueError("\n".join(described.errors))
         file, config_id = f"{host}:keepalived.conf", host.split(".", 1)[0]
@@ -195,7 +195,7 @@ def document(directors: Sequence[str], inventory: Inventory) -> model.Document:
         return checked.document
     raise ValueError(
         f"neither lvs_cluster nor director_config is set for {', '.join(directors)}: nothing was changed, as nothing"
-        " tells what this cluster serves. Set it for the directors (group_vars beside the inventory or the playbook"
+        " describes what this cluster serves. Set it for the directors (group_vars beside the inventory or the playbook"
         " are read, others are not)"
     )
 

@@ -127,25 +127,25 @@ class _Deriving:
             return service
         return {**ALIKE, **service}
 
-    def _with_peers(self, said: Block, path: str) -> Block:
+    def _with_peers(self, instance: Block, path: str) -> Block:
         """global_defs with the addresses of the other agents as `peer`, if the description has a peer_key."""
-        if "peer_key" not in said or {"peer", "peers"} & set(said):
-            return said
+        if "peer_key" not in instance or {"peer", "peers"} & set(instance):
+            return instance
         others = [one for one in self.order if one != self.host]
-        found = [self.inventory.address(one, 4) or self._address(one, 6, f"{path}.global_defs") for one in others]
-        return {**said, "peer": [one for one in found if one]} if any(found) else said
+        addresses = [self.inventory.address(one, 4) or self._address(one, 6, f"{path}.global_defs") for one in others]
+        return {**instance, "peer": [one for one in addresses if one]} if any(addresses) else instance
 
     def _each(self, blocks: Iterable[object], path: str, change: Callable[[Block, str], Block | None]) -> list[Any]:
         """The blocks of a list, each passed through `change`, without those that are not for this director."""
-        made: list[Any] = []
+        result: list[Any] = []
         for number, block in enumerate(blocks):
             where = f"{path}[{number}]"
             changed = change(dict(block), where) if isinstance(block, dict) else block
             if changed is not None:
-                if len(made) != number:
-                    self.places[f"{path}[{len(made)}]"] = where
-                made.append(changed)
-        return made
+                if len(result) != number:
+                    self.places[f"{path}[{len(result)}]"] = where
+                result.append(changed)
+        return result
 
     def _router(self, router: Block, path: str) -> Block | None:
         if "directors" in router and router["directors"] is None:
@@ -174,10 +174,10 @@ class _Deriving:
                 router.setdefault("unicast_src_ip", mine)
         return router
 
-    def _order(self, said: object, path: str) -> list[str]:
-        if said is None:
+    def _order(self, order: object, path: str) -> list[str]:
+        if order is None:
             return self.order
-        names = [str(one) for one in habits.as_list(said)]
+        names = [str(one) for one in habits.as_list(order)]
         for name in names:
             if name not in self.order:
                 known = ", ".join(self.order)
@@ -196,15 +196,15 @@ class _Deriving:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
         return service
 
-    def _real_servers(self, service: Block, said: Any, path: str, checks: Block) -> Any:
-        alone = isinstance(said, (str, dict)) and habits.truth(said) is not False
-        if habits.is_by_name(model.RealServer, said) or not (alone or isinstance(said, (list, tuple))):
-            return said
-        found: list[Any] = []
-        for number, item in enumerate([said] if alone else said):
+    def _real_servers(self, service: Block, listed: Any, path: str, checks: Block) -> Any:
+        alone = isinstance(listed, (str, dict)) and habits.truth(listed) is not False
+        if habits.is_by_name(model.RealServer, listed) or not (alone or isinstance(listed, (list, tuple))):
+            return listed
+        servers: list[Any] = []
+        for number, item in enumerate([listed] if alone else listed):
             where = path if alone else f"{path}[{number}]"
             for server, places in self._servers_of_item(service, item, where):
-                at = f"{path}[{len(found)}]"
+                at = f"{path}[{len(servers)}]"
                 self.places[at] = where
                 self.places.update({f"{at}.{word}": place for word, place in places.items()})
                 whole = _with_checks(server, checks) if isinstance(server, dict) else server
@@ -213,8 +213,8 @@ class _Deriving:
                     if "port" in service and not _has_port(item) and "port" not in places:
                         inherited.append("port")
                     self.places.update({f"{at}.{word}": f"{path.rpartition('.')[0]}.{word}" for word in inherited})
-                found.append(whole)
-        return found
+                servers.append(whole)
+        return servers
 
     def _servers_of_item(self, service: Block, item: object, path: str) -> list[tuple[Any, dict[str, str]]]:
         """The real servers of one list item: the item itself, or one real server for each host that it names.
@@ -232,7 +232,7 @@ class _Deriving:
             help_text = "the name of a group or host of the inventory, or a real server with its address"
             self._wrong("unknown-host", f"the inventory has no {item[word]!r}", help_text, path)
             return []
-        made = []
+        servers = []
         service = {**self.groups.get(str(service.get("group")), {}), **service}
         for host in hosts:
             address = self._address(host, _family(service), path)
@@ -243,8 +243,8 @@ class _Deriving:
                 places = {key: f"{host}: {OWN}.{key}" for key in own if word == "group" or key not in rest}
                 if "address" not in rest:  # ansible_host counts only if it is an address, not a name
                     places.setdefault("address", f"{host}: lvs_address")
-                made.append(({"address": address, **ports, **more}, places))
-        return made
+                servers.append(({"address": address, **ports, **more}, places))
+        return servers
 
     def _named_item(self, service: Block, text: str) -> Block:
         """The item for a text: a group or host of the inventory, or else an address, each with or without a port."""
@@ -305,12 +305,12 @@ def _groups(description: Block) -> dict[str, Block]:
     """By the name of each virtual_server_group, the port and the address family that all its members have."""
     words = ("virtual_server_group", "virtual_server_groups")
     document, _findings = mapping.from_mapping({word: description[word] for word in words if word in description})
-    found = {}
+    groups = {}
     for group in document.virtual_server_groups if document else ():
         ports = {member.port for member in group.members}
         six = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
-        found[group.name] = {"port": ports.pop() if len(ports) == 1 else None, "ip_family": "inet6" if six else "inet"}
-    return found
+        groups[group.name] = {"port": ports.pop() if len(ports) == 1 else None, "ip_family": "inet6" if six else "inet"}
+    return groups
 
 
 def _family(service: Block) -> int:

@@ -63,13 +63,13 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
     Mistakes that are tolerated in an existing file are errors here, because this text becomes a new file.
     """
     reading = conf.read(text, file, config_id=config_id)
-    found = list(conf.strictly(reading.findings))
-    if engine == "agent" and not any(finding.level == conf.ERROR for finding in found):
-        found += place(bridge.unsupported(reading.served, file), text, file, config_id=config_id)
+    findings = list(conf.strictly(reading.findings))
+    if engine == "agent" and not any(finding.level == conf.ERROR for finding in findings):
+        findings += place(bridge.unsupported(reading.served, file), text, file, config_id=config_id)
     shown: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
-    for finding in conf.fold(found):
-        told = show(finding) if show else finding.render()
-        shown[finding.level].append(output.masked_as_in(told, text))
+    for finding in conf.fold(findings):
+        rendered = show(finding) if show else finding.render()
+        shown[finding.level].append(output.masked_as_in(rendered, text))
     if engine == "keepalived" and not shown["error"]:
         shown["error"] += track_scripts.list_refusals(reading.document, text, file)
     return Checked(shown["error"], shown["warning"], None if shown["error"] else reading.document)

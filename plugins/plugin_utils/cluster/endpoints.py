@@ -46,16 +46,16 @@ def destinations(server: model.VirtualServer) -> Iterator[Destination]:
 def stated(document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]) -> list[Endpoint]:
     """The endpoints that the file or lvs_fwmarks names."""
     protocol = (effective.protocol(server) or "").lower()
-    found = [] if server.address is None else [Endpoint(server.address, protocol, str(server.port or ""))]
+    endpoints = [] if server.address is None else [Endpoint(server.address, protocol, str(server.port or ""))]
     for member in _members(document, server):
         if member.address is not None:
-            found += [Endpoint(address, protocol, str(member.port or "")) for address in _expand(member)]
+            endpoints += [Endpoint(address, protocol, str(member.port or "")) for address in _expand(member)]
     for number, family in marks_of(document, server):
         for mark in marks:
             addresses = [one for one in mark.addresses if mark.fwmark == number and family_of(one) == family]
             ports = [(mark.protocol, port) for port in mark.ports] or [("", "")]
-            found += [Endpoint(address, *port) for address in addresses for port in ports]
-    return found
+            endpoints += [Endpoint(address, *port) for address in addresses for port in ports]
+    return endpoints
 
 
 def of_service(document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]) -> list[Endpoint]:
@@ -100,13 +100,13 @@ def gateways(document: model.Document, server: model.VirtualServer, real: str, m
 
 def all_gateways(document: model.Document, marks: Sequence[Mark]) -> dict[tuple[int, str], list[str]]:
     """The result of `gateways` by the index of each virtual server and the address of each of its NAT servers."""
-    found: dict[tuple[int, str], list[str]] = {}
+    by_key: dict[tuple[int, str], list[str]] = {}
     served = _served(document, marks)
     for index, server in enumerate(document.virtual_servers):
         behind = [one.address for one in destinations(server) if one.forwarding.method == "NAT"]
         candidates = _gateway_candidates(document, server, served) if behind else []
-        found.update({(index, real): _reachable(candidates, real) for real in behind})
-    return found
+        by_key.update({(index, real): _reachable(candidates, real) for real in behind})
+    return by_key
 
 
 def check_protocol(server: model.VirtualServer, check: model.ConnectOptions) -> str:
@@ -127,11 +127,11 @@ def family_of(address: str) -> int:
 
 
 def _served(document: model.Document, marks: Sequence[Mark]) -> set[str]:
-    found = {one.address for one in document.virtual_servers if one.address}
+    addresses = {one.address for one in document.virtual_servers if one.address}
     for server in document.virtual_servers:
         if server.address is None and any(one.forwarding.method != "NAT" for one in destinations(server)):
-            found.update(endpoint.address for endpoint in stated(document, server, marks))
-    return found
+            addresses.update(endpoint.address for endpoint in stated(document, server, marks))
+    return addresses
 
 
 def _gateway_candidates(

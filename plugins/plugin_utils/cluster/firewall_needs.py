@@ -84,17 +84,17 @@ def _without_groups(instance: model.VrrpInstance) -> model.VrrpInstance:
 
 def _between_directors(document: model.Document) -> dict[str, object]:
     daemon, linked = effective.global_defs(document).lvs_sync_daemon, effective.global_defs(document).peers
-    found: dict[str, object] = {"sync": None}
+    needs: dict[str, object] = {"sync": None}
     if daemon:
         family = endpoints.family_of(daemon.group or "")
-        found["sync"] = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT, "family": family}
+        needs["sync"] = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT, "family": family}
     if linked:
-        found["link"] = {"port": linked[0].port or PEER_PORT, "peers": sorted(one.address for one in linked)}
-    return found
+        needs["link"] = {"port": linked[0].port or PEER_PORT, "peers": sorted(one.address for one in linked)}
+    return needs
 
 
 def _neighbors(document: model.Document, description: object) -> list[Endpoint]:
-    found = [
+    neighbors = [
         Endpoint(one.neighbor_ip, "udp", str(BFD_MULTIHOP_PORT if one.multihop else BFD_PORT))
         for one in document.bfd_instances
         if one.neighbor_ip
@@ -102,29 +102,29 @@ def _neighbors(document: model.Document, description: object) -> list[Endpoint]:
     if isinstance(description, dict) and "announce" in description:
         announced, _findings = announce.read(description["announce"], "announce")
         for router in announced.routers if announced else ():
-            found.append(Endpoint(router.address, "tcp", str(BGP_PORT)))
-            found += [Endpoint(router.address, "udp", str(BFD_PORT))] if router.bfd else []
-    return found
+            neighbors.append(Endpoint(router.address, "tcp", str(BGP_PORT)))
+            neighbors += [Endpoint(router.address, "udp", str(BFD_PORT))] if router.bfd else []
+    return neighbors
 
 
 def _services(document: model.Document, marks: Sequence[Mark]) -> dict[str, list[Endpoint]]:
-    found: dict[str, list[Endpoint]] = {"direct": [], "nat": [], "nat_servers": [], "data_path": []}
+    by_method: dict[str, list[Endpoint]] = {"direct": [], "nat": [], "nat_servers": [], "data_path": []}
     for server in document.virtual_servers:
         service, servers = endpoints.of_service(document, server, marks), list(endpoints.destinations(server))
         is_direct = any(one.forwarding.method != "NAT" for one in servers)
         behind = [one for one in servers if one.forwarding.method == "NAT" and not _is_loopback(one.address)]
-        found["direct"] += service if is_direct else []
-        found["nat"] += service if behind or not is_direct else []
+        by_method["direct"] += service if is_direct else []
+        by_method["nat"] += service if behind or not is_direct else []
         for protocol, port in dict.fromkeys((one.protocol, one.port) for one in service):
-            found["nat_servers"] += [Endpoint(one.address, protocol, str(one.port or port)) for one in behind]
+            by_method["nat_servers"] += [Endpoint(one.address, protocol, str(one.port or port)) for one in behind]
         for real in server.real_servers:
             for check in real.checks:
                 if isinstance(check, model.ConnectOptions) and check.data_path:
                     address, number = effective.check_target(server, real, check)
-                    found["data_path"] += [
+                    by_method["data_path"] += [
                         Endpoint(address, endpoints.check_protocol(server, check), str(number or ""))
                     ]
-    return found
+    return by_method
 
 
 def _tunnel_types(document: model.Document) -> list[str]:

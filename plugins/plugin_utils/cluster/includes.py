@@ -42,12 +42,12 @@ class Files:
 
     def __call__(self, pattern: str, including: str, _variant: str = "") -> list[tuple[str, str | None]]:
         """(path, text) of the files that an include line names, in keepalived's order (expand.Opener)."""
-        found: list[tuple[str, str | None]] = []
+        files: list[tuple[str, str | None]] = []
         for alternative in expand_braces(pattern):
             wanted = _absolute(alternative, including)
             paths = sorted(path for path in self._texts if _matches(path, wanted))
-            found += [(path, self._texts.get(path)) for path in (paths if glob.has_magic(wanted) else [wanted])]
-        return found
+            files += [(path, self._texts.get(path)) for path in (paths if glob.has_magic(wanted) else [wanted])]
+        return files
 
 
 def has_includes(description: object) -> bool:

@@ -39,13 +39,13 @@ class Inventory(NamedTuple):
 
     def all_directors(self) -> list[str]:
         """The hosts of the directors' group. Raises ValueError if there are none, as no cluster is known then."""
-        found = self.every_director()
-        if not found:
+        directors = self.every_director()
+        if not directors:
             raise ValueError(
                 f"the inventory has no host in the group {self.directors_group}: nothing was changed, as nothing tells"
                 f" what is to be served. Put the directors into it, or name their group in {DIRECTORS_GROUP}"
             )
-        return found
+        return directors
 
     def hosts(self, name: str) -> list[str] | None:
         """The hosts of the group with this name, or the host with this name. None if there is neither."""
@@ -56,11 +56,13 @@ class Inventory(NamedTuple):
     def addresses(self, host: str) -> list[str]:
         """The addresses of a host, without prefix lengths. Empty if the inventory has none."""
         variables = self.variables(host)
-        said = variables.get("lvs_address")
-        if said is None:
-            said = [one for one in (variables.get("ansible_host"), host) if _is_address(one)][:1]
-        found = [str(one).split("/", 1)[0] for one in (said if isinstance(said, (list, tuple)) else [said])]
-        return [one for one in found if one]
+        configured = variables.get("lvs_address")
+        if configured is None:
+            configured = [one for one in (variables.get("ansible_host"), host) if _is_address(one)][:1]
+        result = [
+            str(one).split("/", 1)[0] for one in (configured if isinstance(configured, (list, tuple)) else [configured])
+        ]
+        return [one for one in result if one]
 
     def address(self, host: str, family: int) -> str | None:
         """The host's address of this family (4 or 6), or its first address if it has none of that family."""
@@ -88,11 +90,11 @@ class Inventory(NamedTuple):
 
     def clusters(self) -> dict[str, list[str]]:
         """The directors of each cluster by its name, without those with director_state=absent."""
-        found: dict[str, list[str]] = {}
+        by_name: dict[str, list[str]] = {}
         for host in self.groups.get(self.directors_group, ()):
             if self.variables(host).get("director_state", "present") == "present":
-                found.setdefault(self.cluster_name(host), []).append(host)
-        return found
+                by_name.setdefault(self.cluster_name(host), []).append(host)
+        return by_name
 
     def marks(self, director: str) -> tuple[fwmarks.Mark, ...]:
         """The firewall marks that lvs_fwmarks states for a director's cluster. Raises ValueError."""

@@ -36,13 +36,13 @@ def services(document: model.Document, addresses: Collection[str], marks: Sequen
     back: dict[tuple[object, ...], Service] = {}
     for server, destination in uses:
         if destination.forwarding.method == "NAT":
-            found = _nat_service(document, server, destination, marks)
-            back.setdefault(tuple(found.values()), found)
+            nat_service = _nat_service(document, server, destination, marks)
+            back.setdefault(tuple(nat_service.values()), nat_service)
         else:
             names = virtual_addresses(document, server, marks, uses)
             virtual.setdefault(tuple(_method(destination).items()), {}).update(dict.fromkeys(names))
-    made = [{**dict(method), "virtual_ipaddress": list(names)} for method, names in virtual.items() if names]
-    return made + list(back.values())
+    result = [{**dict(method), "virtual_ipaddress": list(names)} for method, names in virtual.items() if names]
+    return result + list(back.values())
 
 
 def uses_of(document: model.Document, addresses: Collection[str]) -> list[Use]:
@@ -87,27 +87,27 @@ def gateway(document: model.Document, server: model.VirtualServer, real: str, ma
 def ports(document: model.Document, addresses: Collection[str], marks: Sequence[Mark]) -> list[dict[str, object]]:
     """The ports of a real server that clients and health checks connect to, in the format of the module real_server."""
     uses = uses_of(document, addresses)
-    found: dict[tuple[endpoints.Endpoint, str, bool], None] = {}
+    distinct: dict[tuple[endpoints.Endpoint, str, bool], None] = {}
     for server, (own, port, forwarding) in uses:
         for endpoint in endpoints.stated(document, server, marks):
             if forwarding.method == "NAT":
-                found[endpoints.Endpoint(own, endpoint.protocol, str(port or endpoint.port)), own, True] = None
+                distinct[endpoints.Endpoint(own, endpoint.protocol, str(port or endpoint.port)), own, True] = None
             else:
-                found[endpoint, own, True] = None
+                distinct[endpoint, own, True] = None
         for real in server.real_servers:
             for check in real.checks if real.address == own else ():
                 if isinstance(check, model.ConnectOptions) and not isinstance(check, model.PingCheck):
                     address, number = effective.check_target(server, real, check)
                     if normalise(address) == normalise(own):
-                        found[
+                        distinct[
                             endpoints.Endpoint(own, endpoints.check_protocol(server, check), str(number or "")),
                             own,
                             False,
                         ] = None
     return [
         {**endpoint._asdict(), "arrives_at": own, "clients": clients}
-        for endpoint, own, clients in found
-        if endpoint.protocol and endpoint.port and (clients or (endpoint, own, True) not in found)
+        for endpoint, own, clients in distinct
+        if endpoint.protocol and endpoint.port and (clients or (endpoint, own, True) not in distinct)
     ]
 
 
@@ -123,26 +123,26 @@ def normalise(address: str) -> str:
 def _method(destination: endpoints.Destination) -> dict[str, object]:
     """The options of a DR or TUN service without its addresses."""
     forwarding = destination.forwarding
-    found: dict[str, object] = {"lvs_method": forwarding.method}
+    options: dict[str, object] = {"lvs_method": forwarding.method}
     if forwarding.method == "TUN":
-        found["address"] = destination.address
+        options["address"] = destination.address
     if forwarding.method == "TUN" and forwarding.tunnel_type in ("gue", "gre"):
-        found["tunnel_type"] = forwarding.tunnel_type
+        options["tunnel_type"] = forwarding.tunnel_type
         if forwarding.tunnel_port:
-            found["tunnel_port"] = forwarding.tunnel_port
+            options["tunnel_port"] = forwarding.tunnel_port
         if forwarding.checksum:
-            found["tunnel_checksum"] = forwarding.checksum
-    return found
+            options["tunnel_checksum"] = forwarding.checksum
+    return options
 
 
 def _nat_service(
     document: model.Document, server: model.VirtualServer, destination: endpoints.Destination, marks: Sequence[Mark]
 ) -> Service:
-    found: Service = {"lvs_method": "NAT", "address": destination.address}
+    service: Service = {"lvs_method": "NAT", "address": destination.address}
     protocol = effective.protocol(server)
     if destination.port and protocol:
-        found.update(port=destination.port, protocol=protocol.lower())
+        service.update(port=destination.port, protocol=protocol.lower())
     way = gateway(document, server, destination.address, marks)
     if way:
-        found["gateway"] = way
-    return found
+        service["gateway"] = way
+    return service

@@ -49,11 +49,11 @@ def described(config: Any, path: str) -> Described:
     return _written(derive.Derived(config, [], {}), path)
 
 
-def of_host(said: Any, host: str, inventory: Inventory, path: str) -> Described:
+def of_host(description: Any, host: str, inventory: Inventory, path: str) -> Described:
     """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
-    if includes.has_includes(said):
-        return _joined(said, host.split(".", 1)[0], path)
-    return _written(derive.derive(said, host, inventory, path), path)
+    if includes.has_includes(description):
+        return _joined(description, host.split(".", 1)[0], path)
+    return _written(derive.derive(description, host, inventory, path), path)
 
 
 def _joined(description: Mapping[str, object], config_id: str | None, path: str) -> Described:
@@ -67,27 +67,27 @@ def _joined(description: Mapping[str, object], config_id: str | None, path: str)
 def _written(derived: derive.Derived, path: str) -> Described:
     if isinstance(derived.config, str):
         return Described(derived.config, [], [])
-    made = mapping.described(derived.config, path)
-    findings = [*derived.findings, *(derive.placed(finding, derived.places) for finding in made.findings)]
+    rendered = mapping.described(derived.config, path)
+    findings = [*derived.findings, *(derive.placed(finding, derived.places) for finding in rendered.findings)]
     # An error in a host's own variables is reported once, even if the host is in several services.
     errors = list(dict.fromkeys(finding.render() for finding in findings if finding.level == conf.ERROR))
     notes = list(dict.fromkeys(finding.render() for finding in findings if finding.level != conf.ERROR))
-    origins = made.origins.translated(lambda path: derive.place(path, derived.places))
-    return Described(None if errors else made.text, errors, notes, origins)
+    origins = rendered.origins.translated(lambda path: derive.place(path, derived.places))
+    return Described(None if errors else rendered.text, errors, notes, origins)
 
 
-def between(made: Mapping[str, Described], documents: Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
+def between(rendered: Mapping[str, Described], documents: Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
     """(errors, warnings) from comparing the files of the directors of one cluster. Secrets are masked."""
     files = {f"{host}:keepalived.conf": host for host in documents}
     directors = [
-        cluster.Director(host, documents[host], file, made[host].text, None, host.split(".", 1)[0])
+        cluster.Director(host, documents[host], file, rendered[host].text, None, host.split(".", 1)[0])
         for file, host in files.items()
     ]
     errors: list[str] = []
     warnings: list[str] = []
-    every = "\n".join(one.text or "" for one in made.values())
+    every = "\n".join(one.text or "" for one in rendered.values())
     for finding in cluster.check(directors):
         host = files[finding.file]
-        shown = output.masked_as_in(made[host].shown(finding, host), every)
+        shown = output.masked_as_in(rendered[host].shown(finding, host), every)
         (errors if finding.level == conf.ERROR else warnings).append(shown)
     return errors, warnings

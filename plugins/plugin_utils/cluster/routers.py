@@ -16,11 +16,11 @@ if TYPE_CHECKING:
 
 def routers(directors: Iterable[str], inventory: Inventory) -> list[announce.Router]:
     """The routers to which these directors announce their addresses."""
-    found: list[announce.Router] = []
-    for said in map(inventory.description, directors):
-        read = announce.read(said.get("announce"), "announce")[0] if isinstance(said, dict) else None
-        found += read.routers if read else ()
-    return found
+    result: list[announce.Router] = []
+    for description in map(inventory.description, directors):
+        read = announce.read(description.get("announce"), "announce")[0] if isinstance(description, dict) else None
+        result += read.routers if read else ()
+    return result
 
 
 def near(host: str, addresses: Collection[str], inventory: Inventory) -> list[str]:
@@ -30,7 +30,13 @@ def near(host: str, addresses: Collection[str], inventory: Inventory) -> list[st
     """
     for directors in inventory.clusters().values():
         own = [host] if host in directors else directors
-        found = [router.address for router in routers(own, inventory)]
-        if found and set(addresses) <= {each.address for each in check.document(own, inventory).virtual_servers}:
-            return found if host in directors else [*(a for one in directors for a in inventory.addresses(one)), *found]
+        router_addresses = [router.address for router in routers(own, inventory)]
+        if router_addresses and set(addresses) <= {
+            each.address for each in check.document(own, inventory).virtual_servers
+        }:
+            return (
+                router_addresses
+                if host in directors
+                else [*(a for one in directors for a in inventory.addresses(one)), *router_addresses]
+            )
     return []

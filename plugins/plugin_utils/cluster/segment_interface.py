@@ -31,10 +31,10 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     errors."""
     for directors in inventory.clusters().values():
         document = check.document([host] if host in directors else directors, inventory)
-        found = _interfaces(document, addresses) if document else set()
-        if len(found) == 1 and host in directors:
-            return Place(found.pop(), [])
-        if len(found) == 1:
+        interfaces = _interfaces(document, addresses) if document else set()
+        if len(interfaces) == 1 and host in directors:
+            return Place(interfaces.pop(), [])
+        if len(interfaces) == 1:
             return Place("", [*(address for one in directors for address in inventory.addresses(one)), *addresses])
     near = routers.near(host, list(addresses), inventory)  # an announced address is on no interface
     if near:
@@ -47,15 +47,15 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
 
 def completed(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, Any]:
     """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
-    said = args.get("address") or []
-    found = place(host, [str(one) for one in (said if isinstance(said, (list, tuple)) else [said])], inventory)
-    return {**args, "interface": found.interface, "near": found.near}
+    given = args.get("address") or []
+    interface = place(host, [str(one) for one in (given if isinstance(given, (list, tuple)) else [given])], inventory)
+    return {**args, "interface": interface.interface, "near": interface.near}
 
 
 def _interfaces(document: model.Document, addresses: Collection[str]) -> set[str]:
     """The interfaces of the virtual routers that have these addresses. Empty if no router has one of the addresses."""
-    found: dict[str, str] = {}
+    interfaces: dict[str, str] = {}
     for instance in document.vrrp_instances:
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
-            found[item.address] = getattr(item, "dev", None) or instance.interface or ""
-    return {found[one] for one in addresses} if all(one in found for one in addresses) else set()
+            interfaces[item.address] = getattr(item, "dev", None) or instance.interface or ""
+    return {interfaces[one] for one in addresses} if all(one in interfaces for one in addresses) else set()

@@ -53,7 +53,7 @@ def _judge(name: str, difference: float, resolution: float) -> str:
 
 def _differences(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
     """The reasons why the two reports cannot be compared, for example different scenarios."""
-    found = []
+    differences = []
     for part, key in (
         ("scenario", "name"),
         ("scenario", "engine"),
@@ -62,8 +62,8 @@ def _differences(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
         ("theory", "seconds"),
     ):
         if old[part][key] != new[part][key]:
-            found.append(f"{part} {key}: {old[part][key]} and {new[part][key]}")
-    return found
+            differences.append(f"{part} {key}: {old[part][key]} and {new[part][key]}")
+    return differences
 
 
 def text(comparison: Mapping[str, Any]) -> str:

@@ -29,9 +29,13 @@ class Theory(NamedTuple):
 
 def texts(hosts: Iterable[str], inventory: Inventory) -> dict[str, str]:
     """The files of the directors whose descriptions have no errors, by host."""
-    made = ((host, inventory.description(host)) for host in hosts)
-    found = {host: of_host(said, host, inventory, "lvs_cluster").text for host, said in made if said is not None}
-    return {host: text for host, text in found.items() if text is not None}
+    descriptions = ((host, inventory.description(host)) for host in hosts)
+    by_host = {
+        host: of_host(description, host, inventory, "lvs_cluster").text
+        for host, description in descriptions
+        if description is not None
+    }
+    return {host: text for host, text in by_host.items() if text is not None}
 
 
 def theory(directors: Mapping[str, object], target: str, address: str) -> Theory:
@@ -54,7 +58,7 @@ def bound(
     kind: str, directors: Mapping[str, object], target: str, address: str, hold_time: float | None
 ) -> bounds.Bound:
     """The longest interruption, by the way in which the files serve the address. hold_time: that of the routers."""
-    found = theory(directors, target, address)
+    expected = theory(directors, target, address)
     documents = [conf.read(str(text), f"{host}:keepalived.conf").document for host, text in directors.items()]
     instances = [
         instance
@@ -63,12 +67,12 @@ def bound(
         if any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
     ]
     if kind == "service":
-        return _tracked_bound(documents, instances, found.vrrp)
+        return _tracked_bound(documents, instances, expected.vrrp)
     if any(instance.active_active for instance in instances):
-        return bounds.shared_bound(kind, found.check)
+        return bounds.shared_bound(kind, expected.check)
     if not instances and any(effective.global_defs(document).announce_table for document in documents):
-        return bounds.announced_bound(kind, hold_time, found.check)
-    return bounds.bound(kind, found.vrrp, found.check)
+        return bounds.announced_bound(kind, hold_time, expected.check)
+    return bounds.bound(kind, expected.vrrp, expected.check)
 
 
 def _tracked_bound(

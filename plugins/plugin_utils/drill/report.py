@@ -156,15 +156,15 @@ def stall(seen: Timeline) -> float:
 
 def both_held(seen: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
     """The times in which two MAC addresses answered for the virtual address, if longer than a normal takeover."""
-    found = []
+    periods = []
     tolerance = 2.5 * float(seen.settings.get("arp_interval") or 0.1)
     held = seen.holders.get(str(seen.settings.get("address")), ())
     for index, one in enumerate(held):
         for other in held[index + 1 :]:
             begin, end = max(one.begin, other.begin), min(one.end, other.end)
             if one.name != other.name and end - begin > tolerance:
-                found.append((begin, end, (one.name, other.name)))
-    return found
+                periods.append((begin, end, (one.name, other.name)))
+    return periods
 
 
 def _measured(seen: Timeline, zero: float, undo: float | None) -> dict[str, Any]:
@@ -201,14 +201,14 @@ def _measured(seen: Timeline, zero: float, undo: float | None) -> dict[str, Any]
 def _detection(seen: Timeline, zero: float) -> float | None:
     """The time in seconds until another director than the last one before the fault sent an advert, without priority
     0."""
-    found: list[float] = []
+    times: list[float] = []
     for vrid in {speaker.vrid for speaker in seen.speakers}:
         heard = sorted((t, s.source, p) for s in seen.speakers if s.vrid == vrid for t, p in s.adverts)
         before = [source for t, source, _p in heard if t <= zero]
         # RFC 9568, 5.2.4: priority 0 is a goodbye.
         after = [t for t, source, p in heard if t > zero and before and source != before[-1] and p]
-        found += after[:1]
-    return _round(min(found) - zero) if found else None
+        times += after[:1]
+    return _round(min(times) - zero) if times else None
 
 
 def _vip_move(seen: Timeline, zero: float) -> float | None:

@@ -125,11 +125,11 @@ def _begun(sender: str, router: str, one: Advert, before: Advert | None) -> str:
     return f"adverts of {sender} for {router}: {about}"
 
 
-def _holders(host: str, found: list[Holder], names: Names) -> list[Event]:
+def _holders(host: str, holders: list[Holder], names: Names) -> list[Event]:
     """The changes of the MAC address that each virtual address has."""
     held: dict[str, str] = {}
     happened = []
-    for one in found:
+    for one in holders:
         if names.virtual(one.address) and held.get(one.address) != one.mac:
             held[one.address] = one.mac
             who = names(one.mac)
@@ -138,10 +138,10 @@ def _holders(host: str, found: list[Holder], names: Names) -> list[Event]:
     return happened
 
 
-def _syncs(host: str, found: list[Sync], names: Names) -> list[Event]:
+def _syncs(host: str, syncs: list[Sync], names: Names) -> list[Event]:
     """One event for each master daemon."""
     by_sender: dict[tuple[str, int], list[Sync]] = {}
-    for one in found:
+    for one in syncs:
         by_sender.setdefault((one.source, one.syncid), []).append(one)
     return [
         _event(
@@ -154,11 +154,11 @@ def _syncs(host: str, found: list[Sync], names: Names) -> list[Event]:
     ]
 
 
-def _sessions(host: str, found: list[Session], names: Names) -> list[Event]:
+def _sessions(host: str, sessions: list[Session], names: Names) -> list[Event]:
     """The changes of each BFD session."""
     states: dict[tuple[str, str], str] = {}
     happened = []
-    for one in found:
+    for one in sessions:
         if states.get((one.source, one.destination)) != one.state:
             states[one.source, one.destination] = one.state
             reason = f": {one.reason}" if one.reason and one.state != "Up" else ""

@@ -55,17 +55,17 @@ def of_state(move: holders.Move, instance: str, past: Past) -> str:
 
 
 def _fault(move: holders.Move, past: Past) -> str:
-    told = move.reason
+    reason = move.reason
     for word in ("interface", "script"):
-        if word not in told:
+        if word not in reason:
             continue
-        name = told.partition(f"{word} ")[2].split(",")[0].split(" ")[0]
+        name = reason.partition(f"{word} ")[2].split(",")[0].split(" ")[0]
         if word == "script":
-            found = past.last(move.host, "script", name, at=move.at + 0.05, within=NEAR)
-            return f"{told}: {found.fields['how']}" if found else told
+            event = past.last(move.host, "script", name, at=move.at + 0.05, within=NEAR)
+            return f"{reason}: {event.fields['how']}" if event else reason
         lines = [one for one in past.between(move.host, "kernel", move.at - NEAR, move.at + 0.5) if name in one.text]
-        return f"{told}; the kernel: {lines[-1].text}" if lines else told
-    return told
+        return f"{reason}; the kernel: {lines[-1].text}" if lines else reason
+    return reason
 
 
 def _after_advert(move: holders.Move, past: Past) -> str:
@@ -155,12 +155,12 @@ def _captured(other: str, move: holders.Move, patience: float, past: Past) -> st
 
 def _reloaded(hosts: tuple[str, ...], since: float, at: float, past: Past) -> str:
     """The directors that reloaded their files shortly before. This may not be the cause, so only the time is given."""
-    found = [past.last(host, "reloaded", at=at, within=at - since + NEAR) for host in hosts]
+    reloads = [past.last(host, "reloaded", at=at, within=at - since + NEAR) for host in hosts]
     changes = [one for host in hosts for one in past.between(host, "change", since - NEAR, at)]
     reverts = [
         f". {one.host} had reverted a change at {clock(one.at)}" for one in changes if one.fields["what"] == REVERTED
     ]
-    return "".join([*(f". {one.host} had reloaded its file at {clock(one.at)}" for one in found if one), *reverts])
+    return "".join([*(f". {one.host} had reloaded its file at {clock(one.at)}" for one in reloads if one), *reverts])
 
 
 def _after_resignation(move: holders.Move, patience: float, past: Past) -> str:
@@ -202,9 +202,9 @@ def _outranks(mine: holders.Member, other: holders.Member | None) -> bool:
 def _blocked_timer(host: str, move: holders.Move, past: Past) -> Event | None:
     """The log line of a master that was blocked at that time, which it writes when it continues."""
     member = past.routers.of(move.router).get(host)
-    found = past.last(host, "timer-late", member.instance, at=move.at + 60.0, within=62.0) if member else None
-    stood = found and found.at - float(found.fields["seconds"]) <= move.at <= found.at + past.doubt(host, move.host)
-    return found if stood else None
+    event = past.last(host, "timer-late", member.instance, at=move.at + 60.0, within=62.0) if member else None
+    stood = event and event.at - float(event.fields["seconds"]) <= move.at <= event.at + past.doubt(host, move.host)
+    return event if stood else None
 
 
 def _listed(names: tuple[str, ...]) -> str:
@@ -214,12 +214,12 @@ def _listed(names: tuple[str, ...]) -> str:
 def of_server(one: Event, past: Past) -> str:
     """The reason why a real server went down or came back."""
     service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
-    found = past.last(one.host, "check", service, server, at=one.at + 0.01, within=5.0)
-    found = found or past.last(
+    event = past.last(one.host, "check", service, server, at=one.at + 0.01, within=5.0)
+    event = event or past.last(
         one.host, "check", "", server, at=one.at + 0.01, within=5.0
     )  # keepalived names no service
-    if found:
-        said = found.fields
-        return f"{said.get('check', 'its check')} {said.get('result', '')}: {said.get('text', '')}".rstrip(": ")
+    if event:
+        fields = event.fields
+        return f"{fields.get('check', 'its check')} {fields.get('result', '')}: {fields.get('text', '')}".rstrip(": ")
     drain = past.last(one.host, "drain", at=one.at + 0.01, within=5.0)
     return "as was asked" if drain else ""

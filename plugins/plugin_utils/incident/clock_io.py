@@ -11,15 +11,15 @@ from typing import Any, Callable
 
 from . import clocks
 
-LOOKS = 5
+SAMPLES = 5
 
 
 def measured(execute: Callable[[str], Mapping[str, Any]]) -> clocks.Clock:
     """The host's clock. execute: runs a command there, and returns its stdout. Raises ValueError."""
 
-    def look() -> tuple[float, str, float]:
+    def take_sample() -> tuple[float, str, float]:
         before = time.time()
         answer = execute("date +%s.%N")
         return before, str(answer.get("stdout", "")), time.time()
 
-    return clocks.best([look() for _number in range(LOOKS)])
+    return clocks.best([take_sample() for _number in range(SAMPLES)])

@@ -26,21 +26,21 @@ class Clock(NamedTuple):
     uncertainty: float
 
 
-def best(looks: Iterable[tuple[float, str, float]]) -> Clock:
+def best(samples: Iterable[tuple[float, str, float]]) -> Clock:
     """The most exact of several measurements, which is the fastest one. Raises ValueError if none has a valid time.
 
     Each measurement is (controller's clock before, output of `date` on the host, controller's clock after).
     """
-    found = []
-    for before, said, after in looks:
-        dates = _DATE.findall(said)  # there may be a login banner before the time
+    candidates = []
+    for before, remote, after in samples:
+        dates = _DATE.findall(remote)  # there may be a login banner before the time
         if dates:
             part = 0.0 if "." in dates[-1] else 0.5  # whole seconds only
             offset = float(dates[-1]) + part - (before + after) / 2
-            found.append(Clock(round(offset, 6), round((after - before) / 2 + part, 6)))
-    if not found:
-        raise ValueError("the host does not tell the time: `date +%s.%N` printed none")
-    return min(found, key=lambda clock: clock.uncertainty)
+            candidates.append(Clock(round(offset, 6), round((after - before) / 2 + part, 6)))
+    if not candidates:
+        raise ValueError("the host does not report the time: `date +%s.%N` printed none")
+    return min(candidates, key=lambda clock: clock.uncertainty)
 
 
 class Dates:
@@ -69,12 +69,12 @@ class Step(NamedTuple):
 
 def steps(entries: Iterable[Mapping[str, Any]]) -> list[Step]:
     """Each change of the clock that the entries show."""
-    found = []
+    result = []
     last: dict[str, Mapping[str, Any]] = {}
     for entry in entries:
         before = last.get(entry["boot"], entry)
         forward = entry["at"] - entry["mono"] - (before["at"] - before["mono"])
         if abs(forward) > STEP:
-            found.append(Step(before, entry, round(forward, 3)))
+            result.append(Step(before, entry, round(forward, 3)))
         last[entry["boot"]] = entry
-    return found
+    return result

@@ -69,11 +69,11 @@ def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, A
         "ticks": _ticks(scale),
         "bands": _bands(report, scale),
         "flags": flags,
-        "said": [*_said_masters(report, scale), *_said_outages(report, scale)],
+        "said": [*_describe_masters(report, scale), *_describe_outages(report, scale)],
     }
 
 
-def _said_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
+def _describe_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
     """For each address of the diagram, who was its master from when to when."""
     turns: dict[str, list[tuple[float, float, str]]] = {}
     for one in report["masters"]:
@@ -82,18 +82,18 @@ def _said_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
         if scale.shows(begin, end):
             turns.setdefault(one["router"], []).append((begin, end, one["host"]))
     sentences = []
-    for router, found in sorted(turns.items(), key=lambda each: -len(each[1]))[:ADDRESSES]:
+    for router, periods in sorted(turns.items(), key=lambda each: -len(each[1]))[:ADDRESSES]:
         shown = []
-        for begin, end, host in sorted(found)[:TURNS]:
+        for begin, end, host in sorted(periods)[:TURNS]:
             first = f" from {clock(begin)}" if begin > scale.begin else ""
             last = f" until {clock(end)}" if end < scale.end else ""
             shown.append(f"{host}{first}{last}" if first or last else f"{host} all the time")
-        more = f"; {len(found) - TURNS} more changes" if len(found) > TURNS else ""
+        more = f"; {len(periods) - TURNS} more changes" if len(periods) > TURNS else ""
         sentences.append(f"Master of {router}: {'; '.join(shown)}{more}.")
     return sentences
 
 
-def _said_outages(report: Mapping[str, Any], scale: Scale) -> list[str]:
+def _describe_outages(report: Mapping[str, Any], scale: Scale) -> list[str]:
     """How often each real server of the diagram was down."""
     times: dict[str, list[float]] = {}
     for one in report["outages"]:
@@ -148,8 +148,8 @@ def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale
     for one in report["adverts"]:
         spans.setdefault((one["sender"], one["host"]), []).append((one["begin"], one["end"]))
     return [
-        _lane(_label(f"{sender}'s adverts", f"at {host}"), found, colours.get(sender, "server"), scale, last=False)
-        for (sender, host), found in sorted(spans.items())[:SENDERS]
+        _lane(_label(f"{sender}'s adverts", f"at {host}"), periods, colours.get(sender, "server"), scale, last=False)
+        for (sender, host), periods in sorted(spans.items())[:SENDERS]
     ]
 
 
@@ -197,9 +197,9 @@ def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
 
 def _flags(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     """Vertical lines for single events. If two are close together, the text of the later one is placed higher."""
-    found = [one for one in report["events"] if one["kind"] in _MOMENTS and scale.shows(one["at"], one["at"])]
+    flagged = [one for one in report["events"] if one["kind"] in _MOMENTS and scale.shows(one["at"], one["at"])]
     placed: list[dict[str, Any]] = []
-    for one in found[:MOMENTS]:
+    for one in flagged[:MOMENTS]:
         x, label, level = scale(one["at"]), f"{one['host']}: {_MOMENTS[one['kind']]}", 0
         while any(each["level"] == level and x - each["x"] < 7.5 * len(each["label"]) + 8 for each in placed):
             level += 1

@@ -64,9 +64,9 @@ class Past:
             subject = _SUBJECTS.get(one.kind)
             if subject is not None:
                 key = (one.host, one.kind, *(str(one.fields.get(name, "")) for name in subject))
-                times, found = self._by.setdefault(key, ([], []))
+                times, indexed = self._by.setdefault(key, ([], []))
                 times.append(one.at)
-                found.append(one)
+                indexed.append(one)
         self._masters: dict[str, list[holders.Span]] = {}
         for span in self.spans:
             self._masters.setdefault(span.router, []).append(span)
@@ -78,16 +78,16 @@ class Past:
             ends.append(end)
             ended.append(span)
 
-    def _spans(self, found: list[holders.Span]) -> list[holders.Span]:
+    def _spans(self, periods: list[holders.Span]) -> list[holders.Span]:
         """The spans, those that a host's end cut short as long as the others prove."""
         starts = {(one.host, one.fields["last"]): one for one in self.happened if one.kind == "start"}
         moves = [holders.move(one, self.routers) for one in self.happened if one.kind == "vrrp-state"] if starts else []
         spans = []
-        for span in found:
+        for span in periods:
             start = starts.get((span.host, span.end)) if span.end is not None else None
             proved = span
             if start is not None:
-                mine = [one for one in found if one.router == span.router]
+                mine = [one for one in periods if one.router == span.router]
                 if not start.fields["stopped"]:
                     proved = holders.lived(span, start.at, moves, mine, self.routers)
                 self.crashed[proved] = start
@@ -96,14 +96,14 @@ class Past:
 
     def last(self, host: str, kind: str, *subject: str, at: float, within: float) -> Event | None:
         """The last event of this kind and subject, at most `within` seconds before `at`."""
-        times, found = self._by.get((host, kind, *subject), ([], []))
+        times, indexed = self._by.get((host, kind, *subject), ([], []))
         place = bisect.bisect_right(times, at) - 1
-        return found[place] if place >= 0 and at - times[place] <= within else None
+        return indexed[place] if place >= 0 and at - times[place] <= within else None
 
     def between(self, host: str, kind: str, begin: float, end: float) -> list[Event]:
         """All events of a kind without a subject on a host, between two times."""
-        times, found = self._by.get((host, kind), ([], []))
-        return found[bisect.bisect_left(times, begin) : bisect.bisect_right(times, end)]
+        times, indexed = self._by.get((host, kind), ([], []))
+        return indexed[bisect.bisect_left(times, begin) : bisect.bisect_right(times, end)]
 
     def masters(self, router: str, at: float, but: str = "", around: float = 0.0) -> list[str]:
         """The hosts that were master of a router at that time, or at most `around` seconds from it, except `but`."""
@@ -112,15 +112,15 @@ class Past:
 
     def ended(self, router: str, begin: float, end: float, but: str) -> list[holders.Span]:
         """The spans of other masters that ended between these times, the latest first."""
-        ends, found = self._ended.get(router, ([], []))
-        inside = found[bisect.bisect_left(ends, begin) : bisect.bisect_right(ends, end)]
+        ends, spans = self._ended.get(router, ([], []))
+        inside = spans[bisect.bisect_left(ends, begin) : bisect.bisect_right(ends, end)]
         return [span for span in reversed(inside) if span.host != but]
 
     def captured(self, host: str, sender: str, router: str, begin: float, end: float) -> bool | None:
         """Whether a host's capture has adverts of a sender between two times. None if nothing was captured then."""
-        found = [one for one in self.captures if one.host == host and one.begin <= begin and end <= one.end]
-        spells = [spell for one in found for spell in one.spells if (spell.sender, spell.router) == (sender, router)]
-        return any(spell.begin <= end and begin <= spell.end for spell in spells) if found else None
+        captures = [one for one in self.captures if one.host == host and one.begin <= begin and end <= one.end]
+        spells = [spell for one in captures for spell in one.spells if (spell.sender, spell.router) == (sender, router)]
+        return any(spell.begin <= end and begin <= spell.end for spell in spells) if captures else None
 
     def doubt(self, *hosts: str) -> float:
         """The possible error in seconds when comparing times of these hosts."""

@@ -64,20 +64,20 @@ def of_host(host: str, log: Mapping[str, Any], clock: Clock) -> Log:
     date = Dates(log["now"], clock)
     by_boot: dict[str, Translator] = collections.defaultdict(Translator)  # no state outlives the host's end
     before = [one for entry in log["before"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
-    found: list[Event] = []
+    events: list[Event] = []
     for start in log["starts"]:  # starts and clocks are added first: what has the same time came after them
         last = start["last"]
         fields = {"last": date(last) if last else None, "stopped": bool(last and last.get("stopped"))}
         at = date({"at": start["at"], "mono": 0.0, "boot": start["boot"]})
-        found.append(Event(at, host, "start", "", fields, WARNING))
-    found += [
+        events.append(Event(at, host, "start", "", fields, WARNING))
+    events += [
         Event(date(one.after), host, "clock", "", {"seconds": one.seconds, "since": date(one.before)}, WARNING)
         for one in steps(log["entries"])
     ]
-    found += [one for entry in log["entries"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
-    found += [Event(date(each), host, "kernel", each["text"], {}, each["level"]) for each in log["kernel"]]
-    found += [Event(date.plain(row["at"]), host, "change", "", row) for row in log["changes"]]
-    return Log(sorted(found, key=lambda one: one.at), [one for one in before if one.kind == "vrrp-state"])
+    events += [one for entry in log["entries"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
+    events += [Event(date(each), host, "kernel", each["text"], {}, each["level"]) for each in log["kernel"]]
+    events += [Event(date.plain(row["at"]), host, "change", "", row) for row in log["changes"]]
+    return Log(sorted(events, key=lambda one: one.at), [one for one in before if one.kind == "vrrp-state"])
 
 
 def _of_entry(host: str, at: float, entry: Mapping[str, Any], translate: Translator) -> list[Event]:

@@ -60,11 +60,11 @@ class Span(NamedTuple):
 class Routers:
     """The virtual routers in the files of all hosts."""
 
-    def __init__(self, said: Mapping[str, Iterable[Mapping[str, Any]]]) -> None:
+    def __init__(self, reported: Mapping[str, Iterable[Mapping[str, Any]]]) -> None:
         self._members: dict[tuple[str, str], Member] = {}
         self._names: dict[str, str] = {}
         self._by_address: dict[str, str] = {}
-        for host, rows in said.items():
+        for host, rows in reported.items():
             for row in rows:
                 addresses = tuple(row["addresses"])
                 known = self.having(addresses)
@@ -84,9 +84,9 @@ class Routers:
     def member(self, host: str, instance: str) -> Member:
         """The router with this instance name on a host. If it is no longer in the host's file, that of another host is
         used."""
-        found = self._members.get((host, instance))
-        if found:
-            return found
+        entry = self._members.get((host, instance))
+        if entry:
+            return entry
         router = self._names.get(instance, instance)
         others = self.of(router).values()
         return Member(router, instance, patience=next((one.patience for one in others), None))
@@ -110,15 +110,15 @@ class Routers:
 
 def move(one: Event, routers: Routers) -> Move:
     """The change of state in an event of the kind vrrp-state."""
-    said = one.fields
-    router = routers.member(one.host, said.get("vrrp_instance", "")).router
-    return Move(one.at, one.host, router, said.get("from", ""), said.get("to", ""), said.get("reason", ""))
+    fields = one.fields
+    router = routers.member(one.host, fields.get("vrrp_instance", "")).router
+    return Move(one.at, one.host, router, fields.get("from", ""), fields.get("to", ""), fields.get("reason", ""))
 
 
 def spans(log: Log, routers: Routers) -> list[Span]:
     """The times in which one host was master of each router, in order. They end when the host goes down."""
     held: dict[str, float | None] = {}
-    found: list[Span] = []
+    result: list[Span] = []
     starts = [one for one in log.happened if one.kind == "start"]
     for one in log.before:
         known = move(one, routers)
@@ -130,7 +130,7 @@ def spans(log: Log, routers: Routers) -> list[Span]:
     for one in log.happened:
         if one in starts:
             last = one.fields["last"]
-            found += [
+            result += [
                 Span(router, one.host, begin, last if last is not None else one.at) for router, begin in held.items()
             ]
             held.clear()
@@ -143,15 +143,15 @@ def spans(log: Log, routers: Routers) -> list[Span]:
         if moved.after == "MASTER":
             held.setdefault(moved.router, one.at)
         elif moved.router in held:
-            found.append(Span(moved.router, one.host, held.pop(moved.router), one.at))
+            result.append(Span(moved.router, one.host, held.pop(moved.router), one.at))
     host = next((one.host for one in (*log.happened, *log.before)), "")
-    return [*found, *(Span(router, host, begin, None) for router, begin in held.items())]
+    return [*result, *(Span(router, host, begin, None) for router, begin in held.items())]
 
 
 def lived(span: Span, start: float, moves: Iterable[Move], spans: Iterable[Span], routers: Routers) -> Span:
     """The span of a host that went down without a shutdown, until when the others prove that it was master.
 
-    span: it ends with the host's journal, which may be long before: a master with nothing to tell writes nothing.
+    span: it ends with the host's journal, which may be long before: a master with nothing to report writes nothing.
     start: when the host started again; moves: the others', in order; spans: all hosts' spans of this router.
     """
     alive = silent = span.end or 0.0
@@ -184,17 +184,19 @@ def known(host: str, log: Log, routers: Routers) -> dict[str, float]:
     lost = max(
         (one.at for one in log.happened if one.kind == "start" and one.fields["last"] is None), default=-math.inf
     )
-    found = dict.fromkeys(routers.on(host), math.inf)
-    found.update({move(one, routers).router: lost for one in log.before})
+    since = dict.fromkeys(routers.on(host), math.inf)
+    since.update({move(one, routers).router: lost for one in log.before})
     for one in log.happened:
         if one.kind == "vrrp-state":
             moved = move(one, routers)
-            if found.get(moved.router, math.inf) == math.inf:
-                found[moved.router] = lost if moved.before else one.at
-    return found
+            if since.get(moved.router, math.inf) == math.inf:
+                since[moved.router] = lost if moved.before else one.at
+    return since
 
 
-def odd(found: Sequence[Span], begin: float, end: float, least: float, since: Mapping[str, float]) -> list[Together]:
+def odd(
+    all_spans: Sequence[Span], begin: float, end: float, least: float, since: Mapping[str, float]
+) -> list[Together]:
     """The times in which a router had no master or several ones for longer than `least` seconds.
 
     since: the time since which the states of a router are known on all its directors. Only then is it certain that
@@ -202,7 +204,7 @@ def odd(found: Sequence[Span], begin: float, end: float, least: float, since: Ma
     """
     rows: list[Together] = []
     by_router: dict[str, list[Span]] = {}
-    for one in found:
+    for one in all_spans:
         by_router.setdefault(one.router, []).append(one)
     for router, mine in by_router.items():
         changes: list[tuple[float, int, str]] = []

@@ -93,19 +93,19 @@ class Translator:
             held = [name for name, state_of in self._states.items() if state_of == "MASTER"]
             return [("stopped", {}), *(self._moved(name, "INIT", at) for name in held)]
         for pattern, reason in _REASONS:
-            found = pattern.search(text)
-            if found:
-                self._reasons[found["vrrp_instance"]] = reason or found["why"]
+            match = pattern.search(text)
+            if match:
+                self._reasons[match["vrrp_instance"]] = reason or match["why"]
                 return [("line", {})]
         for pattern, words in _TROUBLES:
-            found = pattern.search(text)
-            if found:
-                self._trouble = (at, words.format(*found.groups()))
+            match = pattern.search(text)
+            if match:
+                self._trouble = (at, words.format(*match.groups()))
                 return [("line", {})]
         for kind, pattern, more in _EVENTS:
-            found = pattern.search(text)
-            if found:
-                return [(kind, {**{name: plain(name, value) for name, value in found.groupdict().items()}, **more})]
+            match = pattern.search(text)
+            if match:
+                return [(kind, {**{name: plain(name, value) for name, value in match.groupdict().items()}, **more})]
         return [("line", {})]
 
     def _moved(self, name: str, after: str, at: float) -> Event:
@@ -122,9 +122,9 @@ class Translator:
 
 def plain(name: str, value: str) -> str:
     """The value of a field. A server or service, logged as [192.0.2.80]:tcp:80, is TCP 192.0.2.80:80."""
-    found = _PLACE.match(value) if name in ("real_server", "virtual_server") else None
-    if not found:
+    match = _PLACE.match(value) if name in ("real_server", "virtual_server") else None
+    if not match:
         return value
-    address = format_host(found["address"])
-    protocol = f"{found['protocol'].upper()} " if name == "virtual_server" else ""
-    return f"{protocol}{address}:{found['port']}"
+    address = format_host(match["address"])
+    protocol = f"{match['protocol'].upper()} " if name == "virtual_server" else ""
+    return f"{protocol}{address}:{match['port']}"

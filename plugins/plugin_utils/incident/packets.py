@@ -103,7 +103,7 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
     ahead: the time in seconds by which the clock of the file is ahead of the one of the result.
     """
     scapy = _scapy()
-    found: list[Packet] = []
+    packets: list[Packet] = []
     times: list[float] = []
     cut = False
     known: dict[tuple[int, bytes], Packet | None] = {}
@@ -123,10 +123,10 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
                     known[key] = of_frame(scapy.conf.l2types.num2layer[link](frame))
                 packet = known[key]
                 if packet is not None:
-                    found.append(packet._replace(at=at))
+                    packets.append(packet._replace(at=at))
     except (scapy.Scapy_Exception, EOFError, KeyError, struct.error) as error:
         raise CaptureError(f"it is no capture file of a network interface, or a damaged one: {error}") from error
-    return Read(sorted(found, key=lambda one: one.at), min(times, default=0.0), max(times, default=0.0), cut)
+    return Read(sorted(packets, key=lambda one: one.at), min(times, default=0.0), max(times, default=0.0), cut)
 
 
 def _place(frames: Any, about: Any) -> tuple[float, int]:
@@ -202,10 +202,10 @@ def _arp(message: Any) -> Holder | None:
 
 def _neighbor(mac: str, network: Any, layers: Mapping[str, Any]) -> Holder | None:
     """RFC 4861, 4.3 and 4.4."""
-    told = layers.get("ICMPv6ND_NA")
-    if told is not None:
+    advertisement = layers.get("ICMPv6ND_NA")
+    if advertisement is not None:
         option = layers.get("ICMPv6NDOptDstLLAddr")
-        return Holder(0.0, str(told.tgt), str(option.lladdr) if option else mac, not told.S)
+        return Holder(0.0, str(advertisement.tgt), str(option.lladdr) if option else mac, not advertisement.S)
     option = layers.get("ICMPv6NDOptSrcLLAddr")
     if "ICMPv6ND_NS" not in layers or option is None or network.src == "::":
         return None

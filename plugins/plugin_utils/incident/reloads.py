@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells what a reload was: the engines log a revert like any reload, and a removed server like a failed one; pure."""
+"""Classifies a reload: the engines log a revert like any reload, and a removed server like a failed one; pure."""
 
 from __future__ import annotations
 

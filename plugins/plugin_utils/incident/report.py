@@ -33,10 +33,10 @@ _NOTABLE = ("killed", "server-removed", "drain", "quorum-down", "vrrp-addresses-
 def unpacked(log: str) -> dict[str, Any]:
     """The log from the module's result. Raises ValueError."""
     try:
-        found: dict[str, Any] = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
+        content: dict[str, Any] = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
     except zlib.error as error:
         raise ValueError(str(error)) from error
-    return found
+    return content
 
 
 class CaptureFile(NamedTuple):
@@ -59,7 +59,7 @@ def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> di
     missing = {str(host): _why(log) for host, log in logs.items() if str(host) not in answers}
     if not answers:
         reasons = "".join(f"\n  {host}: {why}" for host, why in missing.items())
-        raise ValueError(f"no director could be asked, so there is nothing to tell:{reasons}")
+        raise ValueError(f"no director could be asked, so there is nothing to report:{reasons}")
     try:
         since = min(float(log["since"]) for log in answers.values())
         until = max(float(log["until"]) for log in answers.values())
@@ -71,8 +71,8 @@ def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> di
 
 def _why(log: object) -> str:
     """The reason why a director has no log, in one line."""
-    said = str(log.get("msg") or "") if isinstance(log, dict) else ""
-    return " ".join(said.split()) or "it gave no answer"
+    message = str(log.get("msg") or "") if isinstance(log, dict) else ""
+    return " ".join(message.split()) or "it gave no answer"
 
 
 def report(
@@ -93,12 +93,12 @@ def report(
     captures, captured = _captures(files, since, until, names)
     past = Past(read, clocks, routers, tuple(missing), captures)
     doubt = LEAST + sum(each.uncertainty for each in clocks.values())
-    found, less = rows.rows(past)
+    table, less = rows.rows(past)
     spans = sorted((one for one in past.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
     odd = holders.odd(spans, since, until, doubt, past.known)
     outages, missed = _outages(past.happened), _missed(past)
     spells = [spell for one in captures for spell in one.spells]
-    made = {
+    document = {
         "format": FORMAT,
         "version": VERSION,
         "since": round(since, 3),
@@ -114,7 +114,7 @@ def report(
         "adverts": [spell._asdict() for spell in spells[:MOST_SPANS]],
         "outages": outages[:MOST_SPANS],
         "servers": _servers(outages, until)[:MOST_SPANS],
-        "events": found,
+        "events": table,
         "left_out": {
             **less,
             "masters": max(0, len(spans) - MOST_SPANS),
@@ -125,7 +125,7 @@ def report(
             "captures": max(0, len(captured) - MOST_SPANS),
         },
     }
-    return {**made, "summary": summary(made)}
+    return {**document, "summary": summary(document)}
 
 
 def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> events.Log:
@@ -136,15 +136,15 @@ def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> event
 
 def _on_host(host: str, log: Mapping[str, Any], clock_of: Clock) -> list[CaptureFile]:
     """The captures that a director had itself, by its own clock."""
-    found = log.get("captures", ())
-    return [CaptureFile(host, one["path"], base64.b64decode(one["data"]), clock_of.offset) for one in found]
+    captures = log.get("captures", ())
+    return [CaptureFile(host, one["path"], base64.b64decode(one["data"]), clock_of.offset) for one in captures]
 
 
 def _captures(
     files: Iterable[CaptureFile], since: float, until: float, names: capture_events.Names
 ) -> tuple[list[capture_events.Capture], list[dict[str, Any]]]:
     """What the files prove, and a row for each file with something of this time, or with a problem."""
-    found, told = [], []
+    derived, summaries = [], []
     for one in files:
         row: dict[str, Any] = {"host": one.host, "path": one.path, "problem": one.problem}
         if not one.problem:
@@ -155,10 +155,10 @@ def _captures(
             else:
                 if not read.end:
                     continue
-                found.append(capture_events.capture(one.host, read, names))
+                derived.append(capture_events.capture(one.host, read, names))
                 row.update(messages=len(read.packets), begin=round(read.begin, 3), end=round(read.end, 3), cut=read.cut)
-        told.append(row)
-    return found, told
+        summaries.append(row)
+    return derived, summaries
 
 
 def _within(log: events.Log, since: float, until: float) -> events.Log:
@@ -186,7 +186,7 @@ def _span(span: holders.Span, past: Past) -> dict[str, Any]:
 def _outages(happened: Iterable[events.Event]) -> list[dict[str, Any]]:
     """The times in which each director had a server of a service down. end: None if that lasted until the end."""
     out: dict[tuple[str, str, str], dict[str, Any]] = {}
-    found: list[dict[str, Any]] = []
+    outages: list[dict[str, Any]] = []
     for one in happened:
         if one.kind not in ("server-up", "server-down", "server-removed"):
             continue
@@ -194,23 +194,23 @@ def _outages(happened: Iterable[events.Event]) -> list[dict[str, Any]]:
         key = (one.host, service, server)
         if one.kind == "server-down" and key not in out:
             out[key] = {"service": service, "server": server, "host": one.host, "begin": round(one.at, 3), "end": None}
-            found.append(out[key])
+            outages.append(out[key])
         elif one.kind != "server-down" and key in out:
             out.pop(key)["end"] = round(one.at, 3)
-    return found
+    return outages
 
 
 def _servers(outages: Iterable[Mapping[str, Any]], until: float) -> list[dict[str, Any]]:
     """For each director, how often and for how many seconds in total it had a server of a service down."""
-    found: dict[tuple[str, str, str], dict[str, Any]] = {}
+    servers: dict[tuple[str, str, str], dict[str, Any]] = {}
     for one in outages:
         names = {name: one[name] for name in ("server", "service", "host")}
-        row = found.setdefault(
+        row = servers.setdefault(
             (one["server"], one["service"], one["host"]), {**names, "times": 0, "seconds": 0.0, "begin": one["begin"]}
         )
         seconds = (until if one["end"] is None else one["end"]) - one["begin"]
         row.update(times=row["times"] + 1, seconds=round(row["seconds"] + seconds, 3), end=one["end"])
-    return list(found.values())
+    return list(servers.values())
 
 
 def _missed(past: Past) -> list[dict[str, Any]]:
@@ -220,47 +220,51 @@ def _missed(past: Past) -> list[dict[str, Any]]:
         if one.kind != "vrrp-state":
             continue
         moved = holders.move(one, past.routers)
-        found = causes.missed(moved, one.fields.get("vrrp_instance", ""), past)
-        if found:
+        missed = causes.missed(moved, one.fields.get("vrrp_instance", ""), past)
+        if missed:
             addresses = list(past.routers.addresses(moved.router))
             rows.append(
                 {
                     "router": moved.router,
                     "addresses": addresses,
-                    "sender": found[0],
+                    "sender": missed[0],
                     "host": one.host,
-                    "begin": round(found[1], 3),
+                    "begin": round(missed[1], 3),
                     "end": round(one.at, 3),
                 }
             )
     return rows
 
 
-def summary(made: Mapping[str, Any]) -> list[str]:
+def summary(document: Mapping[str, Any]) -> list[str]:
     """What the page begins with: the same that its picture shows, in sentences."""
-    said = [f"{one['host']} could not be asked: {one['why']}" for one in made["directors"] if not one["asked"]]
-    for one in made["directors"]:
+    lines = [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
+    for one in document["directors"]:
         if one["asked"] and abs(one["clock"]["offset"]) >= 1:
             way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
             length = lasted(abs(one["clock"]["offset"]))
-            said.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
-    for one in made["odd"][:10]:
+            lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
+    for one in document["odd"][:10]:
         what = ", ".join(one["addresses"][:3]) or one["router"]
         who = f"{' and '.join(one['hosts'])} were both master of" if one["hosts"] else "nobody was master of"
         length = lasted(one["end"] - one["begin"])
-        said.append(f"{who} {what} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
-    if len(made["odd"]) > 10:
-        said.append(f"that happened {len(made['odd']) - 10} more times")
-    took = [one for one in made["events"] if one["kind"] == "vrrp-state" and "became master" in one["what"]]
-    said += [f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in took[:5]]
-    broken = [one for one in made["events"] if one["kind"] in ("reload-refused", "child-died")]
-    said += [f"{one['host']} at {clock(one['at'])}: {one['cause'] or one['what']}" for one in broken[:5]]
-    notable = [one for one in made["events"] if one["kind"] in _NOTABLE or one["what"].endswith(" was reverted")]
+        lines.append(f"{who} {what} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
+    if len(document["odd"]) > 10:
+        lines.append(f"that happened {len(document['odd']) - 10} more times")
+    took = [one for one in document["events"] if one["kind"] == "vrrp-state" and "became master" in one["what"]]
+    lines += [f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in took[:5]]
+    broken = [one for one in document["events"] if one["kind"] in ("reload-refused", "child-died")]
+    lines += [f"{one['host']} at {clock(one['at'])}: {one['cause'] or one['what']}" for one in broken[:5]]
+    notable = [one for one in document["events"] if one["kind"] in _NOTABLE or one["what"].endswith(" was reverted")]
     if not took:  # then no other line would say that a master was lost
-        notable += [one for one in made["events"] if one["kind"] == "vrrp-state" and "no longer master" in one["what"]]
-    said += [f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in notable[:10]]
-    servers = sorted({one["server"] for one in made["outages"]})
+        notable += [
+            one for one in document["events"] if one["kind"] == "vrrp-state" and "no longer master" in one["what"]
+        ]
+    lines += [
+        f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in notable[:10]
+    ]
+    servers = sorted({one["server"] for one in document["outages"]})
     if servers:
         shown = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
-        said.append(f"real servers that were down: {shown}")
-    return said or ["nothing happened to an address or a server in this time, as far as the logs tell"]
+        lines.append(f"real servers that were down: {shown}")
+    return lines or ["nothing happened to an address or a server in this time, as far as the logs show"]

@@ -51,7 +51,7 @@ def rows(past: Past) -> tuple[list[dict[str, Any]], dict[str, int]]:
     subjects: dict[tuple[str, ...], list[Event]] = {}
     routine = 0
     for one in past.happened:
-        rank = None if _told_before(one, past) else _rank(one)
+        rank = None if _is_reported(one, past) else _rank(one)
         if rank is None:
             routine += 1
             continue
@@ -65,11 +65,11 @@ def rows(past: Past) -> tuple[list[dict[str, Any]], dict[str, int]]:
             chosen += [(rank, one.at, one, []) for one in group]
     chosen.sort(key=lambda each: each[:2])
     kept, rest = chosen[:MOST], chosen[MOST:]
-    made = [_row(one, more, past) for _rank_of, _at, one, more in sorted(kept, key=lambda each: each[1])]
-    return made, {"routine": routine, "less important": sum(1 + len(more) for *_ignored, more in rest)}
+    result = [_row(one, more, past) for _rank_of, _at, one, more in sorted(kept, key=lambda each: each[1])]
+    return result, {"routine": routine, "less important": sum(1 + len(more) for *_ignored, more in rest)}
 
 
-def _told_before(one: Event, past: Past) -> bool:
+def _is_reported(one: Event, past: Past) -> bool:
     """Whether this is the mistake for which a file was refused. The row of the refusal has it."""
     refused = past.last(one.host, "reload-refused", at=one.at, within=causes.NEAR) if one.kind == "line" else None
     return refused is not None and _mistake(refused, past) is one
@@ -89,17 +89,17 @@ def _rank(one: Event) -> int | None:
 
 def _subject(one: Event) -> tuple[str, ...]:
     """The subject of an event. Events with the same subject count as repetitions."""
-    said = one.fields
+    fields = one.fields
     if one.kind in _SERVER:
-        return "server", said.get("virtual_server", ""), said.get("real_server", "")
+        return "server", fields.get("virtual_server", ""), fields.get("real_server", "")
     if one.kind in _QUORUM:
-        return "quorum", said.get("virtual_server", "")
+        return "quorum", fields.get("virtual_server", "")
     if one.kind == "vrrp-state":
-        return one.kind, said.get("vrrp_instance", "")
+        return one.kind, fields.get("vrrp_instance", "")
     if one.kind in ("start", "clock", "change", "killed"):
         return one.kind, str(one.at)
     if one.kind in ("advert-refused", "timer-late"):
-        return one.kind, said.get("vrrp_instance", "")
+        return one.kind, fields.get("vrrp_instance", "")
     return one.kind, one.text
 
 
@@ -135,39 +135,39 @@ def _description(one: Event, past: Past) -> tuple[str, str]:
     """(the event, its cause) as texts."""
     if one.kind == "vrrp-state":
         return _state(one, past)
-    said = one.fields
+    fields = one.fields
     if one.kind in _SERVER:
         word = "is up" if one.kind == "server-up" else "is down"
-        return f"{said.get('real_server')} of {said.get('virtual_server')} {word}", causes.of_server(one, past)
+        return f"{fields.get('real_server')} of {fields.get('virtual_server')} {word}", causes.of_server(one, past)
     if one.kind == "server-removed":
         return (
-            f"{said.get('real_server')} was removed from {said.get('virtual_server')}",
+            f"{fields.get('real_server')} was removed from {fields.get('virtual_server')}",
             "the new file does not have it",
         )
     if one.kind == "killed":
-        process = said["engine"] if said["whole"] else f"the parent process of {said['engine']}"
-        return f"{process} on {one.host} was killed ({said['signal']})", ""
+        process = fields["engine"] if fields["whole"] else f"the parent process of {fields['engine']}"
+        return f"{process} on {one.host} was killed ({fields['signal']})", ""
     if one.kind == "released":
         return f"{one.host} released the addresses of its killed engine", ""
     if one.kind == "start":
-        if said["last"] is None:
+        if fields["last"] is None:
             return f"{one.host} started", ""
-        how = "after a shutdown" if said["stopped"] else "without a shutdown before: its power was cut, or it crashed"
-        return f"{one.host} started", f"{how}; its journal ends {lasted(one.at - said['last'])} before"
+        how = "after a shutdown" if fields["stopped"] else "without a shutdown before: its power was cut, or it crashed"
+        return f"{one.host} started", f"{how}; its journal ends {lasted(one.at - fields['last'])} before"
     if one.kind == "clock":
-        way = "forward" if said["seconds"] > 0 else "back"
+        way = "forward" if fields["seconds"] > 0 else "back"
         return (
-            f"{one.host}'s clock was set {way} by {lasted(abs(said['seconds']))}",
-            f"at some time since {clock(said['since'])}",
+            f"{one.host}'s clock was set {way} by {lasted(abs(fields['seconds']))}",
+            f"at some time since {clock(fields['since'])}",
         )
     if one.kind == "change":
-        what = "reverted" if said["what"] == REVERTED else said["what"]
-        return f"the configuration of {one.host} was {what}", "; ".join(said["reasons"])
+        what = "reverted" if fields["what"] == REVERTED else fields["what"]
+        return f"the configuration of {one.host} was {what}", "; ".join(fields["reasons"])
     if one.kind == "reload-refused":
         mistake = _mistake(one, past)
         return one.text.rstrip(":"), mistake.text.splitlines()[0] if mistake else ""
-    if one.kind == "child-died" and "why" in said:
-        return one.text, said["why"]
+    if one.kind == "child-died" and "why" in fields:
+        return one.text, fields["why"]
     finding = _FINDING.search(one.text)
     known = explain(finding[1]) if finding else None
     return one.text, known.text if known else ""

@@ -38,22 +38,22 @@ FORMS = '"03:00", "2026-12-18 03:00", "-90m", "-2h" or "now"'
 def moment(text: str, now: float, word: str = "since") -> float:
     """The time in seconds since 1970. A time without a date is the last such time. Raises ValueError with `word` in
     it."""
-    said = text.strip()
-    if said == "now":
+    stripped = text.strip()
+    if stripped == "now":
         return now
-    if ago := _AGO.fullmatch(said):
+    if ago := _AGO.fullmatch(stripped):
         return now - float(ago[1]) * _SECONDS[ago[2]]
-    if _SECONDS_SINCE_1970.fullmatch(said):
-        return float(said)
+    if _SECONDS_SINCE_1970.fullmatch(stripped):
+        return float(stripped)
     here = dt.datetime.fromtimestamp(now).astimezone()
     try:
-        if re.fullmatch(r"\d\d?:\d\d(:\d\d(\.\d+)?)?", said):
-            time = dt.time.fromisoformat(said.zfill(len(said) + (said.index(":") == 1)))
-            found = dt.datetime.combine(here.date(), time).astimezone()
-            if found > here:
-                found = dt.datetime.combine(here.date() - dt.timedelta(days=1), time).astimezone()
-            return found.timestamp()
-        return dt.datetime.fromisoformat(re.sub(r"(?<=\d)Z$", "+00:00", said)).timestamp()
+        if re.fullmatch(r"\d\d?:\d\d(:\d\d(\.\d+)?)?", stripped):
+            time = dt.time.fromisoformat(stripped.zfill(len(stripped) + (stripped.index(":") == 1)))
+            result = dt.datetime.combine(here.date(), time).astimezone()
+            if result > here:
+                result = dt.datetime.combine(here.date() - dt.timedelta(days=1), time).astimezone()
+            return result.timestamp()
+        return dt.datetime.fromisoformat(re.sub(r"(?<=\d)Z$", "+00:00", stripped)).timestamp()
     except (ValueError, OverflowError):
         raise ValueError(f"{word}: {text!r} is no time; write {FORMS}") from None
 

@@ -34,7 +34,7 @@ def line(second, **fields):
 
 
 def entry(second, event, *arguments):
-    return journal.entry(line(second, MESSAGE=event.line % arguments, **event.told(arguments)))
+    return journal.entry(line(second, MESSAGE=event.line % arguments, **event.journal_fields(arguments)))
 
 
 def told(files=(), **parts):

@@ -106,4 +106,4 @@ def test_a_slow_command(tmp_path, capfd, times):
     ):
         assert ask() == LINE
         assert not Path("/proc", pids.read_text().strip()).exists()
-        assert "said nothing in 2 s" in capfd.readouterr().err
+        assert "printed nothing in 2 s" in capfd.readouterr().err

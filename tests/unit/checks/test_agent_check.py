@@ -57,16 +57,16 @@ def asked(*pieces, closed=True):
 
 
 def test_the_first_end_of_a_line_counts():
-    assert asked(b"7", b"5%\r\ndown\n").said == Answer(share=75)
+    assert asked(b"7", b"5%\r\ndown\n").answer == Answer(share=75)
     assert asked(b"down\n75%\n").ok is False
     assert asked(b"75%", closed=False) is None
 
 
 @pytest.mark.parametrize("pieces", [(), (b"75%",), (b"7" * (MOST_LINE + 1),), (b"error\n",), (b"\x00\x01 nonsense\n",)])
 def test_what_is_no_answer_judges_nothing(pieces):
-    assert asked(*pieces).said is None
+    assert asked(*pieces).answer is None
 
 
 def test_unknown_words_are_told():
     assert "sleepy" in asked(b"50% sleepy\n").warning
-    assert asked(b"50% sleepy\n").said.share == 50
+    assert asked(b"50% sleepy\n").answer.share == 50

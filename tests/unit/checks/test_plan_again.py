@@ -90,7 +90,7 @@ def test_what_stayed_is_not_planned_again():
     before = plan_checks.plan(whole)
     first, *rest = whole.virtual_servers
     after = plan_checks.plan(replace(whole, virtual_servers=(replace(first, quorum=2), *rest)), None, before)
-    kept = {name for name, made in after.made.items() if made is before.made.get(name)}
+    kept = {name for name, made in after.by_block.items() if made is before.by_block.get(name)}
     assert set(after.services) - kept == {"[192.0.2.1]:tcp:80", "[192.0.2.3]:tcp:80", "[192.0.2.4]:tcp:80"}
 
 
@@ -100,5 +100,5 @@ def test_a_service_whose_owner_left_is_its_next_ones():
     assert [place.key.fwmark for place in before.services["FWM 7"].services] == []
     alone = replace(whole, virtual_servers=tuple(one for one in whole.virtual_servers if one.group is None))
     after = plan_checks.plan(alone, None, before)
-    assert after.made["FWM 7"] is before.made["FWM 7"]
+    assert after.by_block["FWM 7"] is before.by_block["FWM 7"]
     assert [place.key.fwmark for place in after.services["FWM 7"].services] == [7]

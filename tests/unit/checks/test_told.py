@@ -53,14 +53,14 @@ def test_a_check_is_what_the_session_is(loop: Loop, alpha, told, news):
     turn(loop)
     assert runner.state("check").up is not alpha, "until somebody says something"
     for states in told:
-        runner.hear(states)
+        runner.set_bfd_states(states)
     turn(loop)
     assert heard == news
 
 
 def test_what_was_told_before_holds_for_a_check_that_comes_later(loop: Loop):
     runner = Runner(loop, lambda *_news: None, lambda: 0.0)
-    runner.hear({"B": 0})
+    runner.set_bfd_states({"B": 0})
     runner.load({"check": (Schedule(0.0, 0.0, 0, 0.0), BfdCheck("B"))}, lambda _key: None)
     turn(loop)
     assert not runner.state("check").up

@@ -193,6 +193,7 @@ def test_findings_point_where_the_person_wrote(text: str, line: int, column: int
         ("#" * 40_000_000, "too-large"),
         (" \t" * 500 + '"', "open-quote"),
     ],
+    ids=lambda text: text[:40],  # pytest copies a test's name many times, also into the environment and the report
 )
 def test_nothing_runs_away(text: str, code: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(expand, "_MOST_LINES", 20_000)

@@ -46,7 +46,11 @@ class Host:
 
     def log(self, at, event, *arguments):
         """An event of the agent."""
-        fields = {"SYSLOG_IDENTIFIER": "lvs-agent", "MESSAGE": event.line % arguments, **event.told(arguments)}
+        fields = {
+            "SYSLOG_IDENTIFIER": "lvs-agent",
+            "MESSAGE": event.line % arguments,
+            **event.journal_fields(arguments),
+        }
         self.lines.append(self._put(at, fields))
         return self
 

@@ -59,5 +59,5 @@ def test_whole_seconds_are_less_sure():
 
 
 def test_a_host_without_a_clock():
-    with pytest.raises(ValueError, match="does not tell the time"):
+    with pytest.raises(ValueError, match="does not report the time"):
         clocks.best([(1.0, "date: not found", 1.1)])

@@ -52,7 +52,7 @@ def journalctl(tmp_path, monkeypatch):
 
 
 def test_an_event_has_its_fields():
-    told = events.VRRP_STATE.told(("VI_1", "BACKUP", "MASTER", "down timer expired"))
+    told = events.VRRP_STATE.journal_fields(("VI_1", "BACKUP", "MASTER", "down timer expired"))
     found = journal.entry(line(MESSAGE="(VI_1) BACKUP -> MASTER", PRIORITY="6", LVS_LOGGER="x", **told))
     assert found["event"] == "vrrp-state"
     assert found["fields"] == {

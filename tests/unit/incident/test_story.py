@@ -223,7 +223,7 @@ def test_what_the_tasks_answered():
 @pytest.mark.parametrize(
     ("said", "message"),
     [
-        ({"msg": "no"}, "no director could be asked, so there is nothing to tell:\n  d1: no"),
+        ({"msg": "no"}, "no director could be asked, so there is nothing to report:\n  d1: no"),
         ({"log": "x"}, "not what lvs.cluster.incident_log answers"),
         ({"log": "x", "since": 1, "until": 2, "clock": {}}, "not what lvs.cluster.incident_log answers"),
         ({"log": "eJyrBQAA/wB8", "since": 1, "until": 2, "clock": {}}, "not what lvs.cluster.incident_log answers"),

@@ -26,7 +26,7 @@ NEWER_CORE = "ansible-core requires a minimum of Python version 3.8. Current ver
 )
 def test_an_old_python_is_named_with_what_mends_it(answer):
     told = old_python.explained(answer)
-    assert told == {"failed": True, "changed": False, "msg": old_python.MEND}
+    assert told == {"failed": True, "changed": False, "msg": old_python.MESSAGE}
     assert "Traceback" not in told["msg"]
 
 

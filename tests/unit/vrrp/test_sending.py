@@ -14,7 +14,7 @@ PEER, THIRD = b"\n\0\0\2", b"\n\0\0\3"
 def blocked(destination: bytes = PEER) -> Sending:
     """It hears PEER at the time 0, and cannot send to `destination`."""
     sending = Sending()
-    sending.hear(PEER, 100, 1.0, 0.0)
+    sending.record_advert(PEER, 100, 1.0, 0.0)
     sending.record(destination, errno.EPERM)
     return sending
 
@@ -44,7 +44,7 @@ def test_it_does_not_yield_after_it_has_drawn_the_clients() -> None:
     assert not member.may_announce(alone=True)
     assert member.may_announce(alone=False)
     linked = Sending()  # announces before its first advert
-    linked.hear(PEER, 100, 1.0, 0.0)
+    linked.record_advert(PEER, 100, 1.0, 0.0)
     assert linked.may_announce(alone=True)
     linked.record(PEER, errno.EPERM)
     for sending in (member, linked):

@@ -21,7 +21,7 @@ class Turn(NamedTuple):
     """
 
     what: str
-    say: bytes
+    request: bytes
     last: re.Pattern[bytes]
     good: re.Pattern[bytes]
     enough: re.Pattern[bytes] | None = None
@@ -42,7 +42,7 @@ class Dialogue(Conversation):
 
     def opened(self) -> Step:
         """Send the first command, unless the server begins."""
-        return self._turns[0].say, None
+        return self._turns[0].request, None
 
     def received(self, data: bytes) -> Step:
         """Handle part of an answer."""
@@ -78,4 +78,4 @@ class Dialogue(Conversation):
             self._place += 1
         if self._place == len(self._turns):
             return b"", Outcome(True, self._verdict)
-        return self._turns[self._place].say, None
+        return self._turns[self._place].request, None

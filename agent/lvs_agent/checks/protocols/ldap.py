@@ -72,10 +72,10 @@ def take_element(data: bytes, most: int) -> tuple[Element, bytes] | None:
 def elements(data: bytes) -> Iterator[Element]:
     """Decode the elements in `data`. Raises ValueError if the last one is incomplete."""
     while data:
-        found = take_element(data, len(data))
-        if found is None:
+        taken = take_element(data, len(data))
+        if taken is None:
             raise ValueError("an element is cut")
-        one, data = found
+        one, data = taken
         yield one
 
 
@@ -153,20 +153,20 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Part of an answer."""
         self._buffer += data
-        say = b""
+        reply = b""
         try:
             while True:
-                found = take_element(self._buffer, MOST_ANSWER)
-                if found is None:
-                    return say, None
-                whole, self._buffer = found
+                taken = take_element(self._buffer, MOST_ANSWER)
+                if taken is None:
+                    return reply, None
+                whole, self._buffer = taken
                 parts = list(elements(whole.content))
                 if whole.tag != SEQUENCE or len(parts) < 2:
                     raise ValueError("no message")
                 more, outcome = self._message(parts[1])
-                say += more
+                reply += more
                 if outcome is not None:
-                    return say, outcome
+                    return reply, outcome
         except ValueError as error:
             return b"", Outcome(False, f"answer is not LDAP: {error}")
 

@@ -87,10 +87,10 @@ class AgentCheck:
 
 
 class _Asked(Conversation):
-    __slots__ = ("_request", "_said")
+    __slots__ = ("_received", "_request")
 
     def __init__(self, request: bytes) -> None:
-        self._request, self._said = request, b""
+        self._request, self._received = request, b""
 
     @property
     def hurried(self) -> bool:
@@ -103,17 +103,17 @@ class _Asked(Conversation):
 
     def received(self, data: bytes) -> Step:
         """Handle a part of the line."""
-        self._said += data
-        found = re.search(rb"[\r\n]", self._said)
-        if found is not None:
-            return b"", _outcome(self._said[: found.start()])
-        if len(self._said) > MOST_LINE:
+        self._received += data
+        line_end = re.search(rb"[\r\n]", self._received)
+        if line_end is not None:
+            return b"", _outcome(self._received[: line_end.start()])
+        if len(self._received) > MOST_LINE:
             return b"", Outcome(False, f"no end of the line in {MOST_LINE} bytes")
         return b"", None
 
     def ended(self) -> Outcome:
         """A line without an end is invalid, because the missing rest could change its meaning."""
-        return Outcome(False, "closed before the end of the line" if self._said else "closed without an answer")
+        return Outcome(False, "closed before the end of the line" if self._received else "closed without an answer")
 
 
 def _outcome(line: bytes) -> Outcome:
@@ -121,4 +121,6 @@ def _outcome(line: bytes) -> Outcome:
     warning = f"words that mean nothing here: {' '.join(answer.unknown)[:100]}" if answer.unknown else ""
     if answer.unknown and answer._replace(unknown=()) == Answer():
         return Outcome(False, "not a word of it is known", warning=warning)
-    return Outcome(not answer.out, answer.out or line.decode("utf-8", "backslashreplace"), warning=warning, said=answer)
+    return Outcome(
+        not answer.out, answer.out or line.decode("utf-8", "backslashreplace"), warning=warning, answer=answer
+    )

@@ -97,7 +97,7 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Part of an answer."""
         self._buffer += data
-        say = b""
+        reply = b""
         while len(self._buffer) >= 4:
             size = int.from_bytes(self._buffer[:3], "little")
             if len(self._buffer) < size + 4:
@@ -111,10 +111,10 @@ class _Session(Conversation):
                 more, outcome = self._handle(number, content)
             except (struct.error, IndexError):
                 more, outcome = b"", Outcome(False, f"answer is not MySQL's: {content[:40]!r}")
-            say += more
+            reply += more
             if outcome is not None:
-                return say, outcome
-        return say, None
+                return reply, outcome
+        return reply, None
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""

@@ -50,9 +50,9 @@ class Scram:
 
     def final(self, message: bytes) -> bytes:
         """client-final-message for a server-first-message. Raises ScramError."""
-        said = _attributes(message)
+        attributes = _attributes(message)
         try:
-            nonce, salt, count = said["r"], base64.b64decode(said["s"], validate=True), int(said["i"])
+            nonce, salt, count = attributes["r"], base64.b64decode(attributes["s"], validate=True), int(attributes["i"])
         except (KeyError, ValueError, binascii.Error):
             raise ScramError("no SCRAM message") from None
         if not nonce.startswith(self._nonce) or nonce == self._nonce:
@@ -62,19 +62,19 @@ class Scram:
         salted = hashlib.pbkdf2_hmac("sha256", octets(self._password), salt, count)
         client_key = _hmac(salted, b"Client Key")
         without_proof = f"c=biws,r={nonce}"
-        told = ",".join((self._bare, message.decode("utf-8", "replace"), without_proof)).encode()
-        signature = _hmac(hashlib.sha256(client_key).digest(), told)
+        auth_message = ",".join((self._bare, message.decode("utf-8", "replace"), without_proof)).encode()
+        signature = _hmac(hashlib.sha256(client_key).digest(), auth_message)
         proof = bytes(one ^ other for one, other in zip(client_key, signature))
-        self._signature = _hmac(_hmac(salted, b"Server Key"), told)
+        self._signature = _hmac(_hmac(salted, b"Server Key"), auth_message)
         return octets(f"{without_proof},p={base64.b64encode(proof).decode()}")
 
     def verify(self, message: bytes) -> None:
         """Verify by the server-final-message that the server knows the password. Raises ScramError."""
-        said = _attributes(message)
-        if "e" in said:
-            raise ScramError(said["e"])
+        attributes = _attributes(message)
+        if "e" in attributes:
+            raise ScramError(attributes["e"])
         try:
-            signature = base64.b64decode(said.get("v", ""), validate=True)
+            signature = base64.b64decode(attributes.get("v", ""), validate=True)
         except (ValueError, binascii.Error):
             signature = b""
         if not self._signature or not hmac.compare_digest(signature, self._signature):
@@ -155,7 +155,7 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Part of an answer."""
         self._buffer += data
-        say = b""
+        reply = b""
         while len(self._buffer) >= 5:
             (size,) = struct.unpack_from("!I", self._buffer, 1)
             if not 4 <= size <= MOST_MESSAGE:
@@ -168,10 +168,10 @@ class _Session(Conversation):
                 more, outcome = self._message(kind, content)
             except (ScramError, struct.error, md5.Unavailable) as error:
                 more, outcome = b"", Outcome(False, f"login: {error}")
-            say += more
+            reply += more
             if outcome is not None:
-                return say, outcome
-        return say, None
+                return reply, outcome
+        return reply, None
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""

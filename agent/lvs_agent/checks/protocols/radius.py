@@ -48,25 +48,25 @@ class RadiusCheck:
 def request(check: RadiusCheck, number: int, authenticator: bytes) -> bytes:
     """Encode the Access-Request."""
     secret = octets(check.secret)
-    said = (
+    attributes = (
         _attribute(_MESSAGE_AUTHENTICATOR, _NOTHING)
         + _attribute(_USER_NAME, octets(check.login)[:253])
         + _attribute(_USER_PASSWORD, hidden(octets(check.passwd)[:128], secret, authenticator))
         + _attribute(_NAS_IDENTIFIER, b"lvs-agent")
     )
-    data = _HEADER.pack(_REQUEST, number, _HEADER.size + len(said), authenticator) + said
+    data = _HEADER.pack(_REQUEST, number, _HEADER.size + len(attributes), authenticator) + attributes
     return _signed(data, _HEADER.size + 2, secret)
 
 
 def hidden(passwd: bytes, secret: bytes, authenticator: bytes) -> bytes:
     """Encrypt the password for User-Password (RFC 2865, 5.2)."""
     passwd = passwd.ljust(max(16, -(-len(passwd) // 16) * 16), b"\0")
-    made, before = b"", authenticator
+    ciphertext, before = b"", authenticator
     for start in range(0, len(passwd), 16):
         mask = hashlib.md5(secret + before, usedforsecurity=False).digest()
         before = bytes(one ^ other for one, other in zip(passwd[start : start + 16], mask))
-        made += before
-    return made
+        ciphertext += before
+    return ciphertext
 
 
 class _Asked(Exchange):

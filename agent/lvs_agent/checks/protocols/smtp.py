@@ -38,10 +38,10 @@ class SmtpCheck:
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_passed", "_place", "_say")
+    __slots__ = ("_buffer", "_commands", "_passed", "_place")
 
     def __init__(self, helo_name: str) -> None:
-        self._say = (octets(f"HELO {helo_name}\r\n"), b"QUIT\r\n")
+        self._commands = (octets(f"HELO {helo_name}\r\n"), b"QUIT\r\n")
         self._place = self._passed = 0
         self._buffer = b""
 
@@ -76,7 +76,7 @@ class _Session(Conversation):
         legible = line[:3].isdigit() and line[3:4] in (b"", b" ")
         if code and not (legible and int(line[:3]) == code):
             return b"", Outcome(False, f"{what}: {line[:80].decode('ascii', 'replace')}")
-        if self._place == len(self._say):
+        if self._place == len(self._commands):
             return b"", Outcome(True, "greets and takes HELO")
         self._place += 1
-        return self._say[self._place - 1], None
+        return self._commands[self._place - 1], None

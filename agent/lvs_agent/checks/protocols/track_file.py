@@ -48,10 +48,10 @@ class FileCheck:
 
 def parse(text: str) -> int | None:
     """Parse the leading number as strtol(3) with base 0; 0 if there is none, None if it exceeds 32 bits."""
-    found = _NUMBER.match(text)
-    if found is None:
+    match = _NUMBER.match(text)
+    if match is None:
         return 0
-    sign, digits = found.groups()
+    sign, digits = match.groups()
     if digits[:2] in ("0x", "0X"):
         value = int(digits, 16)
     elif digits.startswith("0"):

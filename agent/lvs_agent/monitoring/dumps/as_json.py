@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.Counts) -> str:
     """keepalived.json, without passwords. Whole numbers are integers, because exporters expect them."""
-    found = []
+    instances = []
     for running in vrrp.instances(document, status):
         block, one, _own = running
         garp = effective.garp(document, block)
@@ -65,8 +65,8 @@ def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.C
         values["auth_type"] = {"PASS": 1, "AH": 2}.get(
             (block.authentication and block.authentication.auth_type) or "", 0
         )
-        found.append({"data": values, "stats": vrrp.since(vrrp.counted(one), cleared.get(block.name, {}))})
-    whole: object = {"vrrp": found} if effective.global_defs(document).json_version == 2 else found
+        instances.append({"data": values, "stats": vrrp.since(vrrp.counted(one), cleared.get(block.name, {}))})
+    whole: object = {"vrrp": instances} if effective.global_defs(document).json_version == 2 else instances
     return json.dumps(whole, separators=(",", ":")) + "\n"
 
 
@@ -83,18 +83,18 @@ _SCRIPTS = {
 
 def _scripts(block: model.VrrpInstance) -> dict[str, str]:
     """The notify scripts by keepalived's names."""
-    found = {name: script_command(getattr(block, word)) for name, word in _SCRIPTS.items()}
-    return {name: text for name, text in found.items() if text}
+    commands = {name: script_command(getattr(block, word)) for name, word in _SCRIPTS.items()}
+    return {name: text for name, text in commands.items() if text}
 
 
 def _tracked(document: model.Document, block: model.VrrpInstance) -> dict[str, list[str]]:
     """The tracked interfaces, and the commands of the tracked scripts."""
     commands = {script.name: script_command(script.script) or "" for script in document.vrrp_scripts}
-    found = {
+    tracked = {
         "track_ifp": [line.name for line in block.track_interface],
         "track_script": [commands[line.name] for line in block.track_script if line.name in commands],
     }
-    return {name: lines for name, lines in found.items() if lines}
+    return {name: lines for name, lines in tracked.items() if lines}
 
 
 def _integral(number: float) -> float:

@@ -42,8 +42,12 @@ def general(document: model.Document, host: str) -> list[str]:
     if glob.notification_email_from:
         lines += [f" Email notification from = {glob.notification_email_from}", " Email notification to:"]
         lines += [f"   {address}" for address in glob.notification_email or ()]
-    for label, said in (("", glob.smtp_alert), ("_vrrp", glob.smtp_alert_vrrp), ("_checker", glob.smtp_alert_checker)):
-        lines.append(f" Default smtp_alert{label} = {'unset' if said is None else 'on' if said else 'off'}")
+    for label, enabled in (
+        ("", glob.smtp_alert),
+        ("_vrrp", glob.smtp_alert_vrrp),
+        ("_checker", glob.smtp_alert_checker),
+    ):
+        lines.append(f" Default smtp_alert{label} = {'unset' if enabled is None else 'on' if enabled else 'off'}")
     return lines
 
 
@@ -60,7 +64,7 @@ def sessions(document: model.Document, status: Mapping[str, Any], host: str) -> 
     tracked = (status.get("vrrp") or {}).get("tracking") or {}
     own = (status.get("bfd") or {}).get("sessions") or {}
     for one in document.bfd_instances:
-        found = own.get(one.name) or tracked.get(f"bfd {one.name}", {}).get("verdict") or "down"
+        session_state = own.get(one.name) or tracked.get(f"bfd {one.name}", {}).get("verdict") or "down"
         lines += [
             f" BFD Instance = {one.name}",
             f"   Neighbor IP = {one.neighbor_ip}",
@@ -72,7 +76,7 @@ def sessions(document: model.Document, status: Mapping[str, Any], host: str) -> 
             f"   {'hoplimit' if ':' in (one.neighbor_ip or '') else 'TTL'} = {one.ttl or 255}",
             f"   max_hops = {one.max_hops or 0}",
             f"   passive = {'true' if one.passive else 'false'}",
-            f"   local state = {'Up' if found.lower() == 'up' else 'Down'}",
+            f"   local state = {'Up' if session_state.lower() == 'up' else 'Down'}",
         ]
     return _text(lines)
 
@@ -106,7 +110,7 @@ def _virtual(document: model.Document, service: Service, now: Mapping[str, Any])
     block = service.block
     place = f"VIP = {block.address}, VPORT = {block.port or 0}"
     if block.group is not None:
-        place = f"GROUP = {service.told}"
+        place = f"GROUP = {service.keepalived_name}"
     elif block.fwmark is not None:
         place = f"FWMARK = {block.fwmark}"
     six = any(each.key.family == 10 for each in service.services)

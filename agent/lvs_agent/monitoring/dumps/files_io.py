@@ -55,17 +55,17 @@ class Dumps:
     def _data(self, document: model.Document, status: Mapping[str, Any]) -> dict[str, str]:
         """The contents of the files for DATA by path: one for each running part and one for the parent."""
         host, glob = os.uname().nodename, effective.global_defs(document)
-        found = {}
+        texts = {}
         if status.get("vrrp"):
-            found[glob.state_dump_file or _place(file_name(document, "keepalived.data"))] = vrrp.data(document, status)
+            texts[glob.state_dump_file or _place(file_name(document, "keepalived.data"))] = vrrp.data(document, status)
         if status.get("checker"):
             text = checker.checkers(document, status, self._services(), host)
-            found[_place(file_name(document, "keepalived_check.data"))] = text
+            texts[_place(file_name(document, "keepalived_check.data"))] = text
         if document.bfd_instances:
             text = checker.sessions(document, status, host)
-            found[_place(file_name(document, "keepalived_bfd.data"))] = text
-        found[_place(file_name(document, "keepalived_parent.data"))] = checker.parent(document, host)
-        return found
+            texts[_place(file_name(document, "keepalived_bfd.data"))] = text
+        texts[_place(file_name(document, "keepalived_parent.data"))] = checker.parent(document, host)
+        return texts
 
     def _write(self, name: str, status: Mapping[str, Any]) -> None:
         document = self._document()

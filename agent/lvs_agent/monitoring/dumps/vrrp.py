@@ -42,30 +42,32 @@ _WORDS = {
 
 def address_lines(own: Own, block: model.VrrpInstance, *, there: bool, excluded: bool) -> list[str]:
     """The advertised or the excluded addresses of a virtual router; there: whether they are set now."""
-    found = keepalived_text.addresses(own, block, excluded=excluded)
-    return [" ".join([*_words(each), *(["set"] if there else [])]) for each in found]
+    addresses = keepalived_text.addresses(own, block, excluded=excluded)
+    return [" ".join([*_words(each), *(["set"] if there else [])]) for each in addresses]
 
 
 def _words(item: keepalived_text.Shown) -> Iterator[str]:
-    line, made = item.line, item.address
-    six = len(made.address) == 16
-    single = made.prefixlen == len(made.address) * 8
-    yield str(ip_address(made.address)) + ("" if single else f"/{made.prefixlen}")
-    if made.broadcast:
-        yield f"brd {ip_address(made.broadcast)}"
-    yield f"dev {made.interface}" + ("" if made.interface == item.base else f"@{item.base}")
+    line, address = item.line, item.address
+    six = len(address.address) == 16
+    single = address.prefixlen == len(address.address) * 8
+    yield str(ip_address(address.address)) + ("" if single else f"/{address.prefixlen}")
+    if address.broadcast:
+        yield f"brd {ip_address(address.broadcast)}"
+    yield f"dev {address.interface}" + ("" if address.interface == item.base else f"@{item.base}")
     if line.use_vmac:
         yield "use_vmac"
-    yield f"scope {_SCOPES.get(made.scope, made.scope)}"
-    if made.label:
-        yield f"label {made.label}"
-    if made.peer:
-        yield f"peer {ip_address(made.peer)}/{made.prefixlen}"
+    yield f"scope {_SCOPES.get(address.scope, address.scope)}"
+    if address.label:
+        yield f"label {address.label}"
+    if address.peer:
+        yield f"peer {ip_address(address.peer)}/{address.prefixlen}"
     for field, word in _WORDS.items():
         if getattr(line, field):
             yield word
     if six:
-        yield {None: "preferred_lft forever", 0: "deprecated"}.get(made.preferred, f"preferred_lft {made.preferred}")
+        yield {None: "preferred_lft forever", 0: "deprecated"}.get(
+            address.preferred, f"preferred_lft {address.preferred}"
+        )
 
 
 STATES = {"INIT": 0, "BACKUP": 1, "MASTER": 2, "FAULT": 3}
@@ -139,17 +141,17 @@ def counts(status: Mapping[str, Any]) -> dict[str, dict[str, int]]:
 def counted(one: Mapping[str, Any]) -> dict[str, int]:
     """An instance's counters by keepalived's names."""
     counter, discards = one.get("counters") or {}, one.get("discards") or {}
-    found = {
+    totals = {
         "advert_rcvd": counter.get("advert_received", 0),
         "advert_sent": counter.get("advert_sent", 0),
         "become_master": counter.get("became_master", 0),
         "release_master": counter.get("released_master", 0),
     }
     for _label, name, causes in (*ERRORS, *AUTHENTICATION):
-        found[name] = sum(discards.get(cause, 0) for cause in causes)
-    found["pri_zero_rcvd"] = counter.get("pri_zero_received", 0)
-    found["pri_zero_sent"] = counter.get("pri_zero_sent", 0)
-    return {name: int(number) for name, number in found.items()}
+        totals[name] = sum(discards.get(cause, 0) for cause in causes)
+    totals["pri_zero_rcvd"] = counter.get("pri_zero_received", 0)
+    totals["pri_zero_sent"] = counter.get("pri_zero_sent", 0)
+    return {name: int(number) for name, number in totals.items()}
 
 
 def since(now: Mapping[str, int], cleared: Mapping[str, int]) -> dict[str, int]:
@@ -168,10 +170,10 @@ class Script(NamedTuple):
 def scripts(document: model.Document, status: Mapping[str, Any]) -> dict[str, Script]:
     """The tracked scripts by name, in the file's order. As in keepalived, those that nothing tracks are left out."""
     tracking = (status.get("vrrp") or {}).get("tracking") or {}
-    found = {block.name: tracking.get(f"script {block.name}") for block in document.vrrp_scripts}
+    states = {block.name: tracking.get(f"script {block.name}") for block in document.vrrp_scripts}
     return {
         name: Script(now["verdict"] == "up", now.get("running", False))
-        for name, now in found.items()
+        for name, now in states.items()
         if now is not None
     }
 
@@ -205,10 +207,10 @@ def data(document: model.Document, status: Mapping[str, Any]) -> str:
     groups = {name: group.name for group in document.vrrp_sync_groups for name in group.group or ()}
     for running in instances(document, status):
         lines += _instance(document, running, groups.get(running.block.name))
-    found = (status.get("vrrp") or {}).get("groups") or {}
-    if found:
+    group_states = (status.get("vrrp") or {}).get("groups") or {}
+    if group_states:
         lines.append("------< VRRP Sync groups >------")
-        for name, group in found.items():
+        for name, group in group_states.items():
             lines += [f" VRRP Sync Group = {name}, {group['state']}", "   VRRP member instances :"]
             lines += [f"     {member}" for member in group["members"]]
     states = scripts(document, status)
@@ -257,11 +259,11 @@ def _instance(document: model.Document, running: Running, group: object) -> list
 
 def _interface(running: Running) -> str:
     """The interface with what keepalived says of a macvlan or ipvlan."""
-    block, found = running.block, running.interface
-    if found == running.base:
-        return found
+    block, interface = running.block, running.interface
+    if interface == running.base:
+        return interface
     below = ", xmit base i/f" if block.vmac_xmit_base else ""
-    return f"{found}, {'vmac' if block.use_ipvlan is None else 'ipvlan'} on {running.base}{below}"
+    return f"{interface}, {'vmac' if block.use_ipvlan is None else 'ipvlan'} on {running.base}{below}"
 
 
 def _script(script: model.VrrpScript, now: Script) -> list[str]:

@@ -38,11 +38,11 @@ def check(directors: Sequence[Director], facts: Facts | None = None) -> tuple[Fi
 
 
 def _findings(cluster: Cluster) -> tuple[Finding, ...]:
-    found: list[Finding] = []
+    findings: list[Finding] = []
     for director in cluster.directors:
         mine = [trouble for trouble in cluster.troubles if trouble.director is director]
         positions = locate(director, [trouble.path for trouble in mine])
         for trouble, position in zip(mine, positions):
-            found.append(Finding(trouble.level, trouble.code, trouble.message, trouble.help, *position))
+            findings.append(Finding(trouble.level, trouble.code, trouble.message, trouble.help, *position))
     order: dict[object, int] = {director.file or director.name: at for at, director in enumerate(cluster.directors)}
-    return tuple(sorted(without_secrets(found), key=lambda one: (order.get(one.file, 0), one.line, one.column)))
+    return tuple(sorted(without_secrets(findings), key=lambda one: (order.get(one.file, 0), one.line, one.column)))

@@ -99,20 +99,20 @@ class Member(NamedTuple):
 
 def routers(cluster: Cluster) -> list[tuple[Member, ...]]:
     """The virtual routers, each with its members in the order of the directors."""
-    found: list[list[Member]] = []
+    groups: list[list[Member]] = []
     for director in cluster.directors:
         for number, instance in enumerate(director.document.vrrp_instances):
             member = Member(director, number, instance)
-            home = _home(found, member)
+            home = _home(groups, member)
             if home is None:
-                found.append([member])
+                groups.append([member])
             else:
                 home.append(member)
-    return [tuple(members) for members in found]
+    return [tuple(members) for members in groups]
 
 
-def _home(found: Sequence[list[Member]], member: Member) -> list[Member] | None:
-    others = [members for members in found if all(one.director is not member.director for one in members)]
+def _home(groups: Sequence[list[Member]], member: Member) -> list[Member] | None:
+    others = [members for members in groups if all(one.director is not member.director for one in members)]
     for members in others:
         if members[0].instance.name == member.instance.name:
             return members

@@ -116,12 +116,12 @@ def _compare_reals(
 
 def sync_daemons_agree(cluster: Cluster) -> None:
     """All directors must have a sync daemon with the same ID, group and port."""
-    said = [(director, effective.global_defs(director.document).lvs_sync_daemon) for director in cluster.directors]
-    having = [(director, daemon) for director, daemon in said if daemon is not None]
+    daemons = [(director, effective.global_defs(director.document).lvs_sync_daemon) for director in cluster.directors]
+    having = [(director, daemon) for director, daemon in daemons if daemon is not None]
     if not having:
         return
     first, reference = having[0]
-    for director, daemon in said:
+    for director, daemon in daemons:
         path: tuple[str | int, ...] = ("global_defs", "lvs_sync_daemon")
         if daemon is None:
             path = ("global_defs",) if director.document.global_defs else ()

@@ -54,8 +54,8 @@ def _written_path(served: object, written: object, path: Path) -> Path:
     if not isinstance(part, tuple) or not isinstance(whole, tuple) or not isinstance(part[path[1]], Declared):
         return path[:1]
     block = part[path[1]]
-    made: type = type(block)
-    heads = head_names(made)
+    block_class: type = type(block)
+    heads = head_names(block_class)
     alike = [at for at, one in enumerate(whole) if all(getattr(one, key, None) == getattr(block, key) for key in heads)]
     at = path[1] if path[1] in alike else next(iter(alike), None)
     return path[:1] if at is None else (path[0], at, *_written_path(block, whole[at], path[2:]))
@@ -94,12 +94,12 @@ def _step(block: object, rest: list[str | int]) -> tuple[Any, int]:
 
 def _keyword(node: Any, of: Any, attribute: str, item: Any) -> tuple[Any, int]:
     """The line of a keyword in a block, or of one item of its list. The first line of the block if there is none."""
-    found = None
+    result = None
     for child in node[2] or ():
         entry = of.words.get(split(child[0])[0]) if child[0] else None
         if entry is None or entry.attribute != attribute:
             continue
-        found = child
+        result = child
         if item is None or entry.mode not in (LISTED, NAMES):
             continue
         for one in child[2] or ():
@@ -107,4 +107,4 @@ def _keyword(node: Any, of: Any, attribute: str, item: Any) -> tuple[Any, int]:
             if item < count:
                 return one, item
             item -= count
-    return (found, 1) if found is not None else (node, 1)
+    return (result, 1) if result is not None else (node, 1)

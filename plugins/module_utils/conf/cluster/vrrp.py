@@ -102,8 +102,8 @@ def intervals_agree(cluster: Cluster) -> None:
         message = (
             f"advert_int of {other.instance.name} is {mine:g} here and {theirs:g} on {first.director.name}: {effect}"
         )
-        say = cluster.error if old else cluster.warning
-        say("interval-differs", other.director, other.path("advert_int"), message, f"write advert_int {theirs:g}")
+        report = cluster.error if old else cluster.warning
+        report("interval-differs", other.director, other.path("advert_int"), message, f"write advert_int {theirs:g}")
 
 
 def passwords_agree(cluster: Cluster) -> None:

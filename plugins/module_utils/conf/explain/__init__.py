@@ -55,7 +55,7 @@ def _all() -> dict[str, Explanation]:
         vrrp,
     )
 
-    found: dict[str, Explanation] = {}
+    explanations: dict[str, Explanation] = {}
     for catalogue in (
         lines,
         values,
@@ -73,8 +73,8 @@ def _all() -> dict[str, Explanation]:
     ):
         for entry in catalogue.CATALOGUE.split("\n@ ")[1:]:
             one = _entry(entry)
-            found[one.code] = one
-    return found
+            explanations[one.code] = one
+    return explanations
 
 
 def _entry(entry: str) -> Explanation:

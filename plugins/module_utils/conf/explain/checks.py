@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Explanations of what is said about the checks of real servers."""
+"""Explanations of the findings about the checks of real servers."""
 
 from __future__ import annotations
 

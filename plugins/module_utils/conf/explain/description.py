@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Explanations of what is said about a cluster's description in YAML; the examples are its value."""
+"""Explanations of the findings about a cluster's description in YAML; the examples are its value."""
 
 from __future__ import annotations
 

@@ -43,7 +43,7 @@ class ExpressionWord(Kind):
         value = one(cut, "a value")
         if not value:
             raise SuspectValue(None, "the value is empty", "take the line away", code="empty-value")
-        lost = [found.group() for found in _ESCAPED.finditer(text) if found.group(1) is None]
+        lost = [match.group() for match in _ESCAPED.finditer(text) if match.group(1) is None]
         if lost:
             raise SuspectValue(
                 value,

@@ -77,8 +77,8 @@ class Declared:
         return hash((self.__class__, *(getattr(self, name) for name in self.__dataclass_fields__)))
 
     def __repr__(self) -> str:
-        said = ((name, getattr(self, name)) for name in self.__dataclass_fields__)
-        shown = ", ".join(f"{name}={value!r}" for name, value in said if value is not None and value != ())
+        values = ((name, getattr(self, name)) for name in self.__dataclass_fields__)
+        shown = ", ".join(f"{name}={value!r}" for name, value in values if value is not None and value != ())
         return f"{self.__class__.__name__}({shown})"
 
 
@@ -168,15 +168,15 @@ def key(
 
 def keywords(block: type) -> tuple[Keyword, ...]:
     """The keywords of a block, in the order of their declaration."""
-    found = []
+    declared_keywords = []
     for declared in fields(block):
         facts = declared.metadata.get(_KEY)
         if facts is None:
             continue
         kind, text, default, since, legacy, word, *marks = facts
         name = word or declared.name.rstrip("_")
-        found.append(Keyword(name, declared.name, kind, text, default, since, legacy, *marks))
-    return tuple(found)
+        declared_keywords.append(Keyword(name, declared.name, kind, text, default, since, legacy, *marks))
+    return tuple(declared_keywords)
 
 
 @cache

@@ -67,14 +67,14 @@ _RULE_OPTIONS = (
 class RuleLines(Lines):
     """[inet|inet6] options and an action: table T, goto N, or one of blackhole, unreachable, prohibit, nop."""
 
-    made = Rule
+    value_class = Rule
 
     def __init__(self, use: str) -> None:
         self.options = _RULE_OPTIONS + tracking(use)
         self.table = table_of(self.options)
 
     def read(self, words: Sequence[str]) -> Any:
-        found: dict[str, Any] = {}
+        parts: dict[str, Any] = {}
         plain: list[str] = []
         places: list[int] = []
         at = 0
@@ -82,10 +82,10 @@ class RuleLines(Lines):
             word = words[at]
             option = self.table.get(word)
             if word in ("inet", "inet6"):
-                found["family"] = word
+                parts["family"] = word
                 at += 1
             elif word == "type" or word in _ACTIONS:
-                at = self._action(words, at + (word == "type"), found)
+                at = self._action(words, at + (word == "type"), parts)
             elif option is None:
                 raise unknown_option(word, (*self.table, "type", *_ACTIONS), at)
             else:
@@ -94,7 +94,7 @@ class RuleLines(Lines):
                 places += range(at, at + step)
                 at += step
         try:
-            found.update(read_options(plain, 0, self.table))
+            parts.update(read_options(plain, 0, self.table))
         except InvalidValue as bad:
             bad.word = places[bad.word]
             if bad.code == "duplicate-option":
@@ -103,21 +103,21 @@ class RuleLines(Lines):
             else:
                 bad.instead = []
             raise
-        return self._complete(Rule(**found))
+        return self._complete(Rule(**parts))
 
-    def _action(self, words: Sequence[str], at: int, found: dict[str, Any]) -> int:
+    def _action(self, words: Sequence[str], at: int, parts: dict[str, Any]) -> int:
         word = words[at] if at < len(words) else ""
         if word not in _ACTIONS:
             raise InvalidValue(
                 f"'{word}' is no action of a rule", f"one of {', '.join(_ACTIONS)}", code="unknown-value", word=at
             )
         if word == "goto":
-            found["goto"] = read_value(_GOTO, words, at + 1)
+            parts["goto"] = read_value(_GOTO, words, at + 1)
             return at + 2
         if word == "nop":
-            found["nop"] = True
+            parts["nop"] = True
         else:
-            found["type"] = word
+            parts["type"] = word
         return at + 1
 
     def _complete(self, rule: Rule) -> Rule:

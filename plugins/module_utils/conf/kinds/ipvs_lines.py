@@ -26,7 +26,7 @@ class LvsTimeoutsLine(Kind):
     """[tcp N] [tcpfin N] [udp N]."""
 
     shape = "[tcp N] [tcpfin N] [udp N]"
-    made = LvsTimeouts
+    value_class = LvsTimeouts
 
     def read(self, words: Sequence[str]) -> Any:
         one(words, "at least one of tcp, tcpfin, udp")
@@ -42,12 +42,12 @@ class SyncDaemonLine(Kind):
 
     first = True
     shape = "INTERFACE [inst INSTANCE] [id N] [maxlen N] [port N] [ttl N] [group ADDRESS]"
-    made = LvsSyncDaemon
+    value_class = LvsSyncDaemon
     _numbers = {"id": (0, 255), "maxlen": (1, 65507), "port": (1, 65535), "ttl": (1, 255)}  # noqa: RUF012
 
     def read(self, words: Sequence[str]) -> Any:
         interface = name(one(words, "an interface"), "an interface name", INTERFACE)
-        found: dict[str, Any] = {}
+        parts: dict[str, Any] = {}
         at, old = 1, None
         while at < len(words):
             word = words[at]
@@ -55,13 +55,13 @@ class SyncDaemonLine(Kind):
             if word in ("inst", "group") or word in self._numbers:
                 if following is None:
                     raise InvalidValue(f"{word} needs a value", code="missing-value", word=at + 1)
-                found["instance" if word == "inst" else word] = self._value(word, following, at + 2)
+                parts["instance" if word == "inst" else word] = self._value(word, following, at + 2)
                 at += 2
             elif at == 1:
-                found["instance"] = word
+                parts["instance"] = word
                 at += 1
             elif at == 2 and word.isdigit():
-                found["id"] = self._value("id", word, at + 1)
+                parts["id"] = self._value("id", word, at + 1)
                 old = SuspectValue(
                     None, "a sync id without 'id' before it", f"write id {word}", code="legacy-value", word=3
                 )
@@ -70,7 +70,7 @@ class SyncDaemonLine(Kind):
             else:
                 known = "one of inst, id, maxlen, port, ttl, group"
                 raise InvalidValue(f"'{word}' is not known here", known, code="unknown-option", word=at + 1)
-        value = LvsSyncDaemon(interface, **found)
+        value = LvsSyncDaemon(interface, **parts)
         if old:
             old.value = value
             raise old

@@ -85,7 +85,7 @@ def read_network(word: str) -> tuple[str, Any]:
 class AddressLines(Lines):
     """ADDRESS[/LENGTH] and its options, in the syntax of ip-address(8)."""
 
-    made = VirtualAddress
+    value_class = VirtualAddress
 
     def __init__(self, use: str) -> None:
         last = Option("use_vmac", "use_vmac", flag=True) if use == "virtual" else Option("track_group", "track_group")
@@ -115,32 +115,32 @@ class AddressLines(Lines):
         if len(words) == 1:
             return VirtualAddress(where, length)
         try:
-            found = read_options(words, 1, self.table)
+            parts = read_options(words, 1, self.table)
         except InvalidValue as bad:
             if bad.code == "unknown-option" and words[bad.word] in ("netmask", "mask", "prefix", "prefixlen"):
                 raise _other_help(bad, _as_prefix(where, "".join(words[bad.word + 1 : bad.word + 2]))) from None
             if bad.code == "unknown-option" and _valid(words[bad.word].partition("/")[0]):
                 raise _other_help(bad, "one address a line") from None
             raise
-        if "brd" in found:
+        if "brd" in parts:
             if ":" in where:
                 raise InvalidValue(
                     "an IPv6 address has no broadcast address",
                     code="family-mismatch",
                     word=words.index("brd") if "brd" in words else words.index("broadcast"),
                 )
-            if found["brd"] not in "+-":
-                address(found["brd"], 4)
-        scope = found.get("scope")
+            if parts["brd"] not in "+-":
+                address(parts["brd"], 4)
+        scope = parts.get("scope")
         if scope is not None and scope not in _SCOPES and not scope.isdigit():
-            found["scope"] = None
-            value = VirtualAddress(where, length, **found)
+            parts["scope"] = None
+            value = VirtualAddress(where, length, **parts)
             message, known = (
                 f"'{scope}' is no scope: keepalived ignores it",
                 f"one of {', '.join(_SCOPES)}, or a number",
             )
             raise SuspectValue(value, message, known, code="unknown-value", word=words.index("scope") + 1)
-        value = VirtualAddress(where, length, **found)
+        value = VirtualAddress(where, length, **parts)
         if ":" in where and (value.label or value.scope):
             what = "label" if value.label else "scope"
             raise SuspectValue(value, f"{what} is ignored for IPv6", code="useless-option", word=words.index(what))
@@ -181,7 +181,7 @@ def _written_lifetime(value: int) -> str:
 class PeerLines(Lines):
     """ADDRESS [min_ttl N] [max_ttl N]."""
 
-    made = UnicastPeer
+    value_class = UnicastPeer
     _ttl = {"min_ttl": (0, 255), "max_ttl": (0, 255)}  # noqa: RUF012
 
     def read(self, words: Sequence[str]) -> Any:
@@ -204,7 +204,7 @@ class PeerLines(Lines):
 class TrackLines(Lines):
     """NAME [weight N [reverse|noreverse]]."""
 
-    made = Track
+    value_class = Track
 
     def __init__(self, what: str) -> None:
         self.what = what
@@ -251,7 +251,7 @@ class TrackLines(Lines):
 class LinkbeatLines(Lines):
     """INTERFACE [MII|ETHTOOL|IOCTL]."""
 
-    made = Linkbeat
+    value_class = Linkbeat
 
     def read(self, words: Sequence[str]) -> Any:
         if len(words) > 1 and words[1] not in ("MII", "ETHTOOL", "IOCTL"):
@@ -276,7 +276,7 @@ def _name(word: str) -> str:
 class DelayLines(Lines):
     """INTERFACE DOWN [UP], seconds."""
 
-    made = UpDownDelay
+    value_class = UpDownDelay
     _seconds = Seconds(0, 255)
 
     def read(self, words: Sequence[str]) -> Any:
@@ -303,7 +303,7 @@ _SCOPES = ("global", "site", "link", "host", "nowhere")
 class MemberLines(Lines):
     """fwmark N [inet|inet6] | ADDRESS[/LENGTH] [PORT] | ADDRESS-END [PORT]."""
 
-    made = GroupMember
+    value_class = GroupMember
 
     def read(self, words: Sequence[str]) -> Any:
         if words[0] == "fwmark":

@@ -28,7 +28,7 @@ class ScriptLine(Kind):
     raw = True
     first = True
     shape = '"COMMAND ARGUMENT..." [USER [GROUP]]'
-    made = Script
+    value_class = Script
 
     def __init__(self, *, owner: bool = True, bare: bool = False) -> None:
         self.owner, self.bare = owner, bare
@@ -78,7 +78,7 @@ class UserLine(Kind):
     """USER [GROUP]."""
 
     shape = "USER [GROUP]"
-    made = UserGroup
+    value_class = UserGroup
 
     def read(self, words: Sequence[str]) -> Any:
         return check_extra(words, 2, UserGroup(one(words, "a user"), *words[1:2]))
@@ -92,7 +92,7 @@ class FifoLine(Kind):
 
     first = True
     shape = "PATH [USER [GROUP]]"
-    made = Fifo
+    value_class = Fifo
 
     def read(self, words: Sequence[str]) -> Any:
         return check_extra(words, 3, Fifo(one(words, "a path"), *words[1:3]))
@@ -107,7 +107,7 @@ class HostPortLine(Kind):
     """HOST [PORT]."""
 
     shape = "HOST [PORT]"
-    made = HostPort
+    value_class = HostPort
 
     def read(self, words: Sequence[str]) -> Any:
         where = one(words, "a host name or address")
@@ -147,7 +147,7 @@ class AddressPortLine(Kind):
     """ADDRESS [PORT]. Port 0 means no port."""
 
     shape = "ADDRESS [PORT]"
-    made = AddressPort
+    value_class = AddressPort
 
     def read(self, words: Sequence[str]) -> Any:
         return check_extra(words, 2, AddressPort(*read_address_port(words)))
@@ -192,7 +192,7 @@ def write_address_port(where: str, port: int | None) -> str:
 
 def read_numbers(words: Sequence[str], start: int, names: dict[str, tuple[int, int]]) -> dict[str, int]:
     """The numbers of `name number name number` from words[start] on. Raises InvalidValue."""
-    found: dict[str, int] = {}
+    numbers: dict[str, int] = {}
     for at in range(start, len(words), 2):
         name = words[at]
         if name not in names:
@@ -202,11 +202,11 @@ def read_numbers(words: Sequence[str], start: int, names: dict[str, tuple[int, i
         if at + 1 >= len(words):
             raise InvalidValue(f"{name} needs a number", code="missing-value", word=at + 1)
         try:
-            found[name] = integer(words[at + 1], *names[name])
+            numbers[name] = integer(words[at + 1], *names[name])
         except InvalidValue as bad:
             bad.word = at + 2
             raise
-    return found
+    return numbers
 
 
 def write_numbers(value: object, names: tuple[str, ...]) -> list[str]:
@@ -229,7 +229,7 @@ class GarpExtraLine(Kind):
     """[all] SECONDS."""
 
     shape = "[all] SECONDS"
-    made = GarpExtraIf
+    value_class = GarpExtraIf
 
     def __init__(self, low: int) -> None:
         self.low = low
@@ -258,7 +258,7 @@ class ForwardingLine(Kind):
     """NAT | DR | TUN [type ipip|gue|gre] [port N] [nocsum|csum|remcsum]."""
 
     shape = "NAT|DR|TUN [type ipip|gue port N|gre] [nocsum|csum|remcsum]"
-    made = Forwarding
+    value_class = Forwarding
     _methods = ("NAT", "DR", "TUN")
     _types = ("ipip", "gue", "gre")
     _checksums = ("nocsum", "csum", "remcsum")
@@ -319,7 +319,7 @@ class ForwardingLine(Kind):
 class WeightLine(Kind):
     """NUMBER [reverse|noreverse]."""
 
-    made = TrackWeight
+    value_class = TrackWeight
 
     def __init__(self, most: int) -> None:
         self.most = most

@@ -53,7 +53,7 @@ def read_value(option: Option, words: Sequence[str], at: int) -> Any:
 def read_options(words: Sequence[str], start: int, table: Mapping[str, Option]) -> dict[str, Any]:
     """The attributes from the options that start at words[start]. Raises InvalidValue for an unknown or repeated
     option."""
-    found: dict[str, Any] = {}
+    parts: dict[str, Any] = {}
     at = start
     while at < len(words):
         option = table.get(words[at])
@@ -61,7 +61,7 @@ def read_options(words: Sequence[str], start: int, table: Mapping[str, Option]) 
             bad = unknown_option(words[at], table, at)
             bad.instead = [*words[:at], *words[at + 1 :]]
             raise bad
-        if option.attribute in found:
+        if option.attribute in parts:
             bad = InvalidValue(
                 f"{option.word} is there already", "the last one counts", code="duplicate-option", word=at
             )
@@ -69,12 +69,12 @@ def read_options(words: Sequence[str], start: int, table: Mapping[str, Option]) 
             bad.instead = [*words[:first], *words[first + (1 if option.flag else 2) :]]
             raise bad
         if option.flag:
-            found[option.attribute] = True
+            parts[option.attribute] = True
         else:
             at += 1
-            found[option.attribute] = read_value(option, words, at)
+            parts[option.attribute] = read_value(option, words, at)
         at += 1
-    return found
+    return parts
 
 
 def unknown_option(word: str, table: Iterable[str], at: int) -> InvalidValue:

@@ -149,41 +149,41 @@ def table_of(options: tuple[Option, ...]) -> dict[str, Option]:
 class RouteLines(Lines):
     """[inet|inet6] [TYPE] [to] NETWORK options, and nexthop ... for multipath."""
 
-    made = Route
+    value_class = Route
 
     def __init__(self, use: str) -> None:
         self.options = _ROUTE_OPTIONS + tracking(use)
         self.table = table_of(self.options)
 
     def read(self, words: Sequence[str]) -> Any:
-        found: dict[str, Any] = {}
+        parts: dict[str, Any] = {}
         old: SuspectValue | None = None
         at = 0
         while at < len(words):
             word = words[at]
             option = self.table.get(word)
             if option is None:
-                at = self._plain(words, at, found)
+                at = self._plain(words, at, parts)
                 continue
-            if option.attribute in found:
+            if option.attribute in parts:
                 raise InvalidValue(f"{option.word} is there already", code="duplicate-option", word=at)
             if word in ("gw", "or"):
                 old = _legacy(word, "via" if word == "gw" else "nexthop", at)
-            at = self._option(option, words, at, found)
-        if "to" not in found:
+            at = self._option(option, words, at, parts)
+        if "to" not in parts:
             raise InvalidValue(
                 "a route needs a destination", "an address/length, or default", code="missing-value", word=0
             )
-        value = Route(**found)
+        value = Route(**parts)
         if old:
             old.value = value
             raise old
         return value
 
-    def _option(self, option: Option, words: Sequence[str], at: int, found: dict[str, Any]) -> int:
+    def _option(self, option: Option, words: Sequence[str], at: int, parts: dict[str, Any]) -> int:
         """Set one option; the position after it."""
         if option.flag:
-            found[option.attribute] = True
+            parts[option.attribute] = True
             return at + 1
         following = words[at + 1 : at + 2]
         lock = option.lockable and following == ["lock"]
@@ -192,28 +192,28 @@ class RouteLines(Lines):
         skip = skip or (option.attribute == "as_" and following == ["to"])
         value_at = at + 2 if skip else at + 1
         value = read_value(option, words, value_at)
-        found[option.attribute] = Metric(value, lock) if option.lockable else value
+        parts[option.attribute] = Metric(value, lock) if option.lockable else value
         return value_at + 1
 
-    def _plain(self, words: Sequence[str], at: int, found: dict[str, Any]) -> int:
+    def _plain(self, words: Sequence[str], at: int, parts: dict[str, Any]) -> int:
         word = words[at]
         if word in ("inet", "inet6"):
-            found["family"] = word
+            parts["family"] = word
         elif word in _PLACINGS:
-            found["placing"] = word
-        elif word in _TYPES and "to" not in found:
-            found["type"] = word
+            parts["placing"] = word
+        elif word in _TYPES and "to" not in parts:
+            parts["type"] = word
         elif word == "encap":
-            found["encap"], at = _read_encap(words, at + 1)
+            parts["encap"], at = _read_encap(words, at + 1)
             return at
         elif word == "nexthop":
             hop, at = _read_hop(words, at + 1)
-            found["nexthops"] = (*found.get("nexthops", ()), hop)
+            parts["nexthops"] = (*parts.get("nexthops", ()), hop)
             return at
-        elif "to" not in found:
+        elif "to" not in parts:
             if word == "to":
                 at += 1
-            found["to"] = read_value(_TO, words, at)
+            parts["to"] = read_value(_TO, words, at)
         else:
             raise unknown_option(word, (*self.table, "encap", "nexthop", *_PLACINGS), at)
         return at + 1
@@ -255,12 +255,12 @@ def _read_encap(words: Sequence[str], at: int) -> tuple[Encap, int]:
     if kind not in _ENCAP:
         raise InvalidValue(f"'{kind}' is no encapsulation", "one of ip, ip6, mpls, ila", code="unknown-value", word=at)
     table = {option.word: option for option in _ENCAP[kind]}
-    found: dict[str, Any] = {}
+    parts: dict[str, Any] = {}
     at += 1
-    while at < len(words) and words[at] in table and words[at] not in found:
-        found[words[at]] = read_value(table[words[at]], words, at + 1)
+    while at < len(words) and words[at] in table and words[at] not in parts:
+        parts[words[at]] = read_value(table[words[at]], words, at + 1)
         at += 2
-    return Encap(kind, **found), at
+    return Encap(kind, **parts), at
 
 
 def _written_encap(encap: Encap | None) -> list[str]:
@@ -273,21 +273,21 @@ def _written_encap(encap: Encap | None) -> list[str]:
 
 def _read_hop(words: Sequence[str], at: int) -> tuple[Nexthop, int]:
     table = table_of(_HOP_OPTIONS)
-    found: dict[str, Any] = {}
+    parts: dict[str, Any] = {}
     while at < len(words):
         word = words[at]
         if word == "encap":
-            found["encap"], at = _read_encap(words, at + 1)
+            parts["encap"], at = _read_encap(words, at + 1)
             continue
         option = table.get(word)
         if option is None:
             break
         at += 1
         if option.flag:
-            found[option.attribute] = True
+            parts[option.attribute] = True
             continue
         if option.attribute == "via" and words[at : at + 1] in (["inet"], ["inet6"]):
             at += 1
-        found[option.attribute] = read_value(option, words, at)
+        parts[option.attribute] = read_value(option, words, at)
         at += 1
-    return Nexthop(**found), at
+    return Nexthop(**parts), at

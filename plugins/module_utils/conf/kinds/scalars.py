@@ -42,7 +42,7 @@ class Kind:
     first = False
     before_secret = 0
     block: type | None = None
-    made: Any = None
+    value_class: Any = None
     shape = ""
 
     def read(self, words: Sequence[str]) -> Any:
@@ -412,16 +412,16 @@ class HexBytes(Kind):
         if not words and self.bare:
             return ""
         pieces = one(words, "hexadecimal digits").lower().split()
-        made = []
+        values = []
         for piece in pieces:
             for char in piece:
                 if char not in self.digits:
                     raise InvalidValue(f"'{char}' is not a hexadecimal digit", code="not-hexadecimal")
             # a single digit is a separate byte
-            made.append(piece if len(piece) % 2 == 0 else f"{piece[:-1]}0{piece[-1]}")
-        if not made:
+            values.append(piece if len(piece) % 2 == 0 else f"{piece[:-1]}0{piece[-1]}")
+        if not values:
             raise InvalidValue("the value is empty", code="empty-value")
-        return check_extra(words, 1, "".join(made))
+        return check_extra(words, 1, "".join(values))
 
     def write(self, value: Any) -> str:
         if not value and self.bare:

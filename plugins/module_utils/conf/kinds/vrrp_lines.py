@@ -28,30 +28,30 @@ class VmacLine(Kind):
     """[[name] INTERFACE] [MAC] [netlink_notify_msg] [group GROUP]."""
 
     shape = "[[name] INTERFACE] [MAC] [netlink_notify_msg] [group GROUP]"
-    made = UseVmac
+    value_class = UseVmac
 
     def read(self, words: Sequence[str]) -> Any:
-        found: dict[str, Any] = {}
+        parts: dict[str, Any] = {}
         at = 0
         while at < len(words):
             word = words[at]
             if ":" in word:
-                found["mac"] = _mac(word, at + 1)
+                parts["mac"] = _mac(word, at + 1)
             elif word == "netlink_notify_msg":
-                found["netlink_notify_msg"] = True
+                parts["netlink_notify_msg"] = True
             elif word in ("name", "group"):
                 at += 1
                 if at >= len(words):
                     raise InvalidValue(f"{word} needs a value", code="missing-value", word=at)
-                found[word] = words[at] if word == "group" else _interface(words[at], at + 1)
-            elif "name" in found:
+                parts[word] = words[at] if word == "group" else _interface(words[at], at + 1)
+            elif "name" in parts:
                 raise InvalidValue(
-                    f"the interface is already named {found['name']}", code="unknown-option", word=at + 1
+                    f"the interface is already named {parts['name']}", code="unknown-option", word=at + 1
                 )
             else:
-                found["name"] = _interface(word, at + 1)
+                parts["name"] = _interface(word, at + 1)
             at += 1
-        return UseVmac(**found)
+        return UseVmac(**parts)
 
     def write(self, value: Any) -> str:
         parts = _named(value.name, ("netlink_notify_msg", "name", "group"))
@@ -92,30 +92,30 @@ class IpvlanLine(Kind):
 
     first = True
     shape = "[[name] INTERFACE] [ADDRESS] [bridge|private|vepa] [group GROUP]"
-    made = UseIpvlan
+    value_class = UseIpvlan
 
     def read(self, words: Sequence[str]) -> Any:
-        found: dict[str, Any] = {}
+        parts: dict[str, Any] = {}
         at = 0
         while at < len(words):
             word = words[at]
             if word in ("bridge", "private", "vepa"):
-                found["mode"] = word
+                parts["mode"] = word
             elif word in ("name", "group"):
                 at += 1
                 if at >= len(words):
                     raise InvalidValue(f"{word} needs a value", code="missing-value", word=at)
-                found[word] = words[at] if word == "group" else _interface(words[at], at + 1)
+                parts[word] = words[at] if word == "group" else _interface(words[at], at + 1)
             elif "." in word or ":" in word:
-                found["address"] = _prefixed(word, at + 1)
-            elif "name" in found:
+                parts["address"] = _prefixed(word, at + 1)
+            elif "name" in parts:
                 raise InvalidValue(
-                    f"the interface is already named {found['name']}", code="unknown-option", word=at + 1
+                    f"the interface is already named {parts['name']}", code="unknown-option", word=at + 1
                 )
             else:
-                found["name"] = _interface(word, at + 1)
+                parts["name"] = _interface(word, at + 1)
             at += 1
-        return UseIpvlan(**found)
+        return UseIpvlan(**parts)
 
     def write(self, value: Any) -> str:
         parts = _named(value.name, ("bridge", "private", "vepa", "name", "group"))
@@ -141,7 +141,7 @@ class HmacKeyLine(Kind):
     """ID VALUE."""
 
     shape = "1..255 hex:DIGITS|file:PATH|CHARACTERS"
-    made = HmacKey
+    value_class = HmacKey
     before_secret = 1
 
     def read(self, words: Sequence[str]) -> Any:

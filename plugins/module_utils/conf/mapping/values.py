@@ -54,7 +54,7 @@ class InvalidPart(Exception):  # noqa: N818 - it is raised for the finding it be
 def value_of(kind: scalars.Kind, item: Any) -> Any:
     """The value of an item. None means that the keyword is not set. Raises InvalidValue, SuspectValue and
     InvalidPart."""
-    made = getattr(kind, "made", None)
+    made = getattr(kind, "value_class", None)
     switch = habits.switch(kind, item)
     if switch is not None:
         if not switch:

@@ -80,15 +80,15 @@ def spec(block: type) -> Spec:
 @lru_cache(maxsize=1)
 def homes() -> dict[str, tuple[str, ...]]:
     """The blocks that have a keyword, by its name. '' is the top level of the file."""
-    found: dict[str, list[str]] = {}
-    _walk(model.Document, "", found, set())
-    return {word: tuple(blocks) for word, blocks in found.items()}
+    by_word: dict[str, list[str]] = {}
+    _walk(model.Document, "", by_word, set())
+    return {word: tuple(blocks) for word, blocks in by_word.items()}
 
 
 @lru_cache(maxsize=1)
 def _around() -> dict[type, tuple[tuple[str, type], ...]]:
     """The possible outer blocks of each block, each with its keyword. '' is the top level of the file."""
-    found: dict[type, dict[str, type]] = {}
+    outer: dict[type, dict[str, type]] = {}
     todo: list[tuple[str, type]] = [("", model.Document)]
     seen = set()
     while todo:
@@ -96,10 +96,10 @@ def _around() -> dict[type, tuple[tuple[str, type], ...]]:
         seen.add((name, block))
         for word, entry in spec(block).words.items():
             if entry.mode == BLOCK:
-                found.setdefault(entry.kind.block, {})[name] = block
+                outer.setdefault(entry.kind.block, {})[name] = block
                 if (word, entry.kind.block) not in seen:
                     todo.append((word, entry.kind.block))
-    return {block: tuple(names.items()) for block, names in found.items()}
+    return {block: tuple(names.items()) for block, names in outer.items()}
 
 
 def home(word: str, block: type) -> str:
@@ -117,11 +117,11 @@ def home(word: str, block: type) -> str:
     return " or ".join(f"in {name}" if name else "at the top of the file" for name in names[:2])
 
 
-def _walk(block: type, name: str, found: dict[str, list[str]], seen: set[type]) -> None:
+def _walk(block: type, name: str, by_word: dict[str, list[str]], seen: set[type]) -> None:
     if block in seen:
         return
     seen.add(block)
     for word, entry in spec(block).words.items():
-        found.setdefault(word, []).append(name)
+        by_word.setdefault(word, []).append(name)
         if entry.mode == BLOCK:
-            _walk(entry.kind.block, word, found, seen)
+            _walk(entry.kind.block, word, by_word, seen)

@@ -252,7 +252,7 @@ class Reader:
             names = " ".join(one[0] for one in bare)
             message = f"'{bare[0][0]}' is no keyword of vrrp_sync_group"
             self._find(TOLERATED, "unknown-keyword", message, bare[0], 0, f"write group {{ {names} }}")
-            values["group"] = None  # it is missing, and that is said
+            values["group"] = None  # it is missing, and that is reported
         return [one for one in children if one not in bare]
 
     def _head(self, entry: Entry, node: Node, words: list[str]) -> dict[str, Any] | None:

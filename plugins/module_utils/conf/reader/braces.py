@@ -90,7 +90,9 @@ def extra(builder: Builder, places: Positions) -> None:
         place = next((node[1] for node in builder.top if node[0] == "}"), 1)
     file, line, _text = places.line(place)
     places.findings[:] = [
-        found for found in places.findings if found.code not in _FOLLOWS or (found.file, found.line) < (file, line)
+        finding
+        for finding in places.findings
+        if finding.code not in _FOLLOWS or (finding.file, finding.line) < (file, line)
     ]
     places.find("error", "extra-brace", "this '}' closes nothing", place, help_text="take it away")
 

@@ -28,10 +28,10 @@ def on_its_own_line(odd: SuspectValue, words: list[str], of: Spec) -> SuspectVal
     if other is None or other.mode != LINE:
         return odd
     help_text = f"write {' '.join(words[odd.word :])} in a line of its own"
-    told = SuspectValue(odd.value, odd.message, help_text, code=odd.code, word=odd.word)
+    suspect = SuspectValue(odd.value, odd.message, help_text, code=odd.code, word=odd.word)
     needed = other.attribute == "interface" or any(other.attribute == one.attribute for one in of.required)
-    told.level = ERROR if needed else WARNING
-    return told
+    suspect.level = ERROR if needed else WARNING
+    return suspect
 
 
 def mentions_keyword(of: Spec, node: Node, keyword: Any) -> bool:

@@ -44,7 +44,7 @@ def _obstacle(instance: model.VrrpInstance) -> str:
         ("an instance without an interface", instance.interface is None),
         ("an instance without addresses", not every),
     )
-    return next((why for why, found in reasons if found), "")
+    return next((why for why, applies in reasons if applies), "")
 
 
 def shared_addresses_have_no_nat(context: RuleContext) -> None:

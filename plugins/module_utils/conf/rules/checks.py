@@ -190,12 +190,12 @@ def host_times_are_the_checks(context: RuleContext, _server: model.VirtualServer
     for check in real.checks:
         if not isinstance(check, model.SmtpCheck):
             continue
-        said: dict[str, object] = {}
+        settings: dict[str, object] = {}
         for block in (check, *check.hosts):
             for item in fields(model.Check):
                 value = getattr(block, item.name)
-                if value is not None and said.setdefault(item.name, value) != value:
-                    message = f"{item.name} is of the whole SMTP_CHECK, in a host too, and is said twice"
+                if value is not None and settings.setdefault(item.name, value) != value:
+                    message = f"{item.name} is of the whole SMTP_CHECK, in a host too, and is set twice"
                     context.warning("contradiction", message, block, item.name)
 
 

@@ -114,8 +114,8 @@ class RuleContext:
             return
         part, node, number = self._node(block, attribute, item)
         at = number if word is None else word
-        found = part.places.finding(level, code, message, node[1], text=node[0], word=at, help_text=help_text)
-        self.findings.append(moved(found, part.lines))
+        finding = part.places.finding(level, code, message, node[1], text=node[0], word=at, help_text=help_text)
+        self.findings.append(moved(finding, part.lines))
 
     def line(self, block: Declared, attribute: str = "") -> int:
         """The line number of a keyword of a block."""
@@ -169,13 +169,13 @@ class RuleContext:
         if not attribute:
             node = parts[0].node
             return parts[0], node, min(1, len(split(node[0])) - 1)
-        found = None
+        result = None
         for part in parts:
             for child in part.node[2] or ():
                 entry = part.of.words.get(split(child[0])[0]) if child[0] else None
                 if entry is None or entry.attribute != attribute:
                     continue
-                found = part, child
+                result = part, child
                 if item is None or entry.mode not in (LISTED, NAMES):
                     continue
                 for one in child[2] or ():
@@ -183,19 +183,19 @@ class RuleContext:
                     if item < count:
                         return part, one, item
                     item -= count
-        if found is None:
+        if result is None:
             return parts[0], parts[0].node, 0
-        return found[0], found[1], min(1, len(split(found[1][0])) - 1)
+        return result[0], result[1], min(1, len(split(result[1][0])) - 1)
 
 
-def moved(found: Finding, lines: int) -> Finding:
+def moved(finding: Finding, lines: int) -> Finding:
     """The finding with its line number increased, because its text starts that many lines further down in the file."""
-    return replace(found, line=found.line + lines) if lines else found
+    return replace(finding, line=finding.line + lines) if lines else finding
 
 
 def first_of_name(blocks: Sequence[Any]) -> list[Any]:
     """The first block of each name. Later ones with the same name are not used, and another rule reports them."""
-    found: dict[str, Any] = {}
+    by_name: dict[str, Any] = {}
     for block in blocks:
-        found.setdefault(block.name, block)
-    return list(found.values())
+        by_name.setdefault(block.name, block)
+    return list(by_name.values())

@@ -173,7 +173,7 @@ def _leave_out_session(context: RuleContext, name: str) -> None:
             context.leave_out(check)
 
 
-def garp_groups_say_something(context: RuleContext) -> None:
+def garp_groups_are_complete(context: RuleContext) -> None:
     """A garp_group needs an interval and an interface."""
     for group in context.document.garp_groups:
         if group.garp_interval is None and group.gna_interval is None:
@@ -201,6 +201,6 @@ RULES = (
     script_times_fit,
     processes_have_room,
     sessions_fit,
-    garp_groups_say_something,
+    garp_groups_are_complete,
     reload_words_fit,
 )

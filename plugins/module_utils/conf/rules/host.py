@@ -24,18 +24,18 @@ def interfaces_are_here(context: RuleContext) -> None:
     has: Any = getattr(context.exists, "has_interface", None)
     if has is None or effective.global_defs(context.document).dynamic_interfaces:
         return
-    told: set[str] = set()
+    reported: set[str] = set()
     for instance in context.document.vrrp_instances:
         for name, attribute, position in _interfaces(instance):
-            if name not in told and has(name) is False:
-                told.add(name)
+            if name not in reported and has(name) is False:
+                reported.add(name)
                 message = f"this host has no interface {name}: the instance waits for it in FAULT"
                 help_text = "`ip link` lists them; dynamic_interfaces says that it comes later"
                 context.warning("no-such-interface", message, instance, attribute, help_text=help_text, item=position)
     for block, name, attribute, position in _settings(context.document):
-        if name not in told and has(name) is False:
-            told.add(name)
-            message = f"this host has no interface {name}: keepalived ignores what is said of it"
+        if name not in reported and has(name) is False:
+            reported.add(name)
+            message = f"this host has no interface {name}: keepalived ignores its settings"
             context.warning("no-such-interface", message, block, attribute, item=position)
 
 
@@ -78,11 +78,11 @@ def sources_are_here(context: RuleContext) -> None:
     checks = (check for server in document.virtual_servers for real in server.real_servers for check in real.checks)
     words: list[tuple[Declared, str]] = [(instance, "unicast_src_ip") for instance in document.vrrp_instances]
     words += [(instance, "mcast_src_ip") for instance in document.vrrp_instances]
-    told: set[str] = set()
+    reported: set[str] = set()
     for block, word in (*words, *((check, "bindto") for check in checks)):
         where = getattr(block, word, None)
-        if where and where not in virtual and where not in told and has(where) is False:
-            told.add(where)
+        if where and where not in virtual and where not in reported and has(where) is False:
+            reported.add(where)
             context.warning(
                 "no-such-address", f"this host has no address {where}: nothing can come from it", block, word
             )

@@ -21,17 +21,17 @@ if TYPE_CHECKING:
 
 def ignored(document: Document, path: str) -> list[Finding]:
     """One warning for each ignored keyword and reason, even if several blocks have it."""
-    told: dict[str, Finding] = {}
-    for where, keyword in _said(document, ""):
+    findings: dict[str, Finding] = {}
+    for where, keyword in _set_keywords(document, ""):
         text = f"{where}{keyword.word} is not done by lvs-agent: {keyword.ignored}"
         help_text = "engine keepalived does it; or leave it out"
-        told.setdefault(
+        findings.setdefault(
             f"{keyword.word} {keyword.ignored}", Finding(WARNING, "unsupported", text, help_text, path, 1, 0, "")
         )
-    return list(told.values())
+    return list(findings.values())
 
 
-def _said(block: Any, where: str) -> Iterator[tuple[str, Keyword]]:
+def _set_keywords(block: Any, where: str) -> Iterator[tuple[str, Keyword]]:
     kind = block.__class__
     own = vars(block)
     for keyword in _marked(kind):
@@ -41,7 +41,7 @@ def _said(block: Any, where: str) -> Iterator[tuple[str, Keyword]]:
     for attribute, word in _inside(kind):
         value = own.get(attribute)
         for one in value if isinstance(value, tuple) else () if value is None else (value,):
-            yield from _said(one, f"{' '.join([word, *_title(one)])}: ")
+            yield from _set_keywords(one, f"{' '.join([word, *_title(one)])}: ")
 
 
 def _title(block: Any) -> list[str]:
@@ -56,9 +56,9 @@ def _marked(kind: type) -> tuple[Keyword, ...]:
 @cache
 def _inside(kind: type) -> tuple[tuple[str, str], ...]:
     """(attribute, word) of the inner blocks that can contain such keywords, directly or in their own blocks."""
-    found: dict[str, str] = {}
+    blocks: dict[str, str] = {}
     for word, entry in spec(kind).words.items():
         inner = entry.kind.block if entry.mode == BLOCK and isinstance(entry.kind, Block) else None
         if inner is not None and (_marked(inner) or _inside(inner)):
-            found.setdefault(entry.attribute, word)
-    return tuple(found.items())
+            blocks.setdefault(entry.attribute, word)
+    return tuple(blocks.items())

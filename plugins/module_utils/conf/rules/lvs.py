@@ -37,7 +37,7 @@ def name(server: model.VirtualServer) -> str:
     return f"{server.address} {server.port or 0}"
 
 
-def servers_say_what_they_are(context: RuleContext, server: model.VirtualServer) -> None:
+def servers_are_explicit(context: RuleContext, server: model.VirtualServer) -> None:
     """The protocol, scheduler and forwarding method should be set explicitly."""
     if server.fwmark is None and server.protocol is None and context.lacks(server, "protocol"):
         _protocol(context, server)
@@ -335,7 +335,7 @@ def real_servers_are_sound(
 
 # rules for a single virtual server; their results depend only on that virtual server
 SERVER_RULES = (
-    servers_say_what_they_are,
+    servers_are_explicit,
     servers_have_servers,
     families_match,
     quorum_can_be_reached,

@@ -78,13 +78,13 @@ class Machine:
         program = script.argv[0]
         if program[:1] == "<" and program[1:].lstrip(" \t")[:1] == "/":  # keepalived: whether that file can be opened
             return replace(script, argv=("/bin/sh", "-c", 'exec < "$0"', program[1:].lstrip(" \t"), *script.argv[1:]))
-        found = os.path.join("/", program) if "/" in program else _on_path(program, user)
-        if isinstance(found, Refusal):
-            return found
-        refusal = _refusal(found, user, secure=secure)
+        resolved = os.path.join("/", program) if "/" in program else _on_path(program, user)
+        if isinstance(resolved, Refusal):
+            return resolved
+        refusal = _refusal(resolved, user, secure=secure)
         if refusal is not None:
             return refusal
-        return script if found == program else replace(script, argv=(found, *script.argv[1:]))
+        return script if resolved == program else replace(script, argv=(resolved, *script.argv[1:]))
 
 
 def insecure(path: str) -> str | None:
@@ -97,18 +97,18 @@ def insecure(path: str) -> str | None:
         for end in range(1, len(parts) + 1):
             element = "/".join(parts[:end]) or "/"
             try:
-                found = os.lstat(element)
+                status = os.lstat(element)
             except OSError as error:
                 return f"{element}: {error.strerror}"
-            if stat.S_ISLNK(found.st_mode):
+            if stat.S_ISLNK(status.st_mode):
                 continue  # its directory was already checked, and its target is part of the real path
-            if found.st_uid != 0:
-                return f"{element} belongs to user {found.st_uid}"
-            sticky = stat.S_ISDIR(found.st_mode) and found.st_mode & stat.S_ISVTX
-            if found.st_mode & stat.S_IWOTH and not sticky:
+            if status.st_uid != 0:
+                return f"{element} belongs to user {status.st_uid}"
+            sticky = stat.S_ISDIR(status.st_mode) and status.st_mode & stat.S_ISVTX
+            if status.st_mode & stat.S_IWOTH and not sticky:
                 return f"everybody may write {element}"
-            if found.st_mode & stat.S_IWGRP and found.st_gid != 0 and not sticky:
-                return f"group {found.st_gid} may write {element}"
+            if status.st_mode & stat.S_IWGRP and status.st_gid != 0 and not sticky:
+                return f"group {status.st_gid} may write {element}"
     return None
 
 
@@ -155,16 +155,16 @@ def _on_path(program: str, user: _User) -> str | Refusal:
 
 def _refusal(path: str, user: _User, *, secure: bool) -> Refusal | None:
     try:
-        found = os.stat(path)
+        status = os.stat(path)
     except FileNotFoundError:
         return Refusal(f"{path} does not exist", missing=True)
     except OSError as error:
         return Refusal(f"{path}: {error.strerror}")
-    if not stat.S_ISREG(found.st_mode):
+    if not stat.S_ISREG(status.st_mode):
         return Refusal(f"{path} is no file")
     if not _may_run(path, user):
         return Refusal(f"user {user.name} may not run {path}")
-    as_root = not user.uid or not user.gid or (found.st_mode & stat.S_ISUID and not found.st_uid)
+    as_root = not user.uid or not user.gid or (status.st_mode & stat.S_ISUID and not status.st_uid)
     unsafe = insecure(path) if secure and as_root else None
     return Refusal(f"enable_script_security: {unsafe}") if unsafe else _no_program(path)
 
@@ -180,13 +180,13 @@ def _may_run(path: str, user: _User) -> bool:
 def _may_use(path: str, user: _User, *, everybody: bool = False) -> bool:
     """Whether the user has the x permission. everybody: root needs an x bit too."""
     try:
-        found = os.stat(path)
+        status = os.stat(path)
     except OSError:
         return False
     if user.uid == 0:
-        return not everybody or bool(found.st_mode & 0o111)
-    shift = 6 if found.st_uid == user.uid else 3 if found.st_gid == user.gid else 0
-    return bool(found.st_mode >> shift & 1) or _has_acl(path)
+        return not everybody or bool(status.st_mode & 0o111)
+    shift = 6 if status.st_uid == user.uid else 3 if status.st_gid == user.gid else 0
+    return bool(status.st_mode >> shift & 1) or _has_acl(path)
 
 
 def _has_acl(path: str) -> bool:

@@ -26,18 +26,18 @@ def scripts_run_here(context: RuleContext) -> None:
     if not isinstance(context.exists, Machine):
         return
     glob = effective.global_defs(context.document)
-    told: set[Refusal] = set()
+    reported: set[Refusal] = set()
     for block, word, script in scripts(context.document):
         if script is None or not script.argv or (script.argv[0].startswith("/") and not context.exists(script.argv[0])):
             continue  # scripts_are_there reports missing files
-        found = context.exists.runs(script, owner(glob, block), secure=bool(glob.enable_script_security))
-        if not isinstance(found, Refusal) or found in told:
+        refusal = context.exists.runs(script, owner(glob, block), secure=bool(glob.enable_script_security))
+        if not isinstance(refusal, Refusal) or refusal in reported:
             continue
-        told.add(found)
-        code = "missing-script" if found.missing else "unusable-script"
-        context.warning(code, f"{script.argv[0]} is not run: {found.reason}", block, word)
+        reported.add(refusal)
+        code = "missing-script" if refusal.missing else "unusable-script"
+        context.warning(code, f"{script.argv[0]} is not run: {refusal.reason}", block, word)
     lacks = context.exists.lacks(glob.script_user)
-    if lacks and lacks not in {one.reason for one in told}:
+    if lacks and lacks not in {one.reason for one in reported}:
         message = f"script_user: {lacks}: no script runs that names no other"
         context.warning("unusable-script", message, glob, "script_user")
 

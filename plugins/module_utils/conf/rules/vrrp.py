@@ -157,7 +157,7 @@ def authentication_works(context: RuleContext) -> None:
             context.warning("ah-master", message, given, "auth_type", help_text="write state BACKUP")
 
 
-def announcements_are_made(context: RuleContext) -> None:
+def garp_sets_are_not_empty(context: RuleContext) -> None:
     """A set of gratuitous ARPs has one at least."""
     blocks: list[tuple[Any, str]] = [(block, "") for block in context.document.vrrp_instances]
     blocks += [(block, "vrrp_") for block in (context.document.global_defs,) if block is not None]
@@ -367,7 +367,7 @@ RULES = (
     preemption_is_consistent,
     intervals_fit_the_version,
     authentication_works,
-    announcements_are_made,
+    garp_sets_are_not_empty,
     hmac_keys_are_there,
     addresses_fit,
     addresses_are_owned_once,

@@ -81,7 +81,7 @@ class Expander:
         self._files: list[str] = []
         self._read = 0
         self._size = 0
-        self._made = 0
+        self._produced = 0
 
     def file(self, name: str, text: str) -> None:
         """Process all lines of a file."""
@@ -145,8 +145,10 @@ class Expander:
         self.defining = False
 
     def _warning(self, place: int, column: int, code: str, message: str, help_text: str) -> Any:
-        found = self.places.finding(WARNING, code, message, place, help_text=help_text)
-        return found.__class__(WARNING, code, message, help_text, found.file, found.line, column, found.source_line)
+        finding = self.places.finding(WARNING, code, message, place, help_text=help_text)
+        return finding.__class__(
+            WARNING, code, message, help_text, finding.file, finding.line, column, finding.source_line
+        )
 
     def _decomment(self, line: Line) -> tuple[Line, bool]:
         """The line without comment and outer blanks, and whether it or its comment ends with a backslash."""
@@ -212,7 +214,7 @@ class Expander:
         if depth > 0 and self._spent(line.place):
             return
         if depth > _DEEPEST:
-            self._made = max(self._made, _MOST_LINES)
+            self._produced = max(self._produced, _MOST_LINES)
             self._spent(line.place)
             return
         text = line.text
@@ -236,8 +238,8 @@ class Expander:
             if continued and not self.places.full:
                 message = "keepalived continues only definitions ($NAME=...) on the next line"
                 column = self.places.line(line.place)[2].rfind("\\") + 1
-                found = self._warning(line.place, column, "continued-line", message, "write it on one line")
-                self.places.findings.append(found)
+                finding = self._warning(line.place, column, "continued-line", message, "write it on one line")
+                self.places.findings.append(finding)
             if text.startswith(("~SEQ", "~LST")):
                 self._sequence(line, depth)
             elif "~" in text and (opening := _BEFORE_SEQUENCE.match(text)):
@@ -250,11 +252,11 @@ class Expander:
 
     def _spent(self, place: int) -> bool:
         """Count a generated line. Returns whether there are too many, and reports that once."""
-        self._made += 1
-        if self._made == _MOST_LINES + 1:
+        self._produced += 1
+        if self._produced == _MOST_LINES + 1:
             message = f"more than {_MOST_LINES} lines come out of variables and sequences"
             self.places.error(place, "expansion-limit", message)
-        return self._made > _MOST_LINES
+        return self._produced > _MOST_LINES
 
     def _plain(self, line: Line) -> None:
         include = _INCLUDE.match(line.text) if line.text.startswith("include") else None
@@ -300,7 +302,7 @@ class Expander:
             # an empty text generates no lines, but the loop takes time
             if not rest.text and self._spent(line.place):
                 break
-            if self._made > _MOST_LINES:
+            if self._produced > _MOST_LINES:
                 break
             for name, value in values:
                 self.variables.define(name, [Line(value, [line.columns[0]] * len(value), line.place)])
@@ -324,7 +326,7 @@ class Expander:
             if replaced.text.startswith(("@", "~SEQ", "~LST")) or _DEFINITION.match(replaced.text):
                 self.process(replaced, depth + 1)
             elif replaced.text:
-                self._made += 1
+                self._produced += 1
                 self._plain(replaced)
         else:
             self._plain(line)
@@ -353,15 +355,15 @@ class Expander:
             self.places.error(line.place, "include-not-read", "files cannot be included here", remedy, column=column)
             return
         try:
-            found = self.opener(pattern, self._files[-1], variant)
+            files = self.opener(pattern, self._files[-1], variant)
         except OSError as wrong:
             reason = wrong.strerror or str(wrong)
             self.places.error(line.place, "include-not-read", f"{pattern}: {reason}", column=column)
             return
-        if not found:
+        if not files:
             message = f"{pattern}: there is no such file yet"
             self.places.findings.append(self._warning(line.place, column, "include-not-read", message, ""))
-        for name, text in found:
+        for name, text in files:
             if text is None:
                 self.places.tolerated(line.place, "include-not-read", f"{name}: there is no such file", column=column)
             elif name in self._files:
@@ -383,19 +385,19 @@ class Expander:
         if template and line.text.count('"', 0, template.start()) % 2:  # in quotes it may be meant: a password
             message = "this looks like a template's placeholder: the text stays as it is written"
             column = line.columns[template.start()]
-            found = self._warning(line.place, column, "unexpected-brace", message, "fill the template in first")
-            self.places.findings.append(found)
+            finding = self._warning(line.place, column, "unexpected-brace", message, "fill the template in first")
+            self.places.findings.append(finding)
         elif template:
             self._unfilled(line, template.start())
-            line = line._replace(text=_TEMPLATE.sub(lambda found: "x" * len(found.group()), line.text))
+            line = line._replace(text=_TEMPLATE.sub(lambda finding: "x" * len(finding.group()), line.text))
         text, start = line.text, 0
-        for found in _BRACES.finditer(text):
-            char = found.group()
+        for finding in _BRACES.finditer(text):
+            char = finding.group()
             if char not in "{}":
                 continue
-            self._piece(line.part(start, found.start()))
-            start = found.end()
-            place = self._origin(line.place, line.columns[found.start() : start], char)
+            self._piece(line.part(start, finding.start()))
+            start = finding.end()
+            place = self._origin(line.place, line.columns[finding.start() : start], char)
             if char == "{":
                 self.builder.begin(place)
             else:

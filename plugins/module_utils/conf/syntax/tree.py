@@ -35,8 +35,8 @@ Node = tuple[str, int, Optional[list[Any]]]
 @lru_cache(maxsize=128)  # a long file repeats most of its lines
 def _parts(line: str) -> tuple[str, str, bool]:
     """(the words, the brace, whether it is not simple) of a line."""
-    found = _SIMPLE.match(line)
-    return ("", "", True) if found is None else (found[1].strip(), found[2], False)
+    match = _SIMPLE.match(line)
+    return ("", "", True) if match is None else (match[1].strip(), match[2], False)
 
 
 class LineReader(Protocol):

@@ -50,21 +50,21 @@ class Variables:
         following: list[Any] = []
         at, rounds = 0, 0
         while True:
-            found = _USE.search(line.text, at)
-            if not found:
+            match = _USE.search(line.text, at)
+            if not match:
                 return line, following
             rounds += 1
             self._work += len(line.text)
             if rounds > _MOST or len(line.text) > _LONGEST or self._work > _MOST_WORK:
                 raise RecursiveVariable("a variable holds itself, or the line becomes too long")
-            value = self._value(found, len(line.text))
+            value = self._value(match, len(line.text))
             if value is None:
-                at = found.start() + 1
+                at = match.start() + 1
                 continue
             first, further = value
             self._work += 8 * len(further)
             following = [*further, *following]
-            start, end = found.span()
+            start, end = match.span()
             if further and start == 0 and end == len(line.text):
                 line = first
             else:
@@ -79,29 +79,29 @@ class Variables:
         """A plain text with its variables replaced. Used for the arguments of ~SEQ."""
         rounds = 0
         while rounds < _MOST:
-            found = _USE.search(text)
-            value = self._value(found, len(text)) if found else None
-            if not found or value is None or value[1]:
+            match = _USE.search(text)
+            value = self._value(match, len(text)) if match else None
+            if not match or value is None or value[1]:
                 return text
-            text = text[: found.start()] + value[0].text + text[found.end() :]
+            text = text[: match.start()] + value[0].text + text[match.end() :]
             rounds += 1
         raise RecursiveVariable("a variable holds itself")
 
     def undefined(self, text: str) -> tuple[str, int, bool] | None:
         """(name, position, whether in quotes) of an undefined ${NAME}. One outside quotes comes first, as its braces
         open a block."""
-        found = [(one.group(1), one.start(), text.count('"', 0, one.start()) % 2 == 1) for one in _OPEN.finditer(text)]
-        return min(found, key=lambda one: one[2], default=None)
+        uses = [(one.group(1), one.start(), text.count('"', 0, one.start()) % 2 == 1) for one in _OPEN.finditer(text)]
+        return min(uses, key=lambda one: one[2], default=None)
 
-    def _value(self, found: Any, length: int) -> tuple[Any, list[Any]] | None:
-        name = found.group(1) or found.group(3)
+    def _value(self, match: Any, length: int) -> tuple[Any, list[Any]] | None:
+        name = match.group(1) or match.group(3)
         held = self._values.get(name)
         if held is not None:
             lines, multiline = held
-            if multiline and found.end() != length:
+            if multiline and match.end() != length:
                 return None
             return (lines[0], lines[1:]) if lines else (_Text(""), [])
-        built = self._builtin(name, (found.group(2) or "").split())
+        built = self._builtin(name, (match.group(2) or "").split())
         return None if built is None else (_Text(built), [])
 
     def _builtin(self, name: str, arguments: list[str]) -> str | None:
@@ -151,10 +151,10 @@ class Sequences(NamedTuple):
 
 
 def _numbers(text: str, variables: Variables) -> Sequences:
-    found = _SEQ.match(text)
-    if not found:
+    match = _SEQ.match(text)
+    if not match:
         raise WrongSequence("this is no ~SEQ")
-    hexadecimal, name, given = found.groups()
+    hexadecimal, name, given = match.groups()
     if not _NAME.match(name):
         raise WrongSequence(f"'{name}' is no name of a variable")
     numbers = []
@@ -171,7 +171,7 @@ def _numbers(text: str, variables: Variables) -> Sequences:
         raise WrongSequence(f"it repeats {count} times, more than {_MOST_REPEATS}")
     form = "x" if hexadecimal else "d"
     return Sequences(
-        (((name, format(value, form)),) for value in range(start, start + count * step, step)), found.end()
+        (((name, format(value, form)),) for value in range(start, start + count * step, step)), match.end()
     )
 
 
@@ -191,10 +191,10 @@ def _bounds(numbers: list[int]) -> tuple[int, int, int]:
 
 
 def _list(text: str, variables: Variables) -> Sequences:
-    found = _LST.match(text)
-    if not found:
+    match = _LST.match(text)
+    if not match:
         raise WrongSequence("this is no ~LST")
-    groups = _groups(variables.text(found.group(1)))
+    groups = _groups(variables.text(match.group(1)))
     names = groups[0]
     if len(groups) < 2 or not all(_NAME.match(name) for name in names):
         raise WrongSequence("~LST needs a variable (or several in braces) and values")
@@ -204,18 +204,18 @@ def _list(text: str, variables: Variables) -> Sequences:
             raise WrongSequence(f"{len(values)} values for {len(names)} variables")
         padded = values + [""] * (len(names) - len(values))
         rounds.append(tuple(zip(names, padded)))
-    return Sequences(rounds, found.end())
+    return Sequences(rounds, match.end())
 
 
 def _groups(text: str) -> list[list[str]]:
     groups = []
     at = 0
     while True:
-        found = _GROUP.match(text, at)
-        if not found:
+        match = _GROUP.match(text, at)
+        if not match:
             raise WrongSequence("braces and commas do not match")
-        inner, word, comma = found.groups()
+        inner, word, comma = match.groups()
         groups.append([part.strip() for part in inner.split(",")] if inner is not None else [word.strip()])
-        at = found.end()
+        at = match.end()
         if not comma:
             return groups

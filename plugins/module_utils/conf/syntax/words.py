@@ -30,12 +30,12 @@ def split(text: str) -> list[str]:
     # str.split also splits at other white space than keepalived does, but none of that is printable
     if '"' not in text and text.isprintable():
         return text.split()
-    return [found.group(1) if found.group(1) is not None else found.group() for found in _WORD.finditer(text)]
+    return [match.group(1) if match.group(1) is not None else match.group() for match in _WORD.finditer(text)]
 
 
 def offsets(text: str) -> list[int]:
     """The start of each word, counted from 0. A quoted word starts at its quote."""
-    return [found.start() for found in _WORD.finditer(text)]
+    return [match.start() for match in _WORD.finditer(text)]
 
 
 def quoted(word: str) -> str:
@@ -95,7 +95,7 @@ def _cut(text: str, *, escapes: bool) -> list[str]:
     if open_word:
         words.append("".join(word))
     if escapes and "\\" in text:  # escapes are bytes: several can form one character, and a NUL ends the word
-        return [from_octets(octets(made.partition("\0")[0])) for made in words]
+        return [from_octets(octets(raw.partition("\0")[0])) for raw in words]
     return words
 
 
@@ -130,10 +130,10 @@ def command(argv: tuple[str, ...]) -> str:
 
 
 def _escaped(argument: str) -> str:
-    made = []
+    pieces = []
     for char in argument:
         if char in "\"$\\'" or not char.isprintable():
-            made += [f"\\x{byte:02x}" for byte in octets(char)]
+            pieces += [f"\\x{byte:02x}" for byte in octets(char)]
         else:
-            made.append(char)
-    return "".join(made)
+            pieces.append(char)
+    return "".join(pieces)
