@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from typing import Any, NamedTuple, Optional
 
 
@@ -27,7 +28,7 @@ Step = tuple[bytes, Optional[Outcome]]
 """Bytes to send (b"" for none) and the outcome once there is one."""
 
 
-class Conversation:
+class Conversation(ABC):
     """One attempt over a byte stream, without a socket: takes received bytes, returns bytes to send and an Outcome."""
 
     __slots__ = ()
@@ -37,17 +38,17 @@ class Conversation:
         """Whether the rest of the answer has one time limit; otherwise each wait for data has its own."""
         return False
 
+    @abstractmethod
     def opened(self) -> Step:
         """The connection is established."""
-        raise NotImplementedError
 
+    @abstractmethod
     def received(self, data: bytes) -> Step:
         """Handle received bytes (never b"")."""
-        raise NotImplementedError
 
+    @abstractmethod
     def ended(self) -> Outcome:
         """The peer has closed its side."""
-        raise NotImplementedError
 
     def broken(self, text: str) -> Outcome:
         """Reading from the connection failed. text: the error."""
@@ -58,17 +59,17 @@ class Conversation:
         return None
 
 
-class Exchange:
+class Exchange(ABC):
     """One attempt: sends a datagram and evaluates answers until one, or the time limit, gives the outcome."""
 
+    @abstractmethod
     def request(self) -> bytes:
         """The datagram to send."""
-        raise NotImplementedError
 
+    @abstractmethod
     def received(self, data: bytes) -> Outcome | None:
         """Evaluate a datagram; None if it does not belong to this attempt and the wait continues."""
-        raise NotImplementedError
 
+    @abstractmethod
     def silence(self) -> Outcome:
         """The outcome without a decisive answer within the time limit."""
-        raise NotImplementedError

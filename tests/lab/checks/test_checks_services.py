@@ -238,6 +238,9 @@ class Page(Conversation):
     def received(self, data: bytes) -> Step:
         return b"", Outcome(True, data.decode())
 
+    def ended(self) -> Outcome:
+        return Outcome(False, "closed")
+
 
 @pytest.mark.parametrize("compliant", [True, False])
 def test_tls_compliant_ends_tls_with_a_good_bye(
