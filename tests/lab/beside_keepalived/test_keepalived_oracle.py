@@ -103,11 +103,18 @@ def test_what_is_written_is_taken_as_the_original_was(file: Path, tmp_path: Path
     assert again <= status
 
 
-@pytest.mark.parametrize(("name", "text"), GOOD, ids=[name for name, _text in GOOD])
+def is_whole_file(name: str, text: str) -> bool:
+    """Some examples show one thing only, and have errors elsewhere."""
+    reading = read(text, name)
+    return not reading.errors and not any(one.tolerated for one in reading.findings)
+
+
+WHOLE = [example for example in GOOD if is_whole_file(*example)]
+
+
+@pytest.mark.parametrize(("name", "text"), WHOLE, ids=[name for name, _text in WHOLE])
 def test_good_examples_are_written_as_well_as_they_were(name: str, text: str, tmp_path: Path) -> None:
     reading = read(text, name)
-    if reading.errors or any(one.tolerated for one in reading.findings):  # it shows one thing, and is no whole file
-        return
     assert judged(write(reading.document), tmp_path)[1] <= judged(text, tmp_path)[1]
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -13,10 +14,20 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[3]
 FOLDERS = ("/etc/systemd", "/etc/sysctl.d", "/etc/modules-load.d", "/var/lib")
+LEFT_BY_THE_COLLECTION = (
+    "lvs-cluster",
+    "lvs-agent",
+    "sysctl.d/zz-lvs-*",
+    "modules-load.d/lvs-*",
+    "systemd/system/lvs-*",
+)
 
 
 def own_files(folder):
-    """Lay copies that can be written over /etc and /var/lib; `folder` is an empty one to keep them in."""
+    """Lay copies that can be written over /etc and /var/lib; `folder` is an empty one to keep them in.
+
+    The copies lack what this collection may have left on the machine itself.
+    """
     if Path("/run/systemd").is_dir():  # of this machine: the module is not to give it orders
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run/systemd"], check=True)
     for number, lower in enumerate(("/etc", "/var/lib")):
@@ -27,6 +38,8 @@ def own_files(folder):
         (layer / "work").mkdir()
         options = f"lowerdir={lower},upperdir={layer}/up,workdir={layer}/work"
         subprocess.run(["mount", "-t", "overlay", "overlay", "-o", options, lower], check=True)
+        for path in [path for pattern in LEFT_BY_THE_COLLECTION for path in Path(lower).glob(pattern)]:
+            shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
 
 
 def play(host, module="real_server", check=False, **options):

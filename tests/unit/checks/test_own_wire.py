@@ -79,16 +79,18 @@ def test_scram_is_the_rfc_s_exchange():
 
 @pytest.mark.parametrize(
     "message",
-    [b"", b"r=else,s=W22Z,i=1", FIRST.replace(b"%hvY", b""), FIRST.replace(b"i=4096", b"i=0"), FIRST.replace(b"s=W", b"s=!"),
+    [b"", b"r=else,s=W22Z,i=1", FIRST.replace(b"i=4096", b"i=0"), FIRST.replace(b"s=W", b"s=!"),
      b"r=" + NONCE.encode() + b",s=W22Z,i=1", FIRST.replace(b"4096", str(MOST_ITERATIONS + 1).encode())],
 )  # fmt: skip
 def test_scram_refuses_what_is_no_first_message(message):
     scram = Scram("user", "pencil", NONCE)
-    if message == FIRST.replace(b"%hvY", b""):
-        scram.final(message)  # a shorter nonce of the server's is still one
-        return
     with pytest.raises(ScramError):
         scram.final(message)
+
+
+def test_scram_takes_a_shorter_nonce_of_the_server():
+    message = FIRST.replace(b"%hvY", b"")
+    assert message.split(b",")[0] in Scram("user", "pencil", NONCE).final(message).split(b",")
 
 
 @pytest.mark.parametrize("message", [b"", b"v=", b"v=AAAA", b"v=!", b"e=other-error", LAST.replace(b"6rri", b"7rri")])
