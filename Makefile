@@ -6,7 +6,7 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/run-tests tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 
-.PHONY: help demo test test-all unit lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
@@ -26,6 +26,11 @@ test-all: setup        # make test and every long part (hours)
 unit:                  # the pure tests, in seconds
 	@tools/setup venv venv39
 	@tools/run-tests unit unit39
+
+coverage: setup        # lines and branches that tests reach, in build/coverage; PARTS="unit vrrp" for some parts of make test
+	@rm -rf .cache/coverage && mkdir -p .cache/coverage
+	-@COVERAGE_FILE=$(CURDIR)/.cache/coverage/.coverage COVERAGE_PROCESS_START=$(CURDIR)/pyproject.toml tools/run-tests $(PARTS)
+	@export COVERAGE_FILE=.cache/coverage/.coverage; coverage combine -q && coverage html -q -d build/coverage && coverage report
 
 lint: mypy             # ruff, ansible-lint and the types
 	ruff check . $(SCRIPTS)

@@ -27,7 +27,7 @@ from netns import SLOWER
 HERE = Path(__file__).parents[1]
 LIMIT = 600  # s for all the tests of one file on a quiet machine, unless the mark says limit=...
 MEMORY = "512M"  # of a guest, unless the mark says mem=...
-HANDED_ON = ("CHAOS_SEED", "CHAOS_SITES", "CHAOS_ROUNDS", "PYTHONPATH", "RESTARTS", "ROUTED")
+HANDED_ON = ("CHAOS_SEED", "CHAOS_SITES", "CHAOS_ROUNDS", "COVERAGE_PROCESS_START", "PYTHONPATH", "RESTARTS", "ROUTED")
 """What a guest gets of the environment."""
 LOST = "the test's report never came: {why}\n\nLast words from there:\n{tail}"
 
@@ -59,6 +59,8 @@ class Run:
         inner = ["env", "PYTEST_DISABLE_PLUGIN_AUTOLOAD=1", sys.executable, "-m", "pytest", "-q", "-o", "addopts="]
         inner += ["-p", "no:cacheprovider", "--rootdir", str(self.config.rootpath)]
         inner += [str(self.config.rootpath / nodeid) for nodeid in (item.nodeid for item in items)]
+        if "COVERAGE_PROCESS_START" in os.environ:  # a guest can write to OUT only
+            inner = ["sh", "-c", 'COVERAGE_FILE="$OUT/.coverage" exec "$@"', "sh", *inner]
         if mark.name == "uml":
             memory = str(mark.kwargs.get("mem", MEMORY))
             command = [str(HERE / "uml" / "uml-run"), "-t", str(self.limit), "-m", memory, "-o", str(self.out)]
@@ -143,6 +145,8 @@ class Run:
             if self._ended(5) is None:
                 self.process.kill()
                 self.process.wait()
+        for data in self.out.glob(".coverage.*"):
+            shutil.move(data, Path(os.environ["COVERAGE_FILE"]).with_name(data.name))
         shutil.rmtree(self.out, ignore_errors=True)
 
 
