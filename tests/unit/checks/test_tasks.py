@@ -104,7 +104,7 @@ def wait_for_the_end_of(loop: Loop, pid: int) -> bool:
         else:
             loop.stop()
 
-    look(loop.now())
+    loop.wake("look", loop.now(), look)  # `run` would not notice a `stop` before it
     loop.run()
     return not os.path.exists(f"/proc/{pid}")
 
