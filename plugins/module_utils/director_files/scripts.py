@@ -10,7 +10,7 @@ import json
 import os
 import pwd
 from collections.abc import Mapping, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from . import file_io, original_state
 
