@@ -10,7 +10,7 @@ from .cluster import guarantees, schedule
 from .cluster.defects import DEFECTS
 from .cluster.schedule import Fault, Schedule
 
-SEEDS = 120
+SEEDS = 300
 
 
 def one_fault(kind, director="d1", count=2, duration=12.0, **options):
