@@ -19,7 +19,7 @@ test: setup            # all but the long tests below; the last line is `N passe
 	@tools/run-tests
 
 test-all: setup        # make test and every long part (hours)
-	@tools/setup chromium ldirectord cloudinit qemu frr promtool trixie
+	@tools/setup chromium ldirectord cloudinit qemu firewalls frr promtool trixie
 	@tools/run-tests --all
 	@python -m pytest -q tests/lab/monitoring tests/lab/interop
 
@@ -90,6 +90,10 @@ pools: setup           # a storm of failing checks, drains, alerts, each kind of
 
 safe: setup            # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (30 minutes)
 	@tools/run-tests safe
+
+firewalls: setup       # NAT, DR and TUN behind real firewalld and ufw, on hosts in QEMU (an hour)
+	@tools/setup qemu firewalls
+	@tools/run-tests firewalls
 
 chaos: setup           # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
 	@tools/run-tests chaos

@@ -57,11 +57,11 @@ systemctl list-unit-files --no-legend 'lvs*' 'keepalived*'
 """
 
 
-def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS):
+def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS, *, qemu=False):
     """The hosts, bare but for their own network settings and a web server on the real servers."""
     numbers = {name: NUMBERS[name] for name in names}
     specs = (
-        HostSpec(name, (("lan", f"10.9.0.{number}/24"), ("back", f"10.9.1.{number}/24")))
+        HostSpec(name, (("lan", f"10.9.0.{number}/24"), ("back", f"10.9.1.{number}/24")), qemu=qemu)
         for name, number in numbers.items()
     )
     made = Cluster.up(folder, Topology(hosts=tuple(specs), client=CLIENT), ttl=ttl)
