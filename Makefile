@@ -91,6 +91,9 @@ pools: setup           # a storm of failing checks, drains, alerts, each kind of
 safe: setup            # bad changes, upgrades, rollbacks and undoing on lab hosts under load, with figures (30 minutes)
 	@tools/run-tests safe
 
+floating: setup        # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (half an hour)
+	@tools/run-tests floating
+
 firewalls: setup       # NAT, DR and TUN behind real firewalld and ufw, on hosts in QEMU (an hour)
 	@tools/setup qemu firewalls
 	@tools/run-tests firewalls

@@ -7,6 +7,8 @@ Only Debian's own kernel has ip_vs beside all of nftables, so the hosts run in Q
 
 from __future__ import annotations
 
+import json
+
 import plays
 import pytest
 from netns import SLOWER, wait
@@ -95,7 +97,8 @@ def test_closed_connections_leave_the_state_established(site):
 
 
 def test_bfd_passes(site):
-    assert '"state": "Up"' in site.cluster.ssh("d1", "lvs-agent status --json").stdout.replace('"up"', '"Up"')
+    status = json.loads(site.cluster.ssh("d1", "lvs-agent status --json").stdout)
+    assert [tracked["state"] for tracked in status["vrrp"]["instances"]["V4"]["tracked"]] == ["up"]
 
 
 def test_a_reload_of_the_firewall_keeps_the_rules(site):
