@@ -70,7 +70,8 @@ class ActionModule(KeepalivedConfig):
         known, passed = self._check(made, str(args.get("path") or PATH), engine, self._variables)
         if not passed:
             return known
-        self._warned += known["warnings"]
+        if not args["change"].get("revision"):  # otherwise the play has checked this description and warned
+            self._warned += known["warnings"]
         args = {**without_texts(args), "_digest": digest(octets(made.text))}
         if args.get("host") is not None:
             try:

@@ -41,6 +41,7 @@ class Site:
         self.firewall = firewall
         self.cluster = plays.up(folder / "lab", 1800 * SLOWER, ("d1", "d2", *SERVERS), SERVERS, qemu=True)
         description = plays.description(METHODS)
+        description["vrrp_sync_groups"][0]["sync_group_tracking_weight"] = True
         for instance in description["vrrp_instances"]:
             instance.update(use_vmac=True, advert_int=3, track_bfd=["other"])
         for service in description["virtual_servers"]:
