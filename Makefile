@@ -6,7 +6,7 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/run-tests tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
 
-.PHONY: help demo test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'

@@ -95,11 +95,12 @@ class Observer:
         now = time.monotonic()
         recent = max(2 * ASK, seconds) + 0.3
         window = 3 * self.expected.advert_int + 1.0
+        own = self._addresses.read()  # before the engine is asked, which can take seconds
         # What systemd knows of the unit holds for as long as its main process lives.
         if not os.path.exists(f"/proc/{self._unit[2]}"):
             self._unit = _unit()
         engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
-        own, table = self._addresses.read(), text_of(IP_VS)
+        table = text_of(IP_VS)
         holders = {
             f"{address} {listener.segment.interface}": self._holders(address, listener.segment.interface, now - recent)
             | ({SELF} if address in own else NOBODY)

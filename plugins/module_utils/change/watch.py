@@ -18,6 +18,8 @@ LOOK = 0.5
 WATCHING, GOOD, CONFIRMED, BACK = "watching", "good", "confirmed", "back"
 LATE = 20.0
 """The additional time in seconds after the watch in which intermittent complaints must end."""
+ENOUGH_LOOKS = 4
+"""A complaint is not judged by one or two observations because they took long, as they do on a busy host."""
 CANCELLED = "a play has ordered to revert it"
 
 
@@ -156,7 +158,7 @@ def _is_second_holder(world: World, before: View, expected: Expected, seconds: f
 def _watch(world: World, before: View, expected: Expected, times: Times, *, confirms: bool) -> None:
     """Watch the change until it is confirmed, or until it is good if it needs no confirmation. Raises Regression."""
     ends, good, had_rivals = world.now() + times.watch, 0.0, False
-    since: dict[str, float] = {}
+    since: dict[str, list[float]] = {}
     started = after = world.look(LOOK)
     while True:
         now = world.now()
@@ -167,7 +169,7 @@ def _watch(world: World, before: View, expected: Expected, times: Times, *, conf
         has_rivals = any(one.code.startswith(RIVALS) for one in found)
         if had_rivals and not has_rivals:
             world.announce()
-        since, had_rivals = _complaint_starts(since, found, now), has_rivals
+        since, had_rivals = _record_complaints(since, found, now), has_rivals
         _check_patience(found, since, now, over=now >= ends)
         if found and not good and now >= ends + LATE:
             raise Regression(*(f"{complaint.text}, on and off" for complaint in found))
@@ -186,17 +188,23 @@ def _watch(world: World, before: View, expected: Expected, times: Times, *, conf
         after = world.look(LOOK)
 
 
-def _complaint_starts(since: dict[str, float], found: tuple[Complaint, ...], now: float) -> dict[str, float]:
-    """The time since which each current complaint has lasted."""
-    return {complaint.code: since.get(complaint.code, now) for complaint in found}
+def _record_complaints(
+    since: dict[str, list[float]], found: tuple[Complaint, ...], now: float
+) -> dict[str, list[float]]:
+    """The times of the first observations in which each current complaint has lasted."""
+    return {complaint.code: [*since.get(complaint.code, ()), now][:ENOUGH_LOOKS] for complaint in found}
 
 
-def _check_patience(found: tuple[Complaint, ...], since: dict[str, float], now: float, *, over: bool) -> None:
+def _check_patience(found: tuple[Complaint, ...], since: dict[str, list[float]], now: float, *, over: bool) -> None:
     """Raises Regression with all complaints that have lasted longer than their patience."""
     lost = [
         complaint.text
         for complaint in found
-        if (over if complaint.patience == FOREVER else now - since[complaint.code] >= complaint.patience)
+        if (over if complaint.patience == FOREVER else _has_lasted(since[complaint.code], now, complaint.patience))
     ]
     if lost:
         raise Regression(*lost)
+
+
+def _has_lasted(times: list[float], now: float, patience: float) -> bool:
+    return now - times[0] >= patience and len(times) >= min(ENOUGH_LOOKS, patience / LOOK)

@@ -41,6 +41,7 @@ class Fake:
     released: float = -1.0
     announced: float = -1.0
     time: float = 0.0
+    delay: float = 0.0
     back: float = -1.0
     said: list[tuple[str, tuple[str, ...]]] = field(default_factory=list)
 
@@ -48,7 +49,7 @@ class Fake:
         return self.time
 
     def look(self, seconds: float) -> View:
-        self.time += seconds
+        self.time += seconds + self.delay
         return next((view for since, view in reversed(self.views.items()) if since <= self.time), GOOD_VIEW)
 
     def apply(self) -> None:
@@ -188,3 +189,10 @@ def test_a_guard_that_hangs_is_made_to_take_back_by_the_alarm():
         director_io.alarm(0)
     assert world.back == 0
     assert world.said[-1] == (BACK, ("the guard failed: OverdueError: it does not come to an end",))
+
+
+@pytest.mark.parametrize(("ends", "state"), [(8.0, CONFIRMED), (NEVER, BACK)])
+def test_two_slow_observations_of_a_takeover_are_no_second_holder(ends, state):
+    place, expected = "192.0.2.80 eth0", replace(WANTED, addresses=("192.0.2.80",))
+    before, both, after = (replace(GOOD_VIEW, holders={place: frozenset(who)}) for who in (["m"], ["m", SELF], [SELF]))
+    assert guard(Fake({0: before, 3: both, ends: after}, delay=2.0), before, expected, TIMES) == state
