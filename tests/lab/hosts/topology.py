@@ -38,7 +38,7 @@ class Topology:
 
     hosts: tuple[HostSpec, ...]
     client: tuple[tuple[str, str], ...]
-    memory: str = "192M"
+    memory: str = "256M"
 
 
 DEMO = Topology(
