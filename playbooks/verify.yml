@@ -18,8 +18,8 @@
       run_once: true
 
 - name: Report whether the clusters serve
-  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}:{{
-    hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers') }}"
+  hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
   gather_facts: false
   ignore_unreachable: true
   vars_files: [vars/health.yml]

@@ -3,8 +3,8 @@
 # The last step of site.yml.
 # If the play changed nothing, the reports of the preflight still hold, and no host is asked again.
 - name: Report whether the clusters serve
-  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}:{{
-    hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers') }}"
+  hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
   gather_facts: false
   tags: [directors, real_servers]
   vars_files: [../vars/health.yml]

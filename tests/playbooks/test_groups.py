@@ -123,3 +123,11 @@ def test_a_host_that_cannot_be_reached_stops_nobody(tmp_path, name, dead):
     assert f"ok={1 + 2 * len(for_directors)} " in recap["d1"], done.stdout
     assert name != "site" or "ok=3 " in recap["r2"], done.stdout
     assert "unreachable=1" in recap[dead]
+
+
+@pytest.mark.parametrize("name", ["site", "verify"])
+def test_an_inventory_without_real_servers_gets_no_warning(tmp_path, name):
+    floating = {"vrrp_instances": CLUSTER["vrrp_instances"]}
+    _status, output = run(tmp_path, FOLDER / f"{name}.yml", "directors", lvs_cluster=floating)
+    assert "Examine the host" in output
+    assert "Could not match" not in output
