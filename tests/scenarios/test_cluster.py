@@ -10,7 +10,8 @@ from .cluster import guarantees, schedule
 from .cluster.defects import DEFECTS
 from .cluster.schedule import Fault, Schedule
 
-SEEDS = 300
+SEEDS = (*range(300), 486, 589, 702)
+"""The last ones have each revealed a fault."""
 
 
 def one_fault(kind, director="d1", count=2, duration=12.0, **options):
@@ -29,7 +30,7 @@ REVEALED_BY = {
 }
 
 
-@pytest.mark.parametrize("seed", range(SEEDS))
+@pytest.mark.parametrize("seed", SEEDS)
 def test_no_guarantee_is_broken(seed):
     guarantees.run(schedule.draw(seed))
 

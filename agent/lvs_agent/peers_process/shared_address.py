@@ -40,6 +40,8 @@ ANNOUNCE_PERIOD, ANNOUNCE_INTERVAL = 3.0, 5.0
 """The leader announces the addresses at each renewal for so long after an agreement, and then at this interval."""
 PROTECTION_TIMEOUT = 1.0
 """The most seconds for which new clients wait for the filter that protects their youngest connections."""
+BACKLOG_PERIOD = 0.5
+"""Seconds after a stall of this process in which messages may have waited for it, and so be out of date."""
 MAX_SENDERS = 64
 
 
@@ -71,7 +73,7 @@ class SharedAddress:
         self.rules = ShareRules(kernel, self._on_nft_ended)
         self.error = ""
         """Why the kernel cannot be set."""
-        self.leader_at = -math.inf
+        self.leader_at = self._resumed_at = -math.inf
         self._beacons: dict[bytes, tuple[Beacon, float]] = {}
         self._sent = Beacon(plan.key)
         self._dirty = True
@@ -92,6 +94,7 @@ class SharedAddress:
         due = now - self._renewed_at >= RENEW_INTERVAL
         if now - self._renewed_at >= LEASE:  # it was stuck, and the beacons that it knows are out of date
             self._listening_since = now
+            self._resumed_at = now if self._renewed_at > -math.inf else self._resumed_at
         if self._dirty or (self.share.phase is not Phase.ABSENT and now - self._renewed_at >= LEASE):
             self.reset()  # the others may have taken the cells of a process that was stuck
         if due:
@@ -172,6 +175,9 @@ class SharedAddress:
             self._check_kernel(now)
         if not others and (self.election.state == "MASTER" or self.share.cells):  # there is nobody to hear
             self._heard_at = now
+        if self.leader_at < self._resumed_at + BACKLOG_PERIOD and any(each.master for each in others.values()):
+            # the leader may have given this director's cells to others since it wrote that all agree
+            others, willing = {name: replace(each, agreed=False) for name, each in others.items()}, False
         unlinked = [each for each in self.find_beacons(SILENCE) if each.name not in others]
         starting = now - self._listening_since < BEACON_TTL and not context.complete
         # while the master serves alone no client waits, and each new proposal would cancel all installations
@@ -217,7 +223,7 @@ class SharedAddress:
     def _select_cells(self, now: float, *, alone: bool) -> frozenset[int]:
         """The cells of the share, without those of other directors whose connections are not protected yet."""
         wanted, accepted = self.share.cells, self.rules.cells
-        if alone or wanted is accepted or wanted <= accepted:
+        if (alone and not accepted) or wanted is accepted or wanted <= accepted:
             self._gain_at = None
             return wanted
         if self._gain_at is None:

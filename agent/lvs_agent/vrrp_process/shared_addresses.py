@@ -31,6 +31,8 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 UPDATE_INTERVAL = 0.25
+STALL_DURATION = fallback.REPORT_TTL - 2 * UPDATE_INTERVAL
+"""Seconds between two updates that can by themselves make the last report of the peers process too old."""
 ANNOUNCE_INTERVAL = 1.0
 """Seconds between two announcements in the fallback: another director may still answer ARP with the shared MAC."""
 
@@ -82,6 +84,7 @@ class SharedAddresses:
         self._loop, self._routers, self._line, self._service = loop, routers, line, service
         self._entries: dict[str, _Entry] = {}
         self._report = SharesReport()
+        self._updated_at = math.inf
 
     def configure(self, planned: Iterable[Shared]) -> None:
         """Use this plan, after the virtual routers have got theirs."""
@@ -114,6 +117,9 @@ class SharedAddresses:
         now, report = self._loop.now(), self._line.receive()
         if isinstance(report, SharesReport):
             self._report = report
+        if now - self._updated_at >= STALL_DURATION and now - self._report.sent_at >= STALL_DURATION:
+            self._report = SharesReport(now)  # the whole host was paused, so the peers process gets time to report
+        self._updated_at = now
         elections = {
             key: self._update_entry(entry, self._routers[entry.shared.instance], now)
             for key, entry in self._entries.items()
