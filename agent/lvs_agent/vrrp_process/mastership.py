@@ -182,6 +182,9 @@ class Mastership:
             self._answer(number, {"ok": True, "instances": states})
             return
         self._forget(failed)
+        for name in self._one_of_each_group(failed):
+            if routers[name].planned is not None:  # otherwise it would keep the priority of a forgotten request
+                self.ports.give(name, EVENTS["end"])
         self._answer(number, {"ok": False, "error": _failure_text(kind, failed), "instances": states})
 
     def _answer(self, number: int, answer: dict[str, Any]) -> None:

@@ -99,7 +99,7 @@ def test_closed_connections_leave_the_state_established(site):
 
 def test_bfd_passes(site):
     status = json.loads(site.cluster.ssh("d1", "lvs-agent status --json").stdout)
-    assert [tracked["state"] for tracked in status["vrrp"]["instances"]["V4"]["tracked"]] == ["up"]
+    assert [one["state"] for one in status["vrrp"]["instances"]["V4"]["tracked"] if one["kind"] == "bfd"] == ["up"]
 
 
 def test_a_reload_of_the_firewall_keeps_the_rules(site):
