@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 HOLD_PER_TURN = 150.0
 """The time in seconds that a hold lasts for each director that is changed after the held one."""
+LOST_HOLD = "it left the new revision while it was held: it was restarted, or nobody held an address (see its journal)"
 
 
 @dataclass(frozen=True)
@@ -54,6 +55,11 @@ class Director:
     def latest(self) -> Standing | None:
         """Where it stands now."""
         return None if self.is_lost else self.final or self.reverted or self.settled or self.turn or self.looked
+
+    @property
+    def has_lost_hold(self) -> bool:
+        """Whether it was held on the new revision, and had another one when it was to be released."""
+        return bool(self.turn and self.turn.hold and self.settled and self.settled.revision != self.turn.revision)
 
 
 @dataclass(frozen=True)
@@ -126,7 +132,9 @@ class Progress:
 
     def list_rejections(self) -> dict[str, str]:
         """The directors that rejected the change, each with its reasons."""
-        return {host: one.rejection for host, one in self.directors.items() if one.rejection}
+        stated = {host: one.rejection for host, one in self.directors.items() if one.rejection}
+        # After a rejection, held directors give the revision up on purpose.
+        return stated or {host: LOST_HOLD for host, one in self.directors.items() if one.has_lost_hold}
 
     def list_unsettled(self) -> list[str]:
         """The directors to settle after turns: all of a cluster with a rejection, a hold, or an address held twice.
@@ -146,9 +154,9 @@ class Progress:
 
     def plan_reverts(self) -> dict[str, Step]:
         """The directors that return to their previous revision after a rejection, in order."""
-        plans = []
+        plans, rejections = [], self.list_rejections()
         for directors in self.clusters().values():
-            rejecter = next((host for host, one in directors.items() if one.rejection), None)
+            rejecter = next((host for host in directors if host in rejections), None)
             if rejecter is not None:
                 before = {host: one.looked for host, one in directors.items()}
                 now = {host: one.settled for host, one in directors.items()}

@@ -210,3 +210,20 @@ def test_every_sequence_ends_on_one_revision_that_serves(first):
         except Exception as error:
             raise AssertionError(f"seed {seed}") from error
     assert min(seen[name] for name in ("held", "followed", "timed out", "reverted", "interrupted")) > 20, seen
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_held_director_that_restarts_unnoticed_fails_the_play_and_all_return(seed):
+    site = Site(random.Random(seed))
+    held, take_turn = next(name for name in site.hosts if name != site.holder), site.turn
+
+    def turn(name, *arguments):
+        is_accepted = take_turn(name, *arguments)
+        if name == site.holder:
+            site.hosts[held].revert()
+            site.had_power_cut = True
+        return is_accepted
+
+    site.turn = turn
+    assert not site.play(make_revision("joint", 2, SERVERS, 1.0), None)
+    assert {host.runs.id for host in site.hosts.values()} == {"first"}
