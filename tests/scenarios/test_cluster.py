@@ -10,7 +10,7 @@ from .cluster import guarantees, schedule
 from .cluster.defects import DEFECTS
 from .cluster.schedule import Fault, Schedule
 
-SEEDS = (*range(300), 486, 589, 702, 717)
+SEEDS = (*range(300), 486, 589, 702, 717, 2779)
 """The last ones have each revealed a fault."""
 
 

@@ -179,7 +179,8 @@ class SharedAddress:
             # the leader may have given this director's cells to others since it wrote that all agree
             others, willing = {name: replace(each, agreed=False) for name, each in others.items()}, False
         unlinked = [each for each in self.find_beacons(SILENCE) if each.name not in others]
-        starting = now - self._listening_since < BEACON_TTL and not context.complete
+        # a director that is stuck sends no beacon, and accepts its clients until its lease ends
+        starting = now - self._listening_since < LEASE and not context.complete
         # while the master serves alone no client waits, and each new proposal would cancel all installations
         waits_for_nft = (
             self.rules.is_slow(now)
