@@ -17,7 +17,7 @@ from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Keyword, head_names
 from ..kinds.items import MemberLines
 from ..kinds.scalars import Flag, HexBytes, OnOff, OptionalWord
-from ..model.spec import GONE, Entry, homes, spec
+from ..model.spec import GONE, Entry, home, homes, spec
 from ..syntax.words import quoted
 from . import habits
 from .help_texts import convert_value_help
@@ -105,7 +105,7 @@ class MappingReader:
             elif name in keys.known:
                 self._keyword(keys.known[name], name, part, join(path, name), values, said)
             else:
-                self._unknown(name, keys, join(path, name))
+                self._unknown(name, block, join(path, name))
         for word, opposite in keys.opposites.items():
             if word in item and opposite not in item and habits.switch(keys.known[word][0].kind, item[word]) is False:
                 self._bad(habits.false_default(word, opposite), join(path, word))
@@ -325,19 +325,18 @@ class MappingReader:
         self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a list"), path)
         return []
 
-    def _unknown(self, name: str, keys: _Keys, path: str) -> None:
+    def _unknown(self, name: str, block: type, path: str) -> None:
         if name in GONE:
             gone = InvalidValue(f"keepalived ignores '{name}'", GONE[name], code="gone-keyword")
             gone.level = WARNING
             self._bad(gone, path)
             return
-        belongs = homes().get(name)
-        if belongs:
-            title = f"in {belongs[0]}" if belongs[0] else "at the top"
+        if name in homes():
+            title = home(name, block).replace(" of the file", "")
             bad = InvalidValue(f"'{name}' does not belong here", f"it stands {title}", code="misplaced-keyword")
             self._bad(bad, path)
             return
-        bad = unknown_key(name, keys.shown)
+        bad = unknown_key(name, _keys(block).shown)
         help_text = bad.help if bad.help.startswith("did") else ""
         self._bad(InvalidValue(bad.message, help_text, code="unknown-keyword"), path)
 

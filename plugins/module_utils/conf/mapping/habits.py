@@ -15,6 +15,7 @@ from typing import Any, Callable
 from ..findings import ERROR, WARNING, InvalidValue
 from ..kinds import scalars
 from ..kinds.blocks import Block, Checks
+from ..kinds.expressions import ExpressionWord
 from ..kinds.fields import head_names
 from ..kinds.items import MemberLines
 from ..kinds.lines import AddressPortLine, HostPortLine, ScriptLine
@@ -25,7 +26,7 @@ TRUE = ("true", "on", "yes")
 FALSE = ("false", "off", "no")
 WITH_PORT = (AddressPortLine, HostPortLine, MemberLines)
 """The kinds whose words are an address and a port."""
-_TEXTS = (scalars.Word, scalars.Words, scalars.HexBytes, PeerKeyLine)
+_TEXTS = (scalars.Word, scalars.Words, scalars.HexBytes, PeerKeyLine, ExpressionWord)
 _LIKE_TRUTH = ("y", "n", "none", "null", "enable", "enabled", "disable", "disabled")
 _SEPARATOR = re.compile(r"\s*[,\n]\s*")
 _ADDRESS_START = re.compile(r"\d+\.\d+\.|.*:.*:")
