@@ -20,7 +20,7 @@ UNREADABLE = 3
 
 def main(arguments: list[str]) -> int:
     """Print the result to stdout and the findings to stderr. Exit status 0: converted completely, 1: with differences,
-    2: refused, as by the old tool, 3: unreadable.
+    2: refused, as by the old tool, 3: a file cannot be read, or the result cannot be written.
     """
     p = parser("convert", "Convert files of other LVS tools to a keepalived.conf or to YAML.")
     p.add_argument(
@@ -75,8 +75,19 @@ def main(arguments: list[str]) -> int:
     if options.prove:
         status = _prove(converted, options.node)
         return max(status, _checks(files, keepalived=options.engine == "keepalived")) if options.checks else status
-    data(converted.conf(options.node) if options.to == "conf" else converted.yaml())
-    return converted.status
+    return _write(converted.conf(options.node) if options.to == "conf" else converted.yaml(), converted.status)
+
+
+def _write(text: str, status: int) -> int:
+    """Print the result and return the exit status. A result that is cut short must not pass for a converted one."""
+    try:
+        data(text)
+    except BrokenPipeError:
+        raise
+    except OSError as error:
+        print(f"lvs-agent: the result cannot be written: {error.strerror}", file=sys.stderr)
+        return UNREADABLE
+    return status
 
 
 def _opener(file: str) -> files_io.Opener:

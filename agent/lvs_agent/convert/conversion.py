@@ -143,7 +143,7 @@ def convert(
         old = [source for _name, source in sources if source not in current]
         first = _first_file(found, old, next(iter(named or _nodes(found)), "")) if old else File("", None)
     except RefusedError:
-        return Conversion(None, tuple(findings))
+        return Conversion(None, tuple(dict.fromkeys(findings)))
     return Conversion(found, tuple(dict.fromkeys(findings)), first, tuple(named))
 
 
@@ -169,7 +169,8 @@ def _first_file(description: Mapping[str, Any], sources: list[Source], node: str
         if finding.level != ERROR:
             continue
         quoted = re.search(r"'([^']+)'|(\S+) is no", finding.message)
-        text = (quoted[1] or quoted[2].lstrip("/")) if quoted else ""
+        value = finding.source_line.strip().partition(" ")[2].strip('"') if isinstance(finding, Finding) else ""
+        text = (quoted[1] or quoted[2].lstrip("/")) if quoted else value and f'"{value}"'
         places = (
             (source, at) for source in sources for at, line in enumerate(source.lines, 1) if text and text in line
         )

@@ -9,6 +9,7 @@ belong to different directors; others are parts of one configuration.
 from __future__ import annotations
 
 import re
+from os.path import normpath
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, read
@@ -28,6 +29,9 @@ if TYPE_CHECKING:
 UNNAMED = "THIS_DIRECTOR"
 _IGNORED = ("gone-keyword", "zero-ignored", "extra-words", "authentication-dropped", "two-authentications")
 """The findings about words that have no effect, and so are not in the description."""
+_PATH_SEPARATOR = re.compile(r"([/:]|\.(?=(?:keepalived|conf|cfg|txt|bak|old|orig)\b)|(?<=conf)\.|(?<=keepalived)\.)")
+"""Other dots belong to the name of a host."""
+_INCLUDE_HELP = "copy the files from the director, and include them by a relative path"
 _HOST_VARIABLE = re.compile(r"^[^#!\n]*?(\$\{?_(?:ENV|PWD|INSTANCE|RANDOM)\b)", re.MULTILINE)
 
 
@@ -72,9 +76,10 @@ def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str)
     if len(files) == 1:
         return [_director(files[0], node or UNNAMED)]
     if _overlap(documents):
-        return [
-            _director(file, name) for file, name in zip(files, director_names([file.source.file for file in files]))
-        ]
+        named = dict(zip(director_names([file.source.file for file in files]), files))
+        directors = [_director(file, name) for name, file in named.items()]
+        _report_shared_includes(named)
+        return directors
     first = files[0]
     names = [file.source.file for file in files]
     message = "the files have no virtual router or service in common, so they are read as parts of one configuration"
@@ -93,7 +98,7 @@ def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str)
 
 def director_names(paths: list[str]) -> list[str]:
     """The names of the directors: what tells their paths apart, such as d1 in d1.conf or in d1/keepalived.conf."""
-    parts = [re.split(r"([/:.])", path) for path in paths]
+    parts = [_PATH_SEPARATOR.split(path) for path in paths]
     for end in (0, -1):
         while all(len(one) > 1 for one in parts) and len({one[end] for one in parts}) == 1:
             for one in parts:
@@ -129,6 +134,19 @@ def _of_id_lines(file: _File) -> list[cluster.Director]:
     return [_director(file, name) for name in (*ids, *others)]
 
 
+def _report_shared_includes(files: dict[str, _File]) -> None:
+    """Each director has its own copy of an included file, and they may differ."""
+    readers: dict[tuple[str, str], dict[str, _File]] = {}
+    for name, file in files.items():
+        for path, text in file.included.items():
+            readers.setdefault((normpath(path), text), {})[name] = file
+    for (path, text), sharing in readers.items():
+        if len(sharing) > 1:
+            message = f"this one file is read for {', '.join(sharing)}: their own copies may differ"
+            help_text = "give each director a folder, and include its files by a relative path"
+            Source(path, text, next(iter(sharing.values())).source.findings).warn(OPEN, 1, message, help_text)
+
+
 def _report_host_variables(file: _File) -> None:
     for name, text in {file.source.file: file.source.text, **file.included}.items():
         for found in _HOST_VARIABLE.finditer(text):
@@ -146,7 +164,8 @@ def _director(file: _File, name: str) -> cluster.Director:
             findings.append(_as(finding, ERROR, REFUSED, finding.message))
             raise RefusedError(finding.message)
         if finding.code == "include-not-read":
-            findings.append(_as(finding, WARNING, LOST, f"{finding.message}, so the description lacks its content"))
+            message = f"{finding.message}, so the description lacks its content"
+            findings.append(_as(finding, WARNING, LOST, message, _INCLUDE_HELP))
         elif finding.tolerated:
             findings.append(_as(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
         elif finding.code in _IGNORED:
@@ -155,5 +174,6 @@ def _director(file: _File, name: str) -> cluster.Director:
     return cluster.Director(name, reading.served, file.source.file, file.source.text, opener, config_id)
 
 
-def _as(found: Finding, level: str, code: str, message: str) -> Finding:
-    return Finding(level, code, message, found.help, found.file, found.line, found.column, found.source_line)
+def _as(found: Finding, level: str, code: str, message: str, help_text: str = "") -> Finding:
+    help_text = found.help or help_text
+    return Finding(level, code, message, help_text, found.file, found.line, found.column, found.source_line)

@@ -41,9 +41,11 @@ def description(source: Source, names: Names) -> dict[str, Any]:
     if not any(entry.destinations for entry in table.values()):
         raise source.refuse(1, "no service has a real server, so there is nothing to convert", "add them", code=OPEN)
     if any(entry.destinations and _is_checked(entry) for entry in table.values()):
+        saved = all(line.lstrip()[:1] in ("-", "#", "") for line in source.lines)
         source.warn(
             OPEN, 1, "a table of ipvsadm has no checks: TCP_CHECK is added where a connection can be taken",
-            "servers that were out when it was saved are missing, and so are thresholds and timeouts",
+            "servers that were out when it was saved are missing, and so are thresholds and timeouts" if saved
+            else "use a stricter check if the service has one",
         )  # fmt: skip
     for key in (key for key, entry in table.items() if entry.destinations and not _is_checked(entry)):
         message = f"{service_name(key)} gets no check, as it has no TCP port: its servers always count as up"

@@ -29,11 +29,13 @@ _SHORT_OPTIONS = "AaEeDdCRn6ogmit:u:f:s:p:M:b:r:w:x:y:"
 _LONG_OPTIONS = [name[2:] + "=" * (short in WITH_VALUE or short == "-p") for name, short in _LONG.items()]
 _WITHOUT_EFFECT = re.compile(r"-[nc]*[LlSZhv]\w*|--(?:list|save|zero|help|version|stop-daemon|stats|rate)")
 _SERVICE = ("-t", "-u", "--sctp-service", "-f", "-6")
-_BEFORE_COMMAND = re.compile(r"sudo|-[EnH]|command|exec|time|nohup|eval|\w+=.*")
+_BEFORE_COMMAND = re.compile(r"(?:\S*/)?sudo|-[EnHu]|root|command|exec|time|nohup|eval|\w+=.*")
 _HOST_COMMANDS = ("ifconfig", "ip", "route", "iptables", "ip6tables", "nft", "sysctl", "arping")
 _SYSCTL_FILE = re.compile(r"(?:>|\btee[ \t])[ \t\"']*/proc/sys/")
 _RUNS_COMMANDS = ("xargs", "sh", "bash", "ssh", "eval", "su", "timeout", "flock", "env", "nsenter", "docker")
 _CHANGES = re.compile(r"\bipvsadm[ \t]+(?:-[AaEeDdCR]|--(?:add|edit|delete|clear|restore))")
+_SUBSTITUTED = re.compile(rf"(?:\$\([^()]*|^[^`]*`[^`]*){_CHANGES.pattern}")
+_PRINTS = ("echo", "printf", "logger")
 _LIBRARY = re.compile(r".*/(?:(?:init-)?functions|rc\.status|profile|vars\.sh|sysconfig/network)")
 """Files of the system that init scripts read, and that say nothing about the table."""
 Options = dict[str, str]
@@ -94,12 +96,19 @@ def _report_sourced_files(source: Source, commands: list[Command]) -> None:
 def _report_the_rest(source: Source, commands: list[Command], followed: set[int]) -> None:
     for command in commands:
         program = next((word for word in command.words[:2] if word.rpartition("/")[2] in _RUNS_COMMANDS), "")
+        if command.words[0] not in _PRINTS and any(word.rpartition("/")[2] == "ipvsadm" for word in command.words):
+            program = program or command.words[0].replace(UNKNOWN, "")
         if program and _arguments(command) is None and _CHANGES.search(" ".join(command.words)):
             followed = followed | {command.line}
             message = f"this ipvsadm command is an argument of {program}, so it is not converted"
             source.warn(LOST, command.line, message, "write it as a plain command, or convert ipvsadm -S -n")
     for at, line in enumerate(source.lines, 1):
-        if at not in followed and re.search(ADDS, line.partition(" #")[0]) and not line.lstrip().startswith("#"):
+        if line.lstrip().startswith("#"):
+            continue
+        if _SUBSTITUTED.search(line.partition(" #")[0]):
+            message = "this ipvsadm command is inside a command substitution, so it is not converted"
+            source.warn(LOST, at, message, "write it as a plain command, or convert ipvsadm -S -n")
+        elif at not in followed and re.search(ADDS, line.partition(" #")[0]):
             source.warn(LOST, at, "a call with start does not run this command, so it is not converted")
     for command in commands:
         writes_sysctl = _SYSCTL_FILE.search(source.lines[command.line - 1].partition(" #")[0])

@@ -14,7 +14,7 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from .shell_tree import MAX_DEPTH, Node, parse
-from .shell_variables import ASSIGNMENT, Variables, assigned, positional, set_by
+from .shell_variables import ASSIGNMENT, Variables, assigned, positional, set_by, set_by_expansion
 from .shell_words import UNKNOWN, ShellError, expand, tokens, unknown
 
 MAX_STEPS = 200_000
@@ -61,6 +61,8 @@ class _Run:
         self.scopes: list[dict[str, list[str] | None]] = []
         """For each function that runs, the outer values of its local variables."""
         self.functions: dict[str, Node] = {}
+        self.integers: set[str] = set()
+        """The variables of `declare -i`. An assignment to one of them is arithmetic."""
         self.commands: list[Command] = []
         self.leaving = ""
         """exit, return, break or continue, while the commands that it skips are passed."""
@@ -82,6 +84,9 @@ class _Run:
             return self.command(node, condition, None)
         if node.kind == "subshell":
             return self.subshell(node.parts[0], condition)
+        if node.kind == "!":
+            result = self.follow(node.parts[0], condition)
+            return None if result is None else not result
         if node.kind == "list":
             return [None, *(self.follow(part, condition) for part in node.parts)][-1]
         if node.kind in ("&&", "||"):
@@ -180,7 +185,9 @@ class _Run:
                 self.subshell(part, condition)
                 text = (part.line, unknown("the output of a command"))
                 continue
+            outer, self.variables = self.variables, dict(self.variables)  # each part is a subshell
             self.command(part, condition, text)
+            self.variables, self.leaving = outer, ""
             words = self.words(part.words)
             if words[:1] == ["echo"]:
                 text = (part.line, " ".join(word for word in words[1:] if word != "-e").replace("\\n", "\n"))
@@ -204,30 +211,41 @@ class _Run:
         words = self.words(node.words[len(assignments) :])
         values: Variables = {}
         for found in filter(None, assignments):
-            values.update(assigned(found, {**self.variables, **values}))
+            values.update(self.assign(found, {**self.variables, **values}))
+        self.variables.update(set_by_expansion(node.words, self.variables))
+        name = words[0].replace(_ARGUMENT, "start") if words else ""
         if not words:
             self.variables.update(values)
         elif words[0] in ("exit", "return", "break", "continue"):
             self.leaving = words[0]
             self.levels = min(self.loops, int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1)
-        elif words[0] in self.functions:
-            self.call(self.functions[words[0]], {**values, **positional(words[1:])}, condition)
+        elif name in self.functions:
+            self.call(self.functions[name], {**values, **positional(words[1:])}, condition)
         else:
             self.commands.append(Command(node.line, words, condition, self.stdin(node) or piped))
             self.variables.update(set_by(words, self.variables))
-            return _result([word.replace(_ARGUMENT, "start") for word in words])
+            return _result([word.replace(_ARGUMENT, "start") for word in words], node.words)
         return None
+
+    def assign(self, found: re.Match[str], variables: Variables) -> Variables:
+        values, name = assigned(found, variables), found[1]
+        if name in self.integers and (found[3] or not re.fullmatch(r"0|[1-9][0-9]*", "".join(values[name]))):
+            return {name: [unknown(f"${name}")]}
+        return values
 
     def declare(self, command: str, words: tuple[str, ...]) -> None:
         local = self.scopes and command not in ("export", "readonly") and "-g" not in words
         for word in words:
             found = ASSIGNMENT.fullmatch(word)
             name = found[1] if found else word
+            if any(re.fullmatch(r"-\w*i\w*", option) for option in words):
+                self.integers.add(name)
             if local and name.isidentifier():
                 self.scopes[-1].setdefault(name, self.variables.get(name))
                 self.variables.update({} if found else {name: []})
             if found:
-                self.variables.update(assigned(found, self.variables))
+                self.variables.update(self.assign(found, self.variables))
+        self.variables.update(set_by_expansion(words, self.variables))
 
     def call(self, body: Node, own: Variables, condition: int) -> None:
         """Follow a function. own: its arguments, and the variables that are set for this call only."""
@@ -248,12 +266,16 @@ class _Run:
         return result
 
 
-def _result(words: list[str]) -> bool | None:
-    """The result of a comparison of known texts. ipvsadm is taken to succeed."""
+def _result(words: list[str], written: tuple[str, ...]) -> bool | None:
+    """The result of a comparison of known texts. ipvsadm is taken to succeed. written: the words with their quotes."""
     if any(word.rpartition("/")[2] == "ipvsadm" for word in words[:2]) and not re.search(r" -[Ll]", " ".join(words)):
         return True
     if words[0] in ("[", "[[", "test") and len(words) == (4 if words[0] == "test" else 5):
         left, operator, right = words[1:4]
         if operator in ("=", "==", "!=") and UNKNOWN not in left + right:
-            return (left == right) != (operator == "!=")
+            unquoted = re.sub(r"""'[^']*'|"[^"]*"|\\.""", "", written[-2]) if words[0] == "[[" else ""
+            if not unquoted or not re.search(r"[*?\[]", right):
+                return (left == right) != (operator == "!=")
+            if unquoted == written[-2]:  # in [[ ]] it is a pattern
+                return fnmatchcase(left, right) != (operator == "!=")
     return None

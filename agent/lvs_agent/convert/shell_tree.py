@@ -19,7 +19,7 @@ class Node(NamedTuple):
     command   its words               none; `stdin` is its here document, or "<" for a file
     array     name, items             none
     list      none                    commands in turn; also `pipe`, `&&` and `||`
-    subshell  none                    body
+    subshell  none                    body; also `!`
     if        none                    condition, then, else
     while     none                    condition, body
     for       variable, items         body
@@ -101,6 +101,10 @@ class _Parser:
         return node
 
     def pipe(self) -> Node:
+        line = self.token.line
+        self.accept("time")
+        if self.accept("!"):
+            return Node("!", line, parts=(self.pipe(),))
         parts = [self.command()]
         while self.accept("|"):
             self.skip("\n")

@@ -19,6 +19,19 @@ _SETS = {
     "printf": r"(?<=^-v )\w+",
 }
 """For each command, a regular expression for the variables among its arguments that it sets."""
+_ARITHMETIC = re.compile(r"\$\(\((.*)\)\)|\$\[(.*)\]|\$\{\w+\[(.*)\]", re.DOTALL)
+_CHANGED = re.compile(rf"({_NAME})\s*(?:\+\+|--|[-+*/%&|^]?=(?!=))|(?:\+\+|--)([A-Za-z_]\w*)")
+_DEFAULT = re.compile(r"\$\{(\w+):?=")
+
+
+def set_by_expansion(words: tuple[str, ...], variables: Variables) -> Variables:
+    """The variables that change when these words are expanded, as in $((n++)) and ${n:=1}. They become unknown."""
+    names: list[str] = []
+    for word in (word for word in words if "$" in word):
+        names += [name for name in _DEFAULT.findall(word) if not any(variables.get(name, ()))]
+        for arithmetic in _ARITHMETIC.findall(word):
+            names += map("".join, _CHANGED.findall("".join(arithmetic)))
+    return {name: [unknown(f"${name}")] for name in names}
 
 
 def assigned(found: re.Match[str], variables: Variables) -> Variables:

@@ -124,4 +124,5 @@ def _value(part: str, variables: Mapping[str, list[str]]) -> str:
         return default.strip("'\"") if default is not None and not name.isdigit() else unknown(f"${name}")
     chosen = items if index in ("@", "*") or name in ("@", "*") else items[int(index or 0) :][:1]
     value = ("".join(variables.get("IFS", ())).partition(UNKNOWN)[0][:1] or " ").join(chosen)
-    return value if len(value) < MAX_WORDS * 64 and (value or default is None) else default or unknown(part)
+    keeps_empty = default is None or (chosen and not part.removesuffix(f"{default}}}").endswith((":-", ":=")))
+    return value if len(value) < MAX_WORDS * 64 and (value or keeps_empty) else default or unknown(part)

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import errno
+
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read, strictly
 
@@ -197,6 +199,18 @@ def test_what_only_a_run_can_tell_is_named_and_nothing_is_run(tmp_path, before: 
         ("all=1,2; old=$IFS; IFS=,; for n in $all; do add $n; done; IFS=$old; all='3 4'; add $all", [1, 2, 3]),
         ("IFS=$'\\n\\t'; all='1\n2'; for n in $all; do add $n; done", [1, 2]),
         ("for n in {09..10}; do add 1$n; done", [109, 110]),
+        ("n=1; true | n=2; add $n", [1]),
+        ("true | exit; add 1", [1]),
+        ("start() { add 1; }; stop() { add 2; }; case $1 in start|stop) $1;; esac; add 3", [1, 3]),
+        ('do_start() { add 1; }; "do_$1"; add 2', [1, 2]),
+        ("time add 1; add 2", [1, 2]),
+        ("n=; add ${n-2}3; add ${n:-2}4", [3, 24]),
+        ("for n in 11 21; do if [[ $n == 1* ]]; then add $n; fi; done", [11]),
+        ("for n in 11 21; do [[ $n != 1? ]] && add $n; done", [21]),
+        ('for n in 11 21; do [[ $n == "1*" ]] || add $n; done', [11, 21]),
+        ("for n in 1 2; do if ! [ $n = 1 ]; then add $n; fi; done", [2]),
+        ("if ! add 1; then exit 1; fi; add 2", [1, 2]),
+        ("/usr/bin/sudo -u root ipvsadm -a -t 192.0.2.80:80 -r 192.0.2.1", [1]),
     ],
 )
 def test_a_script_has_the_scopes_and_loops_of_the_shell(script: str, hosts: list[int]) -> None:
@@ -207,7 +221,11 @@ def test_a_script_has_the_scopes_and_loops_of_the_shell(script: str, hosts: list
 
 
 @pytest.mark.parametrize(
-    "change", ["IFS=, read V rest", "eval V=$other", "printf -v V %s x", "mapfile -t V", "getopts v: V"]
+    "change",
+    [
+        *("IFS=, read V rest", "eval V=$other", "printf -v V %s x", "mapfile -t V", "getopts v: V"),
+        *(": $((V += 2))", "echo $((V++))", "n=$((--V))", "n=${all[V++]}", "declare -i V; V+=1", "V=; : ${V:=1}"),
+    ],
 )
 def test_a_variable_that_a_command_sets_is_unknown(change: str) -> None:
     found = convert(f"V=192.0.2.80\n{change}\n" + ADD.replace("192.0.2.80", "$V"))
@@ -224,6 +242,12 @@ def test_a_variable_that_a_command_sets_is_unknown(change: str) -> None:
         (". /lib/lsb/init-functions", ""),
         ("echo 192.0.2.12 | xargs ipvsadm -a -t 192.0.2.80:80 -r", "an argument of xargs"),
         ("sh -c 'ipvsadm -d -t 192.0.2.80:80 -r 192.0.2.11'", "an argument of sh"),
+        ("daemon ipvsadm -a -t 192.0.2.80:80 -r 192.0.2.12", "an argument of daemon"),
+        ('action "Removing" /sbin/ipvsadm -d -t 192.0.2.80:80 -r 192.0.2.11', "an argument of action"),
+        ("out=$(ipvsadm -d -t 192.0.2.80:80 -r 192.0.2.11 2>&1)", "inside a command substitution"),
+        ("echo `ipvsadm -a -t 192.0.2.80:80 -r 192.0.2.12`", "inside a command substitution"),
+        ('echo "to remove all: ipvsadm -C"', ""),
+        ("count=$(ipvsadm -Ln | wc -l)", ""),
     ],
 )
 def test_what_may_change_the_table_unseen_is_named(line: str, message: str) -> None:
@@ -245,3 +269,28 @@ def test_a_refused_password_gets_the_right_help_and_is_not_shown(line: str, help
     (error,) = convert(f"{WEB}\t{line}\n").findings
     assert help_text in error.help
     assert "hunter2" not in error.render()
+
+
+@pytest.mark.parametrize(("text", "saved"), [(ADD, False), (ADD.replace("ipvsadm ", ""), True)])
+def test_only_a_saved_table_is_said_to_lack_servers(text: str, saved: bool) -> None:
+    (warning,) = convert(text).findings
+    assert ("when it was saved" in warning.help) == saved
+
+
+def test_an_error_in_a_loop_is_reported_once() -> None:
+    assert len(convert(f"{ADD}for n in 1 2; do ipvsadm -a -t 192.0.2.80:80 -r $R.$n; done\n").findings) == 1
+
+
+def test_a_value_that_the_result_cannot_have_is_refused_at_its_line() -> None:
+    found = convert('virtual=192.0.2.80:80\n\treal=192.0.2.11:80 gate\n\trequest="x"\n\treceive="(OK"\n')
+    assert [one.line for one in found.findings if one.level == "error"] == [4]
+
+
+def test_a_result_that_cannot_be_written_is_no_success(tmp_path, monkeypatch, capfd) -> None:
+    def fail(_text: str) -> None:
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr("lvs_agent.cli.convert.data", fail)
+    (tmp_path / "file").write_text(WEB)
+    assert cli.main(["convert", str(tmp_path / "file")]) == 3
+    assert "the result cannot be written: No space left on device" in capfd.readouterr().err

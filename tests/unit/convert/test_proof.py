@@ -134,3 +134,29 @@ def test_files_with_nothing_in_common_are_parts_of_one() -> None:
 )
 def test_a_director_is_named_after_its_file(form: str) -> None:
     assert director_files.director_names([form.format("lb-a"), form.format("lb-b")]) == ["lb-a", "lb-b"]
+
+
+@pytest.mark.parametrize("form", ["{}.conf", "old/{}/keepalived.conf", "keepalived.conf.{}", "{}.keepalived.conf"])
+@pytest.mark.parametrize("names", [["lb1.example.com", "lb2.example.com"], ["192.0.2.1", "192.0.2.2"]])
+def test_a_director_keeps_the_dots_of_its_name(form: str, names: list[str]) -> None:
+    assert director_files.director_names([form.format(name) for name in names]) == names
+
+
+@pytest.mark.parametrize(("folder", "status"), [("", 0), ("{root}/d1/", 1), ("../d1/", 1)])
+def test_one_included_file_for_several_directors_is_named(tmp_path, capfd, folder: str, status: int) -> None:
+    for host in ("1", "2"):
+        (tmp_path / f"d{host}").mkdir()
+        (tmp_path / f"d{host}/web.part").write_text(SERVICE.format(SERVER.format(f"weight {host}")))
+        text = f"{router(1, f'priority {host}0')}include {folder.format(root=tmp_path)}*.part\n"
+        (tmp_path / f"d{host}/keepalived.conf").write_text(text)
+    files = [str(tmp_path / host / "keepalived.conf") for host in ("d1", "d2")]
+    assert cli.main(["convert", "--to", "yaml", *files]) == status
+    assert (
+        "web.part:1:1: warning[needs-an-answer]: this one file is read for d1, d2" in capfd.readouterr().err
+    ) == bool(status)
+
+
+def test_a_missing_include_says_where_to_put_the_file(tmp_path, capfd) -> None:
+    (tmp_path / "d1.conf").write_text(f"{PLAIN}include {tmp_path}/absent/*.conf\n")
+    assert cli.main(["convert", "--to", "yaml", str(tmp_path / "d1.conf")]) == 1
+    assert "relative path" in capfd.readouterr().err
