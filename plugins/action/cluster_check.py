@@ -68,7 +68,7 @@ class ActionModule(ActionBase):
             out = check.check(rendered, args["engines"])
             configs = self._task.args["directors"]  # validation can drop the positions of the values
             out.odd.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
-        warnings = [line for lines in out.warnings.values() for line in lines] + out.odd
+        warnings = check.fold_warnings(out)
         if out.errors:
             result.update(failed=True, msg="\n".join([*out.errors, *warnings]))
         else:

@@ -71,6 +71,21 @@ def check(rendered: Mapping[str, render.Described], engines: Mapping[str, str]) 
     return out
 
 
+def fold_warnings(outcome: Outcome) -> list[str]:
+    """All warnings for display. One that several directors have is listed once, behind their names."""
+    owned = [(host, text) for host, texts in outcome.warnings.items() for text in texts]
+    owned += [
+        (next((host for host in outcome.warnings if text.startswith(f"{host}:")), ""), text) for text in outcome.odd
+    ]
+    groups: dict[tuple[bool, str], dict[str, str]] = {}
+    for host, text in owned:
+        groups.setdefault((bool(host), text.removeprefix(f"{host}:").lstrip()), {})[host] = text
+    return [
+        f"{', '.join(texts)}: {text}" if len(texts) > 1 else "".join(texts.values())
+        for (_owned, text), texts in groups.items()
+    ]
+
+
 def _common(rendered: Sequence[render.Described]) -> list[str]:
     """The errors that all directors have. They come from the shared description and are reported only once."""
     first, *others = rendered or [render.Described(None, [], [])]
