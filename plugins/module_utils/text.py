@@ -25,6 +25,17 @@ def octets(text: str) -> bytes:
         return text.encode("utf-8", "surrogatepass")
 
 
+def is_utf_16(text: str) -> bool:
+    """Whether a text with many NUL characters was saved as UTF-16. Otherwise it is binary data."""
+    head = octets(text[:400])
+    for encoding in ("utf-16-le", "utf-16-be"):
+        decoded = head.decode(encoding, "ignore").lstrip("\ufeff")
+        plain = sum(char in "\t\r\n" or " " <= char <= "~" for char in decoded)
+        if "\0" not in decoded and plain > len(decoded) // 3:
+            return True
+    return False
+
+
 def from_octets(data: bytes) -> str:
     """The text of these bytes. `octets` converts it back to the same bytes."""
     return data.decode("utf-8", "surrogateescape")

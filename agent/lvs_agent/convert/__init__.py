@@ -8,6 +8,7 @@ ldirectord      ldirectord.cf -> services and servers, and `ldirectord_checks` -
 heartbeat       ha.cf, haresources, authkeys -> virtual routers
 ipvsadm         what `ipvsadm -S` saved, or what `ipvsadm_commands` finds in a script
 shell_run       the commands of a shell script, from `shell_words` and `shell_tree`; nothing is executed
+shell_reach     whether shell code that is not followed can matter to the table
 piranha         lvs.cf
 director_files  keepalived.conf files -> the directors that they belong to; `id_lines` finds the names in @ID lines
 rendered        the directors -> one description, by `merge` or `one_director`, and its proof

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, masking, read, strictly, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors
+from ansible_collections.lvs.cluster.plugins.module_utils.text import is_utf_16
 
 from . import ipvsadm, yaml_text
 from .peers import PEERS, Peers
@@ -118,9 +119,12 @@ def convert(
     findings: list[Finding] = []
     files = [(file, text.removeprefix("\ufeff")) for file, text in files]
     sources = [(format_of(text), Source(file, text, findings)) for file, text in files]
-    for _name, source in sources:
-        if source.text[:40].count("\0") > len(source.text[:40]) // 3:
-            source.refuse(1, "the file is in UTF-16", "convert the file: iconv -f UTF-16 -t UTF-8")
+    for name, source in sources:
+        if source.text[:40].count("\0") > len(source.text[:40]) // 3 or (not name and "\0" in source.text):
+            if is_utf_16(source.text):
+                source.refuse(1, "the file is in UTF-16", "convert the file: iconv -f UTF-16 -t UTF-8")
+            else:
+                source.refuse(1, "the file is binary, not text", "check the file's name")
             return Conversion(None, tuple(findings))
         if "\r" in source.text.strip() and "\n" not in source.text.strip():
             source.refuse(1, "the lines end with CR only", "convert the file: tr '\\r' '\\n'")
@@ -234,6 +238,9 @@ def _heartbeat(
 def _without_known(known: Mapping[str, Any], more: Mapping[str, Any], source: Source) -> dict[str, Any]:
     """A file's description without the services and routers of earlier files, as both directors have the same."""
     found = dict(more)
+    for word, value in more.get("global_defs", {}).items():
+        if known.get("global_defs", {}).get(word, value) != value:
+            source.warn(LOST, 1, f"{word} differs from that of an earlier file, and replaces it", "check the value")
     for key, parts in _IDENTITIES.items():
         earlier = {_identify(one, parts): one for one in known.get(key, ())}
         if not earlier or key not in more:

@@ -110,11 +110,12 @@ def director_names(paths: list[str]) -> list[str]:
 
 
 def _overlap(documents: list[model.Document]) -> bool:
-    """Whether two documents have a virtual router or a service in common."""
+    """Whether two documents have a virtual router, one of its addresses or a service in common."""
     keys = [
         {
             *(one.virtual_router_id for one in document.vrrp_instances),
             *(one.name for one in document.vrrp_instances),
+            *(item.address for one in document.vrrp_instances for item in one.virtual_ipaddress),
             *((one.address, one.port, one.fwmark, one.group, one.protocol) for one in document.virtual_servers),
         }
         for document in documents

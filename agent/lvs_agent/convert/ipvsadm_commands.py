@@ -16,7 +16,7 @@ from .shell_words import UNKNOWN, ShellError
 from .source import LOST, MEANING, OPEN, RefusedError, Source
 
 if TYPE_CHECKING:
-    from .shell_run import Command
+    from .shell_run import Command, Remark
 
 ADDS = r"(?:\bipvsadm|\$\{?\w+\}?\"?)[ \t]+(?:-[Aa](?:[ \t]*-?[tuf]|[ \t]+--)|--add-se)"
 """A regular expression for a command that adds a service or a server."""
@@ -32,10 +32,6 @@ _SERVICE = ("-t", "-u", "--sctp-service", "-f", "-6")
 _BEFORE_COMMAND = re.compile(r"(?:\S*/)?sudo|-[EnHu]|root|command|exec|time|nohup|eval|\w+=.*")
 _HOST_COMMANDS = ("ifconfig", "ip", "route", "iptables", "ip6tables", "nft", "sysctl", "arping")
 _SYSCTL_FILE = re.compile(r"(?:>|\btee[ \t])[ \t\"']*/proc/sys/")
-_RUNS_COMMANDS = ("xargs", "sh", "bash", "ssh", "eval", "su", "timeout", "flock", "env", "nsenter", "docker")
-_CHANGES = re.compile(r"\bipvsadm[ \t]+(?:-[AaEeDdCR]|--(?:add|edit|delete|clear|restore))")
-_SUBSTITUTED = re.compile(rf"(?:\$\([^()]*|^[^`]*`[^`]*){_CHANGES.pattern}")
-_PRINTS = ("echo", "printf", "logger")
 _LIBRARY = re.compile(r".*/(?:(?:init-)?functions|rc\.status|profile|vars\.sh|sysconfig/network)")
 """Files of the system that init scripts read, and that say nothing about the table."""
 Options = dict[str, str]
@@ -52,16 +48,16 @@ def rules(source: Source, names: Names) -> tuple[list[Rule], dict[str, Any]]:
     """(each service followed by its servers, global_defs). Raises RefusedError if the table cannot be known."""
     table = _Table(source, names)
     try:
-        commands = shell_run.commands(source.text)
+        commands, remarks = shell_run.read_script(source.text)
         if not any(map(_arguments, commands)):  # a copied session in which root's prompt is a bare #
-            commands = shell_run.commands(re.sub(r"(?m)^# ?(?=(?:\S*/)?ipvsadm )", "", source.text))
+            commands, remarks = shell_run.read_script(re.sub(r"(?m)^# ?(?=(?:\S*/)?ipvsadm )", "", source.text))
             if any(map(_arguments, commands)):
                 source.warn(OPEN, 1, "all ipvsadm commands begin with #, which is taken for a prompt")
     except ShellError as error:
         raise source.refuse(error.line, error.message, "save the running table instead: ipvsadm -S -n") from None
     for command in commands:
         table.run(command)
-    _report_the_rest(source, commands, table.lines)
+    _report_the_rest(source, commands, table.lines, _report_remarks(source, commands, remarks))
     if table.incomplete:
         raise RefusedError("only a run can tell the table")
     _report_sourced_files(source, commands)
@@ -93,23 +89,30 @@ def _report_sourced_files(source: Source, commands: list[Command]) -> None:
             source.warn(OPEN, line, message, "put its text in place of this line, or compare: convert --prove")
 
 
-def _report_the_rest(source: Source, commands: list[Command], followed: set[int]) -> None:
-    for command in commands:
-        program = next((word for word in command.words[:2] if word.rpartition("/")[2] in _RUNS_COMMANDS), "")
-        if command.words[0] not in _PRINTS and any(word.rpartition("/")[2] == "ipvsadm" for word in command.words):
-            program = program or command.words[0].replace(UNKNOWN, "")
-        if program and _arguments(command) is None and _CHANGES.search(" ".join(command.words)):
-            followed = followed | {command.line}
-            message = f"this ipvsadm command is an argument of {program}, so it is not converted"
-            source.warn(LOST, command.line, message, "write it as a plain command, or convert ipvsadm -S -n")
+def _report_remarks(source: Source, commands: list[Command], remarks: list[Remark]) -> set[int]:
+    """Report where a run may differ. Returns the lines with code that is not followed."""
+    calls = {at: words for at, words in enumerate(map(_arguments, commands)) if words is not None}
+    changes = [at for at, words in calls.items() if words and not any(map(_WITHOUT_EFFECT.fullmatch, words[:2]))]
+    first_added = next((at for at in changes if re.match(r"-[AaR]|--add|--restore", calls[at][0])), len(commands))
+    skipped: set[int] = set()
+    for line, position, kind, subject in remarks:
+        if kind in ("guard", "end"):
+            if changes and position <= changes[-1]:
+                report = source.warn if kind == "end" and position > first_added else source.note
+                report(OPEN, line, f"only a run can tell whether {subject} is taken: it is assumed not to be")
+        elif line not in skipped and (kind == "code" or position not in calls):
+            skipped.add(line)
+            message = f"{subject} is not followed, and the table may depend on it"
+            source.warn(LOST, line, message, "write plain commands, or convert ipvsadm -S -n")
+    return skipped
+
+
+def _report_the_rest(source: Source, commands: list[Command], followed: set[int], skipped: set[int]) -> None:
+    reason = "only code that is not followed may run" if skipped else "a call with start does not run"
     for at, line in enumerate(source.lines, 1):
-        if line.lstrip().startswith("#"):
-            continue
-        if _SUBSTITUTED.search(line.partition(" #")[0]):
-            message = "this ipvsadm command is inside a command substitution, so it is not converted"
-            source.warn(LOST, at, message, "write it as a plain command, or convert ipvsadm -S -n")
-        elif at not in followed and re.search(ADDS, line.partition(" #")[0]):
-            source.warn(LOST, at, "a call with start does not run this command, so it is not converted")
+        code = "" if line.lstrip().startswith("#") else line.partition(" #")[0]
+        if at not in followed and at not in skipped and re.search(ADDS, code):
+            source.warn(LOST, at, f"{reason} this command, so it is not converted")
     for command in commands:
         writes_sysctl = _SYSCTL_FILE.search(source.lines[command.line - 1].partition(" #")[0])
         if writes_sysctl or any(word.rpartition("/")[2] in _HOST_COMMANDS for word in command.words[:2]):

@@ -7,9 +7,11 @@ The result proves itself: it is written again as the file of each director, and 
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, read, strictly
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster import check as check_cluster
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster.positions import locate
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import compare, directors
@@ -57,7 +59,19 @@ def description(sources: list[Source], opener_of: OpenerOf | None, node: str) ->
         del found["global_defs"]
     for position, director in enumerate(cluster):
         _prove(found, director, position, findings)
+    _compare(cluster, findings)
     return found, list(meanings)
+
+
+def _compare(cluster: list[Director], findings: list[Finding]) -> None:
+    """Report what `check --cluster` finds between the directors. The description keeps these differences."""
+    named = [one for one in cluster if one.name != directors.OTHERS]  # there may be no others
+    for one in check_cluster(named if len(named) > 1 else cluster) if len(cluster) > 1 else ():
+        if one.level == ERROR:
+            message = f"the roles will refuse this ({one.code}): {one.message}"
+            findings.append(replace(one, level=WARNING, code=OPEN, message=message))
+        else:
+            findings.append(replace(one, level=NOTE))
 
 
 def _prove(found: dict[str, Any], director: Director, position: int, findings: list[Finding]) -> None:

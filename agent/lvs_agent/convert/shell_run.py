@@ -3,7 +3,7 @@
 """Follows a shell script as if it was called with `start`, and lists its commands. Pure: nothing is executed.
 
 A condition that only a run can decide is followed both ways. The commands inside are marked as conditional, and a
-variable that the ways set differently is unknown afterwards.
+variable that the ways set differently is unknown afterwards. Code that is not followed and could matter gets a remark.
 """
 
 from __future__ import annotations
@@ -13,13 +13,15 @@ from fnmatch import fnmatchcase
 from itertools import takewhile
 from typing import NamedTuple
 
+from .shell_reach import Reach, text_of
 from .shell_tree import MAX_DEPTH, Node, parse
 from .shell_variables import ASSIGNMENT, Variables, assigned, positional, set_by, set_by_expansion
-from .shell_words import UNKNOWN, ShellError, expand, tokens, unknown
+from .shell_words import UNKNOWN, ShellError, expand, expand_pattern, list_substitutions, tokens, unknown
 
 MAX_STEPS = 200_000
 _ARGUMENT = unknown("$1")
 _DECLARATIONS = ("export", "local", "readonly", "declare", "typeset")
+_PLAIN_DECLARATION = re.compile(r"-[agirx]+$|[A-Za-z_]\w*(?:\+?=|$)")
 _PROMPT = re.compile(
     r"[ \t]*(?:\[[^\]\n]*\][ \t]*[#$]|[\w.-]+@[\w.-]+[^#$\n]*[#$]|[\w.-]+:[~/]\S* ?[#$]|[$%>](?= ))[ \t]*"
 )
@@ -37,8 +39,21 @@ class Command(NamedTuple):
     stdin: tuple[int, str] | None
 
 
-def commands(text: str) -> list[Command]:
-    """The commands of a script, or of the lines with a prompt in a copied terminal session. Raises ShellError."""
+class Remark(NamedTuple):
+    """A place where a run may differ from the list of commands. position: the number of commands before it.
+
+    kind: `command` for the command at this position and `code` for other code that is not followed; `end` for an end
+    that is assumed not to be taken, or `guard` if it is a failure or skips no change. subject: its name in a message.
+    """
+
+    line: int
+    position: int
+    kind: str
+    subject: str
+
+
+def read_script(text: str) -> tuple[list[Command], list[Remark]]:
+    """Follow a script, or the lines with a prompt in a copied terminal session. Raises ShellError."""
     lines = text.replace("\r\n", "\n").replace(UNKNOWN, "").lstrip("\ufeff").split("\n")
     prompts = [_PROMPT.match(line) for line in lines]
     if any(prompt and "ipvsadm" in line for prompt, line in zip(prompts, lines)):
@@ -47,22 +62,32 @@ def commands(text: str) -> list[Command]:
             line[prompt.end() :] if prompt else line if goes_on else ""
             for prompt, line, goes_on in zip(prompts, lines, continued)
         ]
-    run = _Run()
     try:
-        run.follow(parse(tokens("\n".join(lines))), 0)
+        script = parse(tokens("\n".join(lines)))
+        run = _Run(Reach(script))
+        run.follow(script, 0)
     except RecursionError:
         raise ShellError(1, "too many commands are inside one another") from None
-    return run.commands
+    for line, words, _condition, _stdin in run.commands:  # a trap sees the variables of a later time
+        if words[0] == "trap":
+            run.skip(line, " ".join(words[1:]), "what is an argument of trap")
+    return run.commands, run.remarks
 
 
 class _Run:
-    def __init__(self) -> None:
+    def __init__(self, reach: Reach) -> None:
+        self.reach = reach
+        self.remarks: list[Remark] = []
+        self.end = Remark(0, 0, "", "")
+        """The last exit, exec or return."""
         self.variables: Variables = {"1": [_ARGUMENT], "@": [_ARGUMENT], "IFS": [" \t\n"]}
         self.scopes: list[dict[str, list[str] | None]] = []
         """For each function that runs, the outer values of its local variables."""
         self.functions: dict[str, Node] = {}
         self.integers: set[str] = set()
         """The variables of `declare -i`. An assignment to one of them is arithmetic."""
+        self.constants: set[str] = set()
+        """The read-only variables. What an assignment to one of them does depends on the shell."""
         self.commands: list[Command] = []
         self.leaving = ""
         """exit, return, break or continue, while the commands that it skips are passed."""
@@ -73,6 +98,21 @@ class _Run:
     def words(self, words: tuple[str, ...]) -> list[str]:
         return [made for word in words for made in expand(word, self.variables)]
 
+    def remark(self, line: int, kind: str, subject: str) -> None:
+        self.remarks.append(Remark(line, len(self.commands), kind, subject))
+
+    def skip(self, line: int, code: str, subject: str) -> None:
+        """Remark on code that is not followed, if it can change the table."""
+        if self.reach.changes_table(code, self.variables):
+            self.remark(line, "code", subject)
+
+    def skip_substitutions(self, node: Node) -> None:
+        for word in (*node.words, *node.targets, node.stdin.text if node.stdin else ""):
+            if re.search(r"\$\{\w+:?\?", word):
+                self.remark(node.line, "guard", "this exit")
+            for code in list_substitutions(word) if "$(" in word or "`" in word else ():
+                self.skip(node.line, code, "what is inside a command substitution")
+
     def follow(self, node: Node, condition: int) -> bool | None:
         """Follow one command. Returns whether it succeeds, None if only a run can tell."""
         self.steps += 1
@@ -82,6 +122,7 @@ class _Run:
             return None
         if node.kind == "command":
             return self.command(node, condition, None)
+        self.skip_substitutions(node)
         if node.kind == "subshell":
             return self.subshell(node.parts[0], condition)
         if node.kind == "!":
@@ -98,13 +139,21 @@ class _Run:
             name = node.words[0]
             before = self.variables.get(name[:-1], []) if name.endswith("+") else []
             self.variables[name.rstrip("+")] = [*before, *self.words(node.words[1:])]
+        elif node.kind == "&":
+            self.skip(node.line, text_of(node), "the timing of this background command")
+            self.subshell(node.parts[0], condition)
         else:
-            self.functions[node.words[0]] = node.parts[0]
+            name = node.words[0]
+            if condition and (
+                self.reach.list_set(name, self.variables) or self.reach.changes_table(name, self.variables)
+            ):
+                self.remark(node.line, "code", f"the condition for this definition of {name}")
+            self.functions[name] = node.parts[0]
         return None
 
     def either(self, ways: list[Node | None], line: int) -> None:
         """Follow each way, as only a run can tell which one is taken."""
-        before, results, left = self.variables, [], []
+        before, results, left, ends = self.variables, [], [], []
         for way in ways:
             self.variables = dict(before)
             if way is not None:
@@ -112,10 +161,13 @@ class _Run:
             if self.leaving != "exit":
                 results.append(self.variables)
             left.append(self.leaving)
+            ends += [self.end] if self.leaving in ("exit", "return") else []
             self.leaving = ""
         if {"break", "continue"} & set(left):
             raise ShellError(line, "only a run can tell how far this loop goes")
-        self.leaving = left[0] if len(set(left)) == 1 else ""
+        self.leaving = "" if "" in left else "return" if "return" in left else "exit"
+        if len(set(left)) > 1:
+            self.remarks += [end._replace(position=len(self.commands)) for end in ends]
         self.variables = {
             name: values if all(other.get(name) == values for other in results) else [unknown(f"${name}")]
             for result in results
@@ -141,15 +193,20 @@ class _Run:
     def repeat(self, node: Node, condition: int) -> None:
         """A loop with an unknown number of turns. The first pass finds the variables that change in it."""
         self.follow(node.parts[0], condition)
-        count = len(self.commands)
+        count, remarks = len(self.commands), len(self.remarks)
         body = Node("for", node.line, ("_", "_"), node.parts[1:])
         for _turn in range(2):
-            del self.commands[count:]
+            del self.commands[count:], self.remarks[remarks:]
+            before = self.variables
             try:
                 self.either([body, None], node.line)
             except ShellError:
                 if any("ipvsadm" in " ".join(one.words) for one in self.commands[count:]) or self.steps > MAX_STEPS:
                     raise
+                self.skip(node.line, text_of(node), "the rest of this loop")
+                changed = self.reach.list_set(text_of(node), before)
+                changed.update(name for name, items in self.variables.items() if before.get(name) != items)
+                self.variables = {**before, **{name: [unknown(f"${name}")] for name in changed}}
 
     def loop(self, node: Node, condition: int) -> None:
         items = self.words(node.words[1:])
@@ -169,14 +226,28 @@ class _Run:
                 break
 
     def case(self, node: Node, condition: int) -> None:
-        subject = " ".join(self.words(node.words)).replace(_ARGUMENT, "start")
-        if UNKNOWN in subject:
-            self.either([*(arm.parts[0] for arm in node.parts), None], node.line)
-            return
-        for arm in node.parts:
-            if any(fnmatchcase(subject, pattern) for pattern in self.words(arm.words)):
-                self.follow(arm.parts[0], condition)
+        subject = expand(node.words[0], self.variables, split=False)[0].replace(_ARGUMENT, "start")
+        falls = False
+        for at, arm in enumerate(node.parts):
+            patterns = [expand_pattern(word, self.variables) for word in arm.words]
+            if not falls and UNKNOWN in subject + "".join(patterns):
+                self.any_arm(node.parts[at:], node.line)
                 return
+            if falls or any(fnmatchcase(subject, pattern) for pattern in patterns):
+                self.follow(arm.parts[0], condition)
+                falls = arm.kind == ";&"
+                if arm.kind == ";;":
+                    return
+
+    def any_arm(self, arms: tuple[Node, ...], line: int) -> None:
+        """Follow the arms of a `case` among which only a run can choose."""
+        for arm in arms:
+            self.skip_substitutions(arm)
+        if all(arm.kind == ";;" for arm in arms):
+            self.either([*(arm.parts[0] for arm in arms), None], line)
+        else:
+            for arm in arms:
+                self.either([arm.parts[0], None], line)
 
     def pipe(self, node: Node, condition: int) -> None:
         text = None
@@ -204,7 +275,10 @@ class _Run:
         return node.stdin.line, expand(node.stdin.text, self.variables, split=False)[0]
 
     def command(self, node: Node, condition: int, piped: tuple[int, str] | None) -> bool | None:
+        self.skip_substitutions(node)
         if node.words[:1] and node.words[0] in _DECLARATIONS:
+            if not all(map(_PLAIN_DECLARATION.match, node.words[1:])):
+                self.remark(node.line, "code", f"this form of {node.words[0]}")
             self.declare(node.words[0], node.words[1:])
             return None
         assignments = list(takewhile(bool, map(ASSIGNMENT.fullmatch, node.words)))
@@ -218,17 +292,35 @@ class _Run:
             self.variables.update(values)
         elif words[0] in ("exit", "return", "break", "continue"):
             self.leaving = words[0]
+            fails = re.fullmatch(r"[1-9][0-9]*", "".join(words[1:]))
+            self.end = Remark(node.line, 0, "guard" if fails else "end", f"this {words[0]}")
             self.levels = min(self.loops, int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1)
         elif name in self.functions:
             self.call(self.functions[name], {**values, **positional(words[1:])}, condition)
         else:
-            self.commands.append(Command(node.line, words, condition, self.stdin(node) or piped))
+            self.record(Command(node.line, words, condition, self.stdin(node) or piped))
             self.variables.update(set_by(words, self.variables))
             return _result([word.replace(_ARGUMENT, "start") for word in words], node.words)
         return None
 
+    def record(self, command: Command) -> None:
+        """List a command that is no function of the script."""
+        line, words, _condition, stdin = command
+        doubt = self.reach.doubt(words, stdin[1] if stdin else "", self.variables)
+        if doubt:
+            self.remark(line, "command", doubt)
+        if words[0] == "set" and re.match(r"-[a-z]*[eu]|-o (?:errexit|nounset)", " ".join(words[1:])):
+            self.remark(line, "guard", f"an exit by {' '.join(words)}")
+        if words[0] == "kill" and unknown("$$") in words:
+            self.remark(line, "guard", "this exit")
+        if words[0] == "exec" and words[1:]:
+            self.leaving, self.end = "exit", Remark(line, 0, "guard", "this exec")
+        self.commands.append(command)
+
     def assign(self, found: re.Match[str], variables: Variables) -> Variables:
         values, name = assigned(found, variables), found[1]
+        if name in self.constants and values[name] != variables.get(name):
+            return {name: [unknown(f"${name}")]}
         if name in self.integers and (found[3] or not re.fullmatch(r"0|[1-9][0-9]*", "".join(values[name]))):
             return {name: [unknown(f"${name}")]}
         return values
@@ -245,24 +337,33 @@ class _Run:
                 self.variables.update({} if found else {name: []})
             if found:
                 self.variables.update(self.assign(found, self.variables))
+            if command == "readonly" or (not local and "-r" in words):
+                self.constants.add(name)
         self.variables.update(set_by_expansion(words, self.variables))
 
     def call(self, body: Node, own: Variables, condition: int) -> None:
         """Follow a function. own: its arguments, and the variables that are set for this call only."""
         self.scopes.append({name: self.variables.get(name) for name in own})
         self.variables.update(own)
+        count = len(self.remarks)
         try:
             self.follow(body, condition)
         finally:
             restored = {**self.variables, **self.scopes.pop()}
             self.variables = {name: items for name, items in restored.items() if items is not None}
         self.leaving = "" if self.leaving == "return" else self.leaving
+        returns = [at for at in range(count, len(self.remarks)) if self.remarks[at].subject == "this return"]
+        harmless = returns and not self.reach.changes_table(text_of(body), self.variables)
+        for at in returns:
+            if harmless or self.remarks[at].position == len(self.commands):
+                self.remarks[at] = self.remarks[at]._replace(kind="guard")
 
     def subshell(self, node: Node, condition: int) -> bool | None:
-        """Follow a command whose variables and exit do not reach the script."""
+        """Follow a command whose variables, functions and exit do not reach the script."""
+        functions = dict(self.functions)
         outer, self.variables = self.variables, dict(self.variables)
         result = self.follow(node, condition)
-        self.variables, self.leaving = outer, ""
+        self.variables, self.functions, self.leaving = outer, functions, ""
         return result
 
 

@@ -10,6 +10,7 @@ from .shell_words import ShellError, Token
 
 MAX_DEPTH = 40
 _SEPARATORS = ("\n", ";", "&")
+_ARM_ENDS = (";;", ";&", ";;&")
 
 
 class Node(NamedTuple):
@@ -19,12 +20,14 @@ class Node(NamedTuple):
     command   its words               none; `stdin` is its here document, or "<" for a file
     array     name, items             none
     list      none                    commands in turn; also `pipe`, `&&` and `||`
-    subshell  none                    body; also `!`
+    subshell  none                    body; also `!`, and `&` for the background
     if        none                    condition, then, else
     while     none                    condition, body
     for       variable, items         body
-    case      subject                 each an `arm`, with patterns as words and a body
+    case      subject                 each an arm: patterns as words, a body, and `;;`, `;&` or `;;&` as kind
     function  name                    body
+
+    targets: the words behind the redirections of a command.
     """
 
     kind: str
@@ -32,6 +35,7 @@ class Node(NamedTuple):
     words: tuple[str, ...] = ()
     parts: tuple[Node, ...] = ()
     stdin: Token | None = None
+    targets: tuple[str, ...] = ()
 
 
 def parse(tokens: list[Token]) -> Node:
@@ -80,7 +84,8 @@ class _Parser:
             raise ShellError(line, f"more than {MAX_DEPTH} commands are inside one another")
         self.skip(*_SEPARATORS)
         while self.token.kind != "end" and self.token.text not in ends:
-            parts.append(self.chain())
+            node = self.chain()
+            parts.append(Node("&", node.line, parts=(node,)) if self.accept("&") else node)
             self.skip(*_SEPARATORS)
         self.depth -= 1
         return Node("list", line, parts=tuple(parts))
@@ -102,7 +107,8 @@ class _Parser:
 
     def pipe(self) -> Node:
         line = self.token.line
-        self.accept("time")
+        if self.accept("time"):
+            self.accept("-p")
         if self.accept("!"):
             return Node("!", line, parts=(self.pipe(),))
         parts = [self.command()]
@@ -112,6 +118,13 @@ class _Parser:
         return parts[0] if len(parts) == 1 else Node("pipe", parts[0].line, parts=tuple(parts))
 
     def command(self) -> Node:
+        node = self.bare_command()
+        if self.token.kind not in ("redirect", "here"):
+            return node
+        return Node("list", node.line, parts=(self.simple(self.token.line), node))
+
+    def bare_command(self) -> Node:
+        """A command without the redirections behind its `}`, `)`, `fi`, `done` or `esac`."""
         text, line = self.token.text, self.token.line
         if [token.text for token in self.tokens[self.position : self.position + 2]] == ["(", "("]:
             return self.arithmetic(line)
@@ -160,14 +173,15 @@ class _Parser:
             while self.accept("|"):
                 patterns += self.words()
             self.expect(")", first)
-            arms.append(Node("arm", first, patterns, (self.commands((";;", "esac")),)))
-            self.skip(";;", *_SEPARATORS)
+            body = self.commands((*_ARM_ENDS, "esac"))
+            arms.append(Node(self.token.text if self.token.text in _ARM_ENDS else ";;", first, patterns, (body,)))
+            self.skip(*_ARM_ENDS, *_SEPARATORS)
         self.expect("esac", line)
         return Node("case", line, (subject,), tuple(arms))
 
     def simple(self, line: int) -> Node:
         words: list[str] = []
-        stdin = None
+        stdin, targets = None, []
         if self.token.kind == "operator":  # a stray one, as in a note that is no script
             self.take()
         while self.token.kind in ("word", "redirect", "here"):
@@ -177,14 +191,17 @@ class _Parser:
             elif token.kind == "here" or token.text == "<":
                 stdin = token
             if token.kind == "redirect" and self.token.kind == "word":
-                self.take()
+                targets.append(self.take().text)
             if len(words) == 2 and words[0] == "function":
                 break
         if words[-1:] and words[-1].endswith("=") and self.accept("("):
             items = self.body(")", line).parts
-            return Node("array", line, (words[-1][:-1], *(word for item in items for word in item.words)))
+            array = Node("array", line, (words[-1][:-1], *(word for item in items for word in item.words)))
+            declared = Node("command", line, (*words[:-1], words[-1].rstrip("+=")))
+            return Node("list", line, parts=(declared, array)) if words[0] == "local" else array
         following = [token.text for token in self.tokens[self.position : self.position + 2]]
         if words and (following == ["(", ")"] or words[0] == "function"):
-            self.skip("(", ")", "\n")
+            self.position += 2 * (following == ["(", ")"])
+            self.skip("\n")
             return Node("function", line, (words[-1],), (self.command(),))
-        return Node("command", line, tuple(words), stdin=stdin)
+        return Node("command", line, tuple(words), stdin=stdin, targets=tuple(targets))

@@ -53,6 +53,9 @@ def positional(arguments: list[str]) -> Variables:
 def set_by(words: list[str], variables: Variables) -> Variables:
     """The variables that a command sets, with their new items."""
     name, arguments = words[0], words[1:]
+    element = re.match(r"([A-Za-z_]\w*)\[.*\]\+?=", name)
+    if element:  # its index is no plain number
+        return {element[1]: [unknown(f"${element[1]}")]}
     if name in _SETS:
         return {one: [unknown(f"${one} after {name}")] for one in re.findall(_SETS[name], " ".join(arguments))}
     if name == "shift":

@@ -7,6 +7,7 @@ What only a run can tell, such as the output of a command, becomes a text betwee
 
 from __future__ import annotations
 
+import glob
 import re
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -19,7 +20,7 @@ _VARIABLE = r"\$\{[^}]*\}|\$(?:[A-Za-z_]\w*|[\d@*#?$!])"
 _QUOTED = rf"""'[^']*'|"(?:{_SUBSTITUTION}|\\.|[^"\\])*\""""
 _TOKEN = re.compile(
     r"(?P<blank>[^\S\n]+|\\\n|#[^\n]*)|(?P<here><<-?[ \t]*(?P<quote>['\"\\]?)(?P<end>[\w.-]+)['\"]?)"
-    r"|(?P<redirect>(?:&|\d*)(?:>>|>&|<&|<<<|>|<))|(?P<operator>\n|;;|&&|\|\||[;&|()])"
+    r"|(?P<redirect>(?:&|\d*)(?:>>|>&|<&|<<<|>|<))|(?P<operator>\n|;;&?|;&|&&|\|\||[;&|()])"
     rf"""|(?P<word>(?:{_SUBSTITUTION}|\$\{{[^}}]*\}}|{_QUOTED}|\\.|[^\s;&|()<>'"`\\])+)""",
     re.DOTALL,
 )
@@ -95,6 +96,23 @@ def expand(word: str, variables: Mapping[str, list[str]], *, split: bool = True)
         words[-1] += first
         words += rest
     return [one for one in words if one or (quoted and len(words) == 1) or not split]
+
+
+def expand_pattern(word: str, variables: Mapping[str, list[str]]) -> str:
+    """A pattern of `case` for fnmatch, in which quoted wildcards are plain. Unknown if fnmatch reads it differently."""
+    pattern = ""
+    for part in _PART.findall(word):
+        (value,) = expand(part, variables, split=False)
+        if part[0] in "'\"\\" and re.search(r"\[[^\]]*$", pattern):
+            return unknown(word)
+        pattern += glob.escape(value) if part[0] in "'\"\\" else value
+    return unknown(word) if re.search(r"\[[:^]|\\", pattern) else pattern
+
+
+def list_substitutions(word: str) -> list[str]:
+    """The command substitutions in a word."""
+    active = "".join(part for part in _PART.findall(word) if part[0] not in "'\\")
+    return [found for found in _IN_QUOTES.findall(active) if "$(" in found or found.count("`") > 1]
 
 
 def unknown(what: str) -> str:

@@ -8,7 +8,7 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import read, strictly
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, read, strictly
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import compare
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -80,7 +80,8 @@ def test_each_director_keeps_its_meaning_or_the_difference_is_reported(texts: tu
                 assert keyword, difference.render()
                 assert keyword[0] in reported or difference.before is None, difference.render()
                 assert found.status == 1 or keyword == ["router_id"]
-    assert len(files) == 1 or found.status == 0, reported
+    between = cluster.check([cluster.Director(host, reading.served) for host, reading in readings.items()])
+    assert len(files) == 1 or found.status == any(one.level == "error" for one in between), reported
 
 
 @pytest.mark.parametrize(
@@ -160,3 +161,44 @@ def test_a_missing_include_says_where_to_put_the_file(tmp_path, capfd) -> None:
     (tmp_path / "d1.conf").write_text(f"{PLAIN}include {tmp_path}/absent/*.conf\n")
     assert cli.main(["convert", "--to", "yaml", str(tmp_path / "d1.conf")]) == 1
     assert "relative path" in capfd.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "code"),
+    [
+        ("0123", "4567", "auth-differs"),
+        ("priority 90", "priority 100", "priority-equal"),
+        ("router_id 1", "router_id 2", "vrid-differs"),
+        ("192.0.2.81", "192.0.2.82", "addresses-differ"),
+        ("priority 90", "priority 90\nadvert_int 2", "interval-differs"),
+        ("priority 90", "priority 90\nunicast_peer {\n192.0.2.1\n}", "unicast-mixed"),
+        ("vrrp_instance", f"{PLAIN}vrrp_instance", "service-missing"),
+    ],
+)
+def test_an_error_between_the_directors_is_named(old: str, new: str, code: str) -> None:
+    first, second = (router(1, f"priority {priority}\n{IN_ROUTER[-1]}") for priority in (100, 90))
+    found = conversion.convert([("d1.conf", first), ("d2.conf", second.replace(old, new))], NOWHERE, describe=True)
+    shown = "\n".join(one.render() for one in found.findings if one.level == "warning")
+    assert found.status == 1
+    assert f"the roles will refuse this ({code})" in shown
+    assert not re.search("0123|4567", shown)
+
+
+def test_the_other_directors_of_id_lines_are_not_compared_with_the_named_ones() -> None:
+    text = router(1, "@lb1 priority 100\n@^lb1 priority 90\n@lb2 nopreempt")
+    assert not any(
+        "refuse" in one.message for one in conversion.convert([("x", text)], NOWHERE, describe=True).findings
+    )
+
+
+def test_a_global_setting_that_two_old_files_give_differently_is_named() -> None:
+    script = "ipvsadm -A -t 192.0.2.80:80\nipvsadm -a -t 192.0.2.80:80 -r 192.0.2.11\nipvsadm --set {} 0 0\n"
+    found = conversion.convert([("a", script.format(900)), ("b", script.format(60))], NOWHERE)
+    assert [one.file for one in found.findings if "lvs_timeouts differs" in one.message] == ["b"]
+
+
+def test_routers_with_the_same_address_belong_to_different_directors() -> None:
+    files = [("d1.conf", router(1, "")), ("d2.conf", router(2, "").replace(".82", ".81"))]
+    found = conversion.convert(files, NOWHERE, describe=True)
+    assert found.directors == ("d1", "d2")
+    assert "router-alone" in {one.code for one in found.findings}

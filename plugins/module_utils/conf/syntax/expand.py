@@ -16,6 +16,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
+from ...text import is_utf_16
 from ..findings import WARNING
 from .tree import LONGEST_LINE, Builder
 from .variables import RecursiveVariable, Sequences, Variables, WrongSequence
@@ -94,8 +95,10 @@ class Expander:
             return
         if text.count("\0", 0, 400) > min(len(text), 400) // 4:
             start = self.places.add_file(name, [""])
-            help_text = f"save it as UTF-8: iconv -f UTF-16 -t UTF-8 {name}"
-            self.places.error(start + 1, "wrong-encoding", "the file is in UTF-16", help_text, column=0)
+            message, help_text = "the file is binary, not text", "check the file's name"
+            if is_utf_16(text):
+                message, help_text = "the file is in UTF-16", f"save it as UTF-8: iconv -f UTF-16 -t UTF-8 {name}"
+            self.places.error(start + 1, "wrong-encoding", message, help_text, column=0)
             return
         if "\r" in text.strip() and "\n" not in text.strip():
             start = self.places.add_file(name, [""])
