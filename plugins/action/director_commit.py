@@ -105,6 +105,7 @@ class ActionModule(KeepalivedConfig):
         after = stored if text is None else text
         # Both are masked, so that the secrets do not count as a difference.
         old, wanted = (guard.document(one, path, config_id) for one in (before, output.masked(after, output.READS)))
+        wanted = wanted or guard.document(after, path, config_id)  # a mask may stand where it is no valid value
         if wanted is None and text is not None:
             return {"failed": True, "msg": f"{path} is empty: there is nothing to serve"}
         found["engine"] = found["_engine"]

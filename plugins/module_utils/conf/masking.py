@@ -130,15 +130,15 @@ def _apart(ordered: Iterable[Span]) -> list[Span]:
     return merged
 
 
-def masked(text: str, key_mask: str = MASK) -> str:
-    """A configuration, or a part of it, with its secrets masked.
+def masked(text: str, mask: str = MASK) -> str:
+    """A configuration, or a part of it, with `mask` in the place of each secret.
 
-    key_mask: the mask for keys with a number, which must have a certain length.
+    auth_pass always gets MASK, which is as long as it may be.
     """
     pieces, at = [], 0
     for start, end in spans(text):
-        numbered = text[max(0, start - 40) : start].rstrip(" \t")[-1:].isdigit()
-        pieces += [text[at:start], key_mask if numbered else MASK]
+        is_short = text[max(0, start - 40) : start].rstrip(" \t").endswith("auth_pass")
+        pieces += [text[at:start], MASK if is_short else mask]
         at = end
     return "".join([*pieces, text[at:]])
 

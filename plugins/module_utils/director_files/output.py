@@ -24,15 +24,15 @@ if TYPE_CHECKING:
 
 MASK = "********"
 READS = MASK * 4
-"""The mask for keys in a masked file that will be parsed again. A shorter text would be an error there."""
+"""The mask in a file that will be parsed again. A shorter text would be an error as a key."""
 
 
-def masked(text: str, key_mask: str = MASK) -> str:
-    """The configuration with its secrets masked. key_mask: READS if the result will be parsed again."""
+def masked(text: str, mask: str = MASK) -> str:
+    """The configuration with its secrets masked. mask: READS if the result will be parsed again."""
     # This import takes time. Most runs change nothing and do not need it.
     from ..conf import masking  # noqa: PLC0415
 
-    return masking.masked(text, key_mask)
+    return masking.masked(text, mask)
 
 
 def masked_as_in(message: str, config: str) -> str:

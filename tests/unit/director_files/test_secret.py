@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, rea
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import keywords
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import secrets
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import READS, diff, masked, masked_as_in
+from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
 
 
 @pytest.mark.parametrize(
@@ -141,3 +142,21 @@ def test_a_masked_file_reads_as_the_file_does():
     assert "geheimni" not in shown
     told = [[(one.code, one.line) for one in read(each, "a.conf").findings] for each in (text, shown)]
     assert told[0] == told[1]
+
+
+LINK = "global_defs {\n    @lvs_agent peer 192.0.2.2\n    @lvs_agent peer_key %s\n}\n"
+PASSWORD = "vrrp_instance V {\n interface eth0\n virtual_router_id 51\n authentication {\n auth_type PASS\n auth_pass %s\n }\n virtual_ipaddress {\n 192.0.2.80\n }\n}\n"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        LINK % ("k" * 32) + PASSWORD % "s3cr3t",
+        LINK % f"hex:{'ab' * 32}" + PASSWORD % "s3cr3t",
+        LINK % "file:/etc/keepalived/key" + PASSWORD % "s3cr3t",
+        f"$KEY={'k' * 32}\n$WORD=s3cr3t\n" + LINK % "$KEY" + PASSWORD % "$WORD",
+    ],
+)
+def test_the_guard_can_read_a_file_whose_key_of_the_link_is_masked(text):
+    assert guard.document(text, "keepalived.conf", "d1") is not None
+    assert guard.document(masked(text, READS), "keepalived.conf", "d1") is not None
