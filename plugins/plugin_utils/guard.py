@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 
@@ -106,7 +106,7 @@ def watch_time(
 
     The time is long enough for every new check to run once, but at most `limit`. anew: the engine is restarted, so
     every check is new. Checks of a new service do not count, because no client uses that service yet. others:
-    scripts or settings of the host change too, so tracked scripts get the time to fail.
+    scripts or settings of the host change too, so tracked scripts and checks get the time to fail.
     """
     before = None if old is None else bridge.checks.plan(old)
     known = {} if before is None or anew else before.checks
@@ -116,6 +116,9 @@ def watch_time(
     for script in wanted.vrrp_scripts if old is not None else ():
         if anew or others or (old is not None and script not in old.vrrp_scripts):
             needs.append((script.interval or 1.0) * (script.fall or 1) + effective.script_timeout(script) + 1.0)
+    if old is not None:
+        unchanged = [] if anew or others else track_check.tracked(old)
+        needs += [_failure_time(block) + 1.0 for block in track_check.tracked(wanted) if block not in unchanged]
     longest = 0.0
     for key, (schedule, check) in bridge.checks.plan(wanted).checks.items():
         is_new = known.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
@@ -125,6 +128,13 @@ def watch_time(
     if needed <= limit:
         return needed, ""
     return limit, f"a new check may take {needed:.0f} s to fail; the change is watched for {limit:.0f} s only"
+
+
+def _failure_time(block: model.VrrpTrackCheck) -> float:
+    """The longest time in seconds until a vrrp_track_check that never succeeds counts as failed."""
+    timeouts = [getattr(check, "connect_timeout", None) or 0.0 for check in block.checks]
+    shorter, longer = sorted((track_check.interval(block), max([track_check.timeout(block), *timeouts])))
+    return (block.fall or 1) * longer + shorter
 
 
 def _attempt_time(check: object) -> float:

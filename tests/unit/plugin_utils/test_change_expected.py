@@ -134,6 +134,38 @@ def test_how_long_it_is_watched(old, new, anew, limit, seconds, odd):
     assert bool(odd) == bool(warning)
 
 
+def tracking(lines, port=80):
+    check = f"vrrp_track_check C {{\n{lines}\nTCP_CHECK {{\nconnect_port {port}\n}}\n}}\n"
+    instance = TEXT.partition("virtual_server")[0].replace("advert_int 2", for_agent("track_check {\nC\n}"))
+    return document(for_agent(check) + instance)
+
+
+def for_agent(text):
+    return "".join(f"@lvs_agent {line}\n" for line in text.splitlines())
+
+
+@pytest.mark.parametrize(
+    ("lines", "seconds"),
+    [
+        ("interval 0.2\nfall 2", 5),
+        ("interval 3\nfall 3", 13),
+        ("interval 1\ntimeout 4\nfall 3", 14),
+        ("fall 2\nHTTP_GET {\nconnect_port 80\nconnect_timeout 6\nurl {\npath /\n}\n}", 14),
+    ],
+)
+def test_a_changed_track_check_is_watched_until_it_can_have_failed(lines, seconds):
+    old, new = tracking(lines), tracking(lines, port=81)
+    assert guard.watch_time(old, new, anew=False, limit=20) == (seconds, "")
+    assert guard.watch_time(old, old, anew=True, limit=20) == (seconds, "")
+    assert guard.watch_time(old, old, anew=False, limit=20, others=True) == (seconds, "")
+    assert guard.watch_time(old, old, anew=False, limit=20) == (1, "")
+
+
+def test_a_track_check_that_is_slower_than_the_watch_gets_a_warning():
+    old, new = tracking("interval 10\nfall 3"), tracking("interval 10\nfall 3", port=81)
+    assert "may take 41 s to fail" in guard.watch_time(old, new, anew=False, limit=20)[1]
+
+
 def test_the_diff_of_what_the_file_means():
     diff = guard.model_diff(document(), document(TEXT.replace("lb_algo wrr", "lb_algo rr").replace("geheim", "anders")))
     lines = list(difflib.ndiff(diff["before"].splitlines(), diff["after"].splitlines()))
