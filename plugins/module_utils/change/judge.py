@@ -48,6 +48,7 @@ class View:
     adverts: the source addresses that send adverts for a virtual router. up: the real
     servers that accept connections, by virtual service. local: the services for which this host is a real server.
     reached: whether `address port` answers. scripts: whether each tracked script succeeds, once that is known.
+    checks: the same for each vrrp_track_check.
     """
 
     engine: str = ""
@@ -60,6 +61,7 @@ class View:
     local: frozenset[str] = NOBODY
     reached: Mapping[str, bool] = field(default_factory=dict)
     scripts: Mapping[str, bool] = field(default_factory=dict)
+    checks: Mapping[str, bool] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -152,10 +154,13 @@ def _routers(before: View, after: View, expected: Expected) -> Iterator[Complain
 
 
 def _scripts(before: View, after: View) -> Iterator[Complaint]:
-    """A script with a weight causes no FAULT, so scripts are compared by themselves."""
+    """A script or check with a weight causes no FAULT, so they are compared by themselves."""
     for name, succeeds in after.scripts.items():
         if not succeeds and before.scripts.get(name):
             yield Complaint(f"script {name}", f"vrrp_script {name} fails, it succeeded before", 1.5)
+    for name, succeeds in after.checks.items():
+        if not succeeds and before.checks.get(name):
+            yield Complaint(f"check {name}", f"vrrp_track_check {name} fails, it succeeded before", 1.5)
 
 
 def _rivals(who: frozenset[str]) -> bool:

@@ -118,6 +118,7 @@ class Observer:
             ipvs_table.local_servers(table, own),
             {probe.name: probe.answered(now) for probe in probes},
             engine.scripts,
+            engine.checks,
         )
 
     def _holders(self, address: str, interface: str, since: float) -> frozenset[str]:
@@ -233,12 +234,19 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
     for address, share in ((status.get("peers") or {}).get("shares") or {}).items():
         if share.get("trouble", "").startswith("nft"):
             ill.append(f"active_active does not work for {address}: {share['trouble']}")
-    scripts = {
+    states = {name: _state(each) for name, each in instances.items()}
+    tracking = (status.get("vrrp") or {}).get("tracking") or {}
+    scripts, checks = _verdicts(tracking, "script"), _verdicts(tracking, "check")
+    return View(engine, deaths, tuple(ill), states, scripts=scripts, checks=checks)
+
+
+def _verdicts(tracking: dict[str, Any], kind: str) -> dict[str, bool]:
+    """Whether each tracked object of this kind succeeds, for those that have a verdict."""
+    return {
         name.partition(" ")[2]: each["verdict"] == "up"
-        for name, each in ((status.get("vrrp") or {}).get("tracking") or {}).items()
-        if name.startswith("script ") and each["verdict"] in ("up", "down")
+        for name, each in tracking.items()
+        if name.startswith(f"{kind} ") and each["verdict"] in ("up", "down")
     }
-    return View(engine, deaths, tuple(ill), {name: _state(each) for name, each in instances.items()}, scripts=scripts)
 
 
 def _state(instance: dict[str, Any]) -> str:
