@@ -29,7 +29,7 @@ def list_refusals(document: model.Document, text: str, file: str) -> list[str]:
 def _remedy(block: model.VrrpTrackCheck) -> str:
     commands = [f"systemctl is-active --quiet {shlex.quote(block.unit)}"] if block.unit else []
     commands += [command for check in block.checks for command in _commands(check, track_check.timeout(block))]
-    parts = [f"a vrrp_script that runs: {' && '.join(commands)}"] if commands else []
+    parts = [f"a vrrp_script that runs a shell script with: {' && '.join(commands)}"] if commands else []
     if block.quorum_of:
         parts.append("a vrrp_script that tests a file which quorum_up creates and quorum_down removes")
     return ", and ".join(parts)

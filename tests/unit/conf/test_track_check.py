@@ -78,6 +78,7 @@ def test_yaml_gives_the_same_file_with_the_prefix_on_every_line():
 def test_keepalived_is_refused_with_the_nearest_script(lines, script):
     (error,) = director_needs.check(text(lines), "f", "d1", "keepalived").errors
     assert script in error
+    assert "a shell script" in error  # `script` itself takes no && or |
     assert "hidden" not in error
     assert director_needs.check(text(lines), "f", "d1", "agent").errors == []
 
