@@ -10,6 +10,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 
+NOT_STARTED_TEXT = "could not be started"
+"""The `last` of a tracked script whose program is gone or not executable."""
+
 
 class Config(TypedDict):
     """The file that is served."""

@@ -40,7 +40,7 @@ def read(status: Mapping[str, Any]) -> list[Problem]:
 def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
     refusal = status["config"]["last_refusal"]
     if refusal:
-        text = f"the last reload was refused, the previous configuration still runs: {refusal[0]}"
+        text = f"the last reload was refused, the previous configuration still runs: {refusal[0].splitlines()[0]}"
         yield Problem("reload-refused", WARNING, "", text)
     for name, process in status["processes"].items():
         if process.get("silent") or not process["pid"]:

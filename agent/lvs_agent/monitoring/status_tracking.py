@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..status_types import NOT_STARTED_TEXT
 from ..text import printable
 
 Instances = Mapping[str, Mapping[str, Any]]
@@ -30,10 +31,13 @@ def list_rows(instances: Instances) -> list[list[object]]:
 
 
 def list_problems(instances: Instances) -> Iterator[str]:
-    """The failures that only lower a priority, and so appear in no FAULT."""
+    """The failures that appear in no FAULT: they only lower a priority, or count as a success."""
     for name, instance in instances.items():
         for each in instance.get("tracked", ()):
-            if each["failing"] and not each["fault"]:
+            if each["kind"] == "script" and each["last"] == NOT_STARTED_TEXT:
+                script = printable(each["name"])
+                yield f"{name} tracks script {script}, which {NOT_STARTED_TEXT} and so detects no failure"
+            elif each["failing"] and not each["fault"]:
                 last = f" ({printable(each['last'])})" if each["last"] else ""
                 yield (
                     f"{name} tracks {each['kind']} {printable(each['name'])}, which is {each['state']}{last}:"

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Callable
 from ..bfd_process.sessions import BfdSessions
 from ..link import state as link
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
+from ..status_types import NOT_STARTED_TEXT
 from ..vrrp import track
 from .watching import Files, Processes
 
@@ -209,5 +210,5 @@ def _how(status: int) -> str:
     if status == TIMED_OUT:
         return "timed out"
     if status == NOT_STARTED:
-        return "could not be started"
+        return NOT_STARTED_TEXT
     return f"ended by signal {-status}" if status < 0 else f"exit status {status}"
