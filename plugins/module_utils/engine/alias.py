@@ -51,8 +51,9 @@ _WANTED = f"/etc/systemd/system/multi-user.target.wants/{NAME}"
 def add_script() -> list[str]:
     """The shell lines that add the alias. keepalived must be stopped and disabled; the agent may run.
 
-    At the reload, systemd may overwrite the state of a running agent with that of the stopped keepalived, and then
-    takes the agent for stopped. In that case its parent process is replaced while the children go on serving.
+    At the reload, systemd may overwrite the state of a running agent with that of the stopped keepalived, and systemd
+    252 then crashes when the agent's main process ends. So the unit has no main process at that moment: the parent is
+    killed and started again, while its children go on serving.
     """
     return [
         *(
@@ -64,12 +65,14 @@ def add_script() -> list[str]:
         f"  printf %s {shlex.quote(POLICY_TEXT)} >{POLICY}.new; chmod 755 {POLICY}.new; sync {POLICY}.new",
         f"  mv {POLICY}.new {POLICY}",
         "fi",
-        f"(umask 022; mkdir -p {LINK.rpartition('/')[0]}); ln -sfn {layout.UNIT} {LINK}",
         f"parent=$(systemctl show --property=MainPID --value {layout.SERVICE})",
-        "systemctl daemon-reload",
-        f'if [ "${{parent:-0}}" != 0 ] && ! systemctl is-active --quiet {layout.SERVICE}; then',
-        f'  kill -KILL "$parent" || :; systemctl start {layout.SERVICE}',
+        f'[ "$(systemctl show --property=Id --value {NAME})" != {layout.SERVICE} ] || parent=0',
+        'if [ "${parent:-0}" != 0 ]; then',
+        f'  kill -KILL "$parent" || :; systemctl stop --job-mode=ignore-dependencies {layout.SERVICE}',
         "fi",
+        f"(umask 022; mkdir -p {LINK.rpartition('/')[0]}); ln -sfn {layout.UNIT} {LINK}",
+        "systemctl daemon-reload",
+        f'[ "${{parent:-0}}" = 0 ] || systemctl start {layout.SERVICE}',
     ]
 
 

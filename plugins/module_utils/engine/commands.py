@@ -68,7 +68,7 @@ def _plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, 
     unit = units[engine]
     if not unit.exists:
         raise UnitError(f"{ENGINES[engine]} is {unit.load}: it cannot be started")
-    if unit.lacks_alias:
+    if unit.lacks_alias and not unit.runs:
         yield ADD_ALIAS
     if unit.enabled not in ("enabled", "static"):
         yield ("enable", ENGINES[engine])
@@ -78,6 +78,8 @@ def _plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, 
         yield ("restart", ENGINES[engine])
     elif reload:
         yield ("reload", ENGINES[engine])
+    if unit.lacks_alias and unit.runs:
+        yield ADD_ALIAS  # last, because its new parent continues without a gap only with the file that is loaded
 
 
 def switch_back_script(engine: str, previous: str | None) -> list[str]:
