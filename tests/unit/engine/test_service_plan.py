@@ -41,7 +41,7 @@ A, K = "lvs-agent.service", "keepalived.service"
         (RUNS, RUNS, None, False, False, [("disable", "--now", A), ("disable", "--now", K)]),
         (NEW, MISSING, None, False, False, []),
         (NAMED, NEW, "agent", False, False, []),
-        (UNNAMED, NEW, "agent", True, False, [("alias", K), ("reload", A)]),
+        (UNNAMED, NEW, "agent", True, False, [("reload", A), ("alias", K)]),
         (
             NEW._replace(lacks_alias=True),
             RUNS,
