@@ -25,7 +25,8 @@ CHANGES = {
     "interface": {"instance": {"interface": "eth1", "virtual_ipaddress": [f"{VIP}/24 dev eth0"]}},
     "virtual_ipaddress": {"instance": {"virtual_ipaddress": [f"{VIP}/24", "192.168.140.150/24"]}},
     "vrrp_mcast_group4": {"globals": {"vrrp_mcast_group4": "224.0.0.19"}},
-    "priority": {"instance": {"priority": "{{ 90 if inventory_hostname == 'd1' else 80 }}"}},
+    # A backup that gets more than the master has so far would preempt it, as docs/howto/change.md says.
+    "priority": {"instance": {"priority": "{{ 250 if inventory_hostname == 'd1' else 195 }}"}},
     "back": {},
 }
 AGENT_CHANGES = {
