@@ -127,6 +127,10 @@ def _restart_agent(run: Run) -> None:
 
     An agent that is too old for this command is restarted by systemd.
     """
+    # Earlier agents give their addresses up at a restart that also loads a changed file.
+    if is_stale(ask_agent("status")):
+        _reload_agent(run)
+        ask_agent("status")  # the children answer it after they have applied the file
     answer = ask_agent("restart")
     if answer is None or "no command" in str(answer.get("error")):
         _done(run, ["systemctl", *_RESTART_AGENT])
