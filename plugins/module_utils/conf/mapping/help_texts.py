@@ -80,7 +80,7 @@ def convert_value_help(kind: scalars.Kind, item: object, bad: InvalidValue) -> s
     for of_file, of_description in _OF_FILES.items():
         text = text.replace(of_file, of_description)
     found = _WORD_PROPOSAL.fullmatch(text)
-    mended = _mend(kind, item, bad, found[1] or found[3]) if found and isinstance(item, str) else None
+    mended = _correct_item(kind, item, bad, found[1] or found[3]) if found and isinstance(item, str) else None
     if found is None or mended is None:
         return text
     try:
@@ -95,7 +95,7 @@ def convert_value_help(kind: scalars.Kind, item: object, bad: InvalidValue) -> s
     return f"write {mended if _PLAIN.fullmatch(mended) else json.dumps(mended)}{found[2] or ''}"
 
 
-def _mend(kind: scalars.Kind, item: str, bad: InvalidValue, proposal: str) -> str | None:
+def _correct_item(kind: scalars.Kind, item: str, bad: InvalidValue, proposal: str) -> str | None:
     """The item with the proposal in place of what is wrong. None if the item has no such word."""
     words = [] if kind.raw or isinstance(kind, scalars.Word) else split(item)
     at = bad.word if kind.listed else bad.word - 1  # the line of a list has no keyword
