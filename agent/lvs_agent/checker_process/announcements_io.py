@@ -3,7 +3,7 @@
 """Announces virtual addresses: writes the routes that a routing daemon passes on to the routers (announce_table).
 
 An address is announced once every check has a result, and only while its virtual servers can serve. Before the agent
-stops, it takes the announcements back and serves on until the routers send no more packets.
+stops, it withdraws the announcements and keeps serving until the routers send no more packets.
 """
 
 from __future__ import annotations
@@ -31,11 +31,11 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
-QUIET = 1.0
+IDLE_TIME = 1.0
 """Seconds without a packet after which the flows have moved to other directors."""
-LOOK = 0.1
-"""Seconds between two looks at the packets."""
-WORDS = {0: "withdrawn", announced.PREFERRED: "announced", announced.LAST_RESORT: "last resort"}
+POLL_INTERVAL = 0.1
+"""Seconds between two readings of the packet counter."""
+STATE_NAMES = {0: "withdrawn", announced.PREFERRED: "announced", announced.LAST_RESORT: "last resort"}
 
 
 class Announcements:
@@ -46,7 +46,7 @@ class Announcements:
         self.delay = ANNOUNCE_DELAY
         self.withdrawn = False
         """Whether an operator has withdrawn this director."""
-        self.begun = False
+        self.checks_settled = False
         """Whether every check has had a result; until then only what an earlier process announced stays announced."""
         self.refused = ""
         """What the kernel refused at the last change; '' if nothing."""
@@ -76,26 +76,29 @@ class Announcements:
         self._namespace = namespace
 
     def update(
-        self, services: Iterable[tuple[Service, state.State]], *, reach: bool, settled: bool, repair: bool = False
+        self, services: Iterable[tuple[Service, state.State]], *, reachable: bool, settled: bool, repair: bool = False
     ) -> None:
-        """Bring the routes in line with the pools. reach: IPVS can be accessed; else nothing is served or announced.
-        settled: every check has a result. repair: read the kernel's routes even if nothing is to change.
+        """Bring the routes in line with the pools. reachable: IPVS can be accessed; else nothing is served or
+        announced. settled: every check has a result. repair: read the kernel's routes even if nothing is to change.
         """
         if self.table is None:
             return
-        metrics, before = announced.metrics(services), (self._metrics, self.begun)
-        self._metrics, self.begun = metrics if reach else dict.fromkeys(metrics, 0), self.begun or settled
-        if repair or before != (self._metrics, self.begun):
+        metrics, before = announced.metrics(services), (self._metrics, self.checks_settled)
+        self._metrics, self.checks_settled = (
+            metrics if reachable else dict.fromkeys(metrics, 0),
+            self.checks_settled or settled,
+        )
+        if repair or before != (self._metrics, self.checks_settled):
             self._sync()
 
     def _sync(self) -> None:
         if self.table is None:
             return
-        wanted = {address: 0 if self.withdrawn else metric for address, metric in self._metrics.items()}
-        if not self.begun:
-            known = {entry.address for entry in self._read() if entry.table == self.table}
-            wanted = {address: metric if address in known else 0 for address, metric in wanted.items()}
-        self._apply(announced.entries(self.table, wanted))
+        metrics = {address: 0 if self.withdrawn else metric for address, metric in self._metrics.items()}
+        if not self.checks_settled:
+            present = {entry.address for entry in self._read() if entry.table == self.table}
+            metrics = {address: metric if address in present else 0 for address, metric in metrics.items()}
+        self._apply(announced.entries(self.table, metrics))
 
     def _read(self) -> list[announced.Entry]:
         """Our routes in the kernel."""
@@ -103,39 +106,39 @@ class Announcements:
             if self._routes is None or self._changes is None:
                 with inside(self._namespace):
                     self._routes, self._changes = Routes(), Netlink()
-            found = self._routes.read(announced.PROTOCOL)
+            routes = self._routes.read(announced.PROTOCOL)
         except OSError as error:
-            self._tell(f"the routes cannot be read: {error}")
+            self._record_error(f"the routes cannot be read: {error}")
             self._close()
             return []
         return [
             announced.Entry(each.address, each.table, 0 if each.kind == announced.LOCAL else each.metric)
-            for each in found
+            for each in routes
         ]
 
-    def _apply(self, want: frozenset[announced.Entry]) -> None:
+    def _apply(self, desired: frozenset[announced.Entry]) -> None:
         """Add and remove routes until the kernel has these."""
-        have = self._read()
+        current = self._read()
         if self._changes is None:
             return
-        add, remove = announced.steps(have, want)
+        add, remove = announced.steps(current, desired)
         lo = {"lo": 1}
         failures = [
             *self._changes.apply(batch(tuple(announced.routes(add)), lo)),
             *self._changes.apply(batch(tuple(announced.routes(remove[::-1])), lo, remove=True)),
         ]
-        self._tell("; ".join(map(str, failures)))
-        now = {entry.address: entry.metric for entry in want if entry.metric}
+        self._record_error("; ".join(map(str, failures)))
+        metrics = {entry.address: entry.metric for entry in desired if entry.metric}
         for entry in (*add, *remove):
-            if entry.metric and (entry in add or entry.address not in now):
-                log.info(events.ANNOUNCED, entry.address, WORDS[now.get(entry.address, 0)])
+            if entry.metric and (entry in add or entry.address not in metrics):
+                log.info(events.ANNOUNCED, entry.address, STATE_NAMES[metrics.get(entry.address, 0)])
 
-    def _tell(self, trouble: str) -> None:
-        if trouble and trouble != self.refused:
-            log.error("announcements: %s", trouble)
-        self.refused = trouble
+    def _record_error(self, error: str) -> None:
+        if error and error != self.refused:
+            log.error("announcements: %s", error)
+        self.refused = error
 
-    def ask(self, kind: str) -> dict[str, Any]:
+    def handle_request(self, kind: str) -> dict[str, Any]:
         """Withdraw this director or announce it again, as an operator asked, and return the answer."""
         if self.table is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
@@ -151,22 +154,22 @@ class Announcements:
             self._sync()
         return {"ok": True}
 
-    def leave(self, packets: Callable[[], int]) -> None:
+    def withdraw_and_wait(self, packets: Callable[[], int]) -> None:
         """Withdraw all addresses, and return when no packets come any more, at the latest after `delay` seconds.
         packets: how many have come so far.
         """
         if self.table is None:
             return
-        there = [entry for entry in self._read() if entry.table == self.table]
+        present = [entry for entry in self._read() if entry.table == self.table]
         self._apply(announced.entries(self.table, dict.fromkeys(self._metrics, 0)))
-        begin = moved = time.monotonic()
+        started_at = last_packet_at = time.monotonic()
         count = packets()
-        while there and (now := time.monotonic()) < min(begin + self.delay, moved + QUIET):
-            time.sleep(LOOK)
+        while present and (now := time.monotonic()) < min(started_at + self.delay, last_packet_at + IDLE_TIME):
+            time.sleep(POLL_INTERVAL)
             if packets() != count:
-                count, moved = packets(), now
-        if there:
-            log.info("withdrawn; served on for %.1f s", time.monotonic() - begin)
+                count, last_packet_at = packets(), now
+        if present:
+            log.info("withdrawn; served on for %.1f s", time.monotonic() - started_at)
 
     def close(self) -> None:
         """Remove all our routes."""
@@ -184,18 +187,20 @@ class Announcements:
         """Ready for JSON; None without announce_table."""
         if self.table is None:
             return None
-        here = {entry.address: entry.metric for entry in self._read() if entry.table == self.table}
+        metrics = {entry.address: entry.metric for entry in self._read() if entry.table == self.table}
         return {
             "table": self.table,
             "withdrawn": self.withdrawn,
             "refused": self.refused,
             "routers": bird_io.sessions(),
-            "addresses": {address: WORDS.get(here.get(address, 0), "announced") for address in sorted(self._metrics)},
+            "addresses": {
+                address: STATE_NAMES.get(metrics.get(address, 0), "announced") for address in sorted(self._metrics)
+            },
         }
 
 
 def release() -> None:
     """Remove the routes that a killed agent left."""
-    left = Announcements()
-    left.table = 0
-    left.close()
+    announcements = Announcements()
+    announcements.table = 0
+    announcements.close()

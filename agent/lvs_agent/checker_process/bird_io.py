@@ -29,9 +29,9 @@ def sessions(path: str = PATH) -> dict[str, str]:
                 text += part.decode("utf-8", "replace")
     except OSError:
         return {}
-    return parsed(text)
+    return parse_sessions(text)
 
 
-def parsed(text: str) -> dict[str, str]:
+def parse_sessions(text: str) -> dict[str, str]:
     """The sessions in BIRD's answer to `show protocols all`."""
     return {address: state for state, address in _STATE.findall(text)}

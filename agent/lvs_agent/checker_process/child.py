@@ -4,7 +4,7 @@
 line with the pools.
 
 It does not cache the kernel's table: every change is the difference between a new dump and the wanted table, and a
-comparison every RECONCILE seconds repairs changes by other programs. Services that no virtual_server names are not
+comparison every RECONCILE_INTERVAL repairs changes by other programs. Services that no virtual_server names are not
 changed. Long because checks, pools, table and sync daemons are combined only here.
 """
 
@@ -17,7 +17,7 @@ import logging
 import random
 import select
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import (
     TYPE_CHECKING,
@@ -53,11 +53,11 @@ from ..system.title_io import rename
 from ..system.watched_files_io import read
 from . import snmp_events
 from . import status as checker_status
-from .drains import Back, Drains
-from .kernel_table_io import RECONCILE, KernelTable
+from .drains import Drains, IsRestored
+from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
-from .notices import Changed, Notices, default_user
+from .notices import CheckChange, Notices, default_user
 from .problems import list_problems
 from .sync_daemons import SyncDaemons
 
@@ -65,10 +65,11 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..checks import scheduler
-    from ..checks.outcome import Outcome
+    from ..checks.outcome import AgentAnswer, Outcome
     from ..ipc.channel import Channel
     from ..ipc.events import Happened
     from ..ipvs.table import Entry, Table
+    from ..plan.checkers import CheckKey
     from ..status_types import CheckerHost
     from .announcements_io import Announcements
     from .ha_suspend import Presence
@@ -81,30 +82,30 @@ ACCEPT_LOCAL = "accept_local"
 TIMEOUTS = "timeouts"
 """The key in `handover` for the kernel's original timeouts."""
 
-ANNOUNCES = "announces"
+ANNOUNCES_KEY = "announces"
 """The key in `handover` that is set while this process writes announcements."""
 
 PREPARED = "prepared"
 """The key in the states of a start whose table was sent before (prepared_table.py): no check has run for it."""
 
-AFTER_ADDRESSES = 1.0
+TABLE_LINGER = 1.0
 """Seconds that the table stays longer than the addresses when the parent is gone (see Parent.stop)."""
 
-TABLE_SHARE = 4.0
-"""After a table update that took t seconds the next waits TABLE_SHARE * t; verdicts are collected meanwhile."""
+UPDATE_BACKOFF_FACTOR = 4.0
+"""After a table update that took t seconds the next waits this factor times t; verdicts are collected meanwhile."""
 
 
-def release(told: Mapping[str, str]) -> None:
-    """Restore the settings that a checker which has ended had changed. told: its last `handover`."""
+def release(state: Mapping[str, str]) -> None:
+    """Restore the settings that a checker which has ended had changed. state: its last `handover`."""
     paths = Paths()
-    paths.opened.update(json.loads(told.get(ACCEPT_LOCAL, "{}")))
+    paths.original.update(json.loads(state.get(ACCEPT_LOCAL, "{}")))
     paths.restore()
     timeouts = LvsTimeouts()
-    timeouts.configure(told.get(TIMEOUTS, ""))
-    if timeouts.before is not None:
+    timeouts.configure(state.get(TIMEOUTS, ""))
+    if timeouts.original is not None:
         with contextlib.suppress(OSError), Ipvs() as ipvs:
             timeouts.restore(ipvs)
-    if told.get(ANNOUNCES):
+    if state.get(ANNOUNCES_KEY):
         from .announcements_io import release as withdraw  # noqa: PLC0415 - it imports pyroute2, and few need it
 
         withdraw()
@@ -120,7 +121,7 @@ def run(
     """Run the checker child until Stop, SIGTERM, or the parent's end; return the exit status.
 
     planned: an existing plan; blocks of the document that are unchanged since are not planned again. has_snmp: whether
-    a document needs the SNMP process, which alone hears this child's events.
+    a document needs the SNMP process, the only receiver of this child's events.
     """
     open_files_io.raise_limit()
     gc.disable()
@@ -129,8 +130,8 @@ def run(
     scripts = Scripts(insecure)
     checker = Checker(loop, document, scripts, planned)
 
-    def send_event(what: Happened) -> None:
-        channel.send(messages.Event(what))
+    def send_event(event: Happened) -> None:
+        channel.send(messages.Event(event))
 
     def reload(document: model.Document) -> None:
         gc.disable()
@@ -140,8 +141,8 @@ def run(
         channel.send(messages.States(checker.handover()))
 
     def answer(request: messages.Request) -> None:
-        said = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
-        channel.send(messages.Answer(request.number, said))
+        response = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
+        channel.send(messages.Answer(request.number, response))
 
     checker.send_event = send_event if has_snmp(document) else None
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
@@ -164,9 +165,9 @@ def run(
             messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },
         first={messages.Journal, messages.VrrpStates},
-        without_parent=handover.outliving(loop, channel.kept, AFTER_ADDRESSES),
+        without_parent=handover.outliving(loop, channel.kept, TABLE_LINGER),
     )
-    checker.table.on_reach = lambda error: channel.send(messages.TableState(error))
+    checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
     Supervision(loop, scripts)
     channel.send(messages.States(checker.handover()))
@@ -194,19 +195,19 @@ class Checker:
         self.notices = Notices(scripts.start)
         self.send_event: Callable[[Happened], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
-        self.drains = Drains(loop, time.time, self._drained)
+        self.drains = Drains(loop, time.time, self._on_drains_changed)
         self.loads = Loads()
-        self._loaded: set[str] = set()
+        self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
         self.table = KernelTable(lambda: self.document.net_namespace_ipvs)
         self._verdicts: dict[str, list[pool_state.Verdict]] = {}
-        self._changes: dict[str, list[Changed]] = {}
+        self._changes: dict[str, list[CheckChange]] = {}
         self._foreign: set[ServiceKey] = set()
         """Services of ours that another program had set before the agent started: a stop leaves them."""
         self._next_update = 0.0
         self._slow_starting: set[str] = set()
         """Virtual servers with a slow start in progress."""
-        self.moment = 0.0
+        self.weights_time = 0.0
         """The time for which slow-start weights were last computed."""
         self.sync = SyncDaemons()
         self.timeouts = LvsTimeouts()
@@ -224,43 +225,43 @@ class Checker:
         """
         self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
         self._set_process()
-        self.runner.context.paths.opened.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
-        self.sync.asked = bool(resume.get("sync"))
+        self.runner.context.paths.original.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
+        self.sync.configured = bool(resume.get("sync"))
         self.timeouts.configure(resume.get(TIMEOUTS, ""))
         load_module()
-        have = self.table.dump()
-        if effective.global_defs(self.document).lvs_flush and have is not None:
-            self.table.to_remove |= set(have)
-        told = {ServiceKey(*key) for key in json.loads(resume.get("services", "[]"))}
-        self.table.to_remove |= told & set(have or ()) - self._own_keys()
-        self._foreign = self._own_keys() & set(have or ()) - told - self.table.to_remove
-        before = {} if PREPARED in resume and have is not None else have
-        known: dict[tuple[str, str], bool] = {}
+        current = self.table.dump()
+        if effective.global_defs(self.document).lvs_flush and current is not None:
+            self.table.to_remove |= set(current)
+        previous_keys = {ServiceKey(*key) for key in json.loads(resume.get("services", "[]"))}
+        self.table.to_remove |= previous_keys & set(current or ()) - self._own_keys()
+        self._foreign = self._own_keys() & set(current or ()) - previous_keys - self.table.to_remove
+        before = {} if PREPARED in resume and current is not None else current
+        known_up: dict[tuple[str, str], bool] = {}
         down = self._down_by_files()
-        told_of = []
-        out = partial(self.drains.out, now=self.drains.clock())
+        reports = []
+        is_expired = partial(self.drains.is_expired, now=self.drains.clock())
         for name, service in self.plan.services.items():
-            adopted = plan_checks.known_up(service, before, out) if before is not None else None
+            adopted = plan_checks.known_up(service, before, is_expired) if before is not None else None
             failed = pool_state.alpha_failed(service.pool.servers, down)
             if adopted is not None:
                 failed = plan_checks.failed_checks(service, adopted)
-                known.update({(name, server): up for server, up in adopted.items()})
-            kept = adopted is not None and not plan_checks.sorry_stands(service, before or {})
-            self.states[name], effects = pool_state.begin(service.pool, failed, kept=kept)
-            if service.pool.following is not None:
+                known_up.update({(name, server): up for server, up in adopted.items()})
+            had_quorum = adopted is not None and not plan_checks.sorry_stands(service, before or {})
+            self.states[name], effects = pool_state.initial_state(service.pool, failed, had_quorum=had_quorum)
+            if service.pool.load_settings is not None:
                 shares = plan_checks.known_shares(service, before or {})
                 self.states[name] = self.loads.resume(service, self.states[name], shares, self.loop.now())
-            told_of.append((service, effects))
-        self._sync_table(have)
-        for service, effects in told_of:  # after the table is set: logging may take long
+            reports.append((service, effects))
+        self._sync_table(current)
+        for service, effects in reports:  # after the table is set: logging may take long
             self._report(service, effects)
         self._configure_presence()
         self.runner.load(
-            self.plan.checks, lambda key: known.get((key.service, key.server), False if key in down else None)
+            self.plan.checks, lambda key: known_up.get((key.service, key.server), False if key in down else None)
         )
         self._sync_settings(self.sync, self.timeouts)
         self._announce()
-        self.loop.wake("reconcile", self.loop.now() + RECONCILE, self._reconcile)
+        self.loop.wake("reconcile", self.loop.now() + RECONCILE_INTERVAL, self._reconcile)
         log.info("%d virtual servers, %d checks", len(self.plan.services), len(self.plan.checks))
 
     def reload(self, document: model.Document) -> None:
@@ -281,16 +282,18 @@ class Checker:
         )
         self.states = {}
         for name, service in self.plan.services.items():
-            known = old.get(name)
-            if known is not None and service is before.services[name]:  # unchanged, and all verdicts are applied
-                self.states[name] = known
+            old_state = old.get(name)
+            if old_state is not None and service is before.services[name]:  # unchanged, and all verdicts are applied
+                self.states[name] = old_state
                 continue
-            failed = self._failed(service)
-            if known is None:
-                self.states[name], effects = pool_state.begin(service.pool, failed)
+            failed = self._failed_checks(service)
+            if old_state is None:
+                self.states[name], effects = pool_state.initial_state(service.pool, failed)
             else:
-                known = self.loads.without_gone(service, known)
-                self.states[name], effects = pool_state.reload(known, service.pool, failed, before.services[name].pool)
+                old_state = self.loads.without_removed(service, old_state)
+                self.states[name], effects = pool_state.reload(
+                    old_state, service.pool, failed, before.services[name].pool
+                )
                 servers = {*service.real_servers, ""}
                 self._report_removed(
                     before.services[name], tuple(e for e in effects if getattr(e, "server", "") not in servers)
@@ -298,35 +301,37 @@ class Checker:
                 effects = tuple(e for e in effects if getattr(e, "server", "") in servers)
             self._report(service, effects)
         for name in [name for name in old if name not in self.states]:
-            self._report_removed(before.services[name], pool_state.leave(before.services[name].pool, old[name]))
-        gone = {key for service in before.services.values() for key in service.keys}
-        self.table.to_remove |= gone - self._own_keys()
+            self._report_removed(
+                before.services[name], pool_state.removal_effects(before.services[name].pool, old[name])
+            )
+        old_keys = {key for service in before.services.values() for key in service.keys}
+        self.table.to_remove |= old_keys - self._own_keys()
         self._foreign -= self.table.to_remove
         changed = [name for name, service in self.plan.services.items() if service is not before.services.get(name)]
         if len(changed) <= len(self.states) // 10:  # comparing the whole table takes much longer
             self._sync_services(changed)
         self._sync_table()
-        self._slow_starting = {name for name, state in self.states.items() if state.rising}
+        self._slow_starting = {name for name, state in self.states.items() if state.slow_starts}
         self._update_weights()
         self._sync_settings(self.sync, self.timeouts)
         self._announce()
 
     def _configure_presence(self) -> None:
-        found = ((name, service.awaits) for name, service in self.plan.services.items())
-        awaits = {name: addresses for name, addresses in found if addresses}
+        pairs = ((name, service.awaits) for name, service in self.plan.services.items())
+        awaits = {name: addresses for name, addresses in pairs if addresses}
         if awaits and self.presence is None:
             from .ha_suspend import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it
 
-            made = Presence(self.loop, lambda names: self.runner.resume(lambda key: key.service in names))
-            self.runner.context.suspended = lambda key: key.service in made.resting
-            self.presence = made
+            presence = Presence(self.loop, lambda names: self.runner.resume(lambda key: key.service in names))
+            self.runner.context.suspended = lambda key: key.service in presence.suspended
+            self.presence = presence
         if self.presence is not None:
             self.presence.configure(awaits)
 
     def _report_removed(self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...]) -> None:
         """Report servers or a whole service that a reload removed, by the notifications of the old configuration."""
         self._report(service, effects)
-        self.notices.removed(service, effects, stopping=False)
+        self.notices.mail_removals(service, effects, stopping=False)
 
     def on_vrrp_states(self, states: Mapping[str, str]) -> None:
         """Take the states of the VRRP instances from the parent."""
@@ -337,12 +342,12 @@ class Checker:
         """Correct the kernel's IPVS settings outside the table; return how many had to change."""
         try:
             return (
-                sum(each.look(self.table.ipvs, self.document) for each in settings)
+                sum(each.reconcile(self.table.ipvs, self.document) for each in settings)
                 if self.table.ipvs is not None
                 else 0
             )
         except OSError as error:
-            self.table.lost(error)
+            self.table.close_after_error(error)
             return 0
 
     def handover(self) -> dict[str, str]:
@@ -351,10 +356,10 @@ class Checker:
         services = [tuple(vars(key).values()) for key in own]
         return {
             "services": json.dumps(services),
-            ACCEPT_LOCAL: json.dumps(self.runner.context.paths.opened),
+            ACCEPT_LOCAL: json.dumps(self.runner.context.paths.original),
             TIMEOUTS: self.timeouts.handover(),
-            "sync": "asked" if self.sync.asked else "",
-            ANNOUNCES: "yes" if self.announcements is not None else "",
+            "sync": "asked" if self.sync.configured else "",
+            ANNOUNCES_KEY: "yes" if self.announcements is not None else "",
         }
 
     def _own_keys(self) -> set[ServiceKey]:
@@ -365,20 +370,20 @@ class Checker:
         first.
         """
         if self.announcements is not None:
-            self.announcements.leave(self._packets)
+            self.announcements.withdraw_and_wait(self._packets)
         self.runner.stop()
         if self.presence is not None:
             self.presence.close()
         for name, service in self.plan.services.items():
             effects = pool_state.stop(service.pool, self.states[name])
             self._report(service, effects, stopping=True)
-            self.notices.removed(service, effects, stopping=True)
-        have = self.table.dump()
-        if have is not None and self.table.ipvs is not None:
-            everything = effective.global_defs(self.document).lvs_flush_on_stop == "ALL"
-            ours = (self._own_keys() | self.table.to_remove) - self._foreign
-            mine = have if everything else {key: entry for key, entry in have.items() if key in ours}
-            self.table.apply(diff(mine, {}))
+            self.notices.mail_removals(service, effects, stopping=True)
+        current = self.table.dump()
+        if current is not None and self.table.ipvs is not None:
+            flush_all = effective.global_defs(self.document).lvs_flush_on_stop == "ALL"
+            owned = (self._own_keys() | self.table.to_remove) - self._foreign
+            to_remove = current if flush_all else {key: entry for key, entry in current.items() if key in owned}
+            self.table.apply(diff(to_remove, {}))
             try:
                 self.sync.stop(self.table.ipvs)
                 self.timeouts.restore(self.table.ipvs)
@@ -399,7 +404,7 @@ class Checker:
         self.notices.configure(self.document, default_user(self.document))
         self.drains.watch(effective.global_defs(self.document).maintenance_dir)
         secure = effective.global_defs(self.document).enable_script_security
-        self.runner.context.forbidden = insecure if secure else None
+        self.runner.context.refuse_script = insecure if secure else None
         glob = effective.global_defs(self.document)
         if glob.announce_table is not None and self.announcements is None:
             from .announcements_io import Announcements  # noqa: PLC0415 - it imports pyroute2, and few need it
@@ -415,14 +420,17 @@ class Checker:
             return
         services = ((service, self.states[name]) for name, service in self.plan.services.items())
         self.announcements.update(
-            services, reach=not self.table.away, settled=self.announcements.begun or self.settled(), repair=repair
+            services,
+            reachable=not self.table.access_error,
+            settled=self.announcements.checks_settled or self.settled(),
+            repair=repair,
         )
 
     def announce(self, kind: str) -> dict[str, Any]:
         """Handle a request to withdraw this director, to announce it again, or to tell what is announced."""
         if self.announcements is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
-        answer = self.announcements.ask(kind)
+        answer = self.announcements.handle_request(kind)
         return {**answer, "announced": self.announcements.status(), "packets": self._packets()}
 
     def _packets(self) -> int:
@@ -434,20 +442,20 @@ class Checker:
 
     def drain(self, words: tuple[Any, ...]) -> dict[str, Any]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
-        answer = self.drains.ask(words, self.plan.services, self.states)
-        if self.table.ipvs is None or self.table.away:
+        answer = self.drains.handle_request(words, self.plan.services, self.states)
+        if self.table.ipvs is None or self.table.access_error:
             return {**answer, "drains": self.drains.status()}
         return {**answer, "drains": self.drains.status(self.table.ipvs.connections(), self.table.ipvs.stats)}
 
-    def _drained(self, back: Back) -> None:
+    def _on_drains_changed(self, is_restored: IsRestored) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""
         self._apply_verdicts()
         now = self.loop.now()
         for name, service in self.plan.services.items():
             if service.pool.slow_start:
-                keys = [key for key in service.real_servers if back(*service.destinations[key].key)]
+                keys = [key for key in service.real_servers if is_restored(*service.destinations[key].key)]
                 self.states[name] = pool_state.begin_slow_start(self.states[name], keys, now)
-                if self.states[name].rising:
+                if self.states[name].slow_starts:
                     self._slow_starting.add(name)
         self._update_weights()
         self._sync_table()
@@ -461,7 +469,7 @@ class Checker:
             self.scripts.revive()
             log.error("the helper that runs scripts died and is replaced")
             self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
-            self.notices.revived()
+            self.notices.restart_readers()
             self.scripts.flush()
 
     def status(self) -> str:
@@ -473,14 +481,14 @@ class Checker:
                 "reconciles": self.table.counters["reconciles"],
                 "repaired": self.table.counters["repaired"],
                 "checks": self.runner.context.runs,
-                "not_made": dict(self.runner.context.not_made),
+                "not_made": dict(self.runner.context.local_errors),
                 "lateness": round(self.loop.lateness, 4),
             },
             "drains": self.drains.status(),
             "pipes": self.notices.status(),
             "refused": [*self.table.refused, *([self.sync.refused] if self.sync.refused else [])],
             "sync_daemons": self.sync.status(),
-            "kernel": self.table.away or "ok",
+            "kernel": self.table.access_error or "ok",
         }
         announced = self.announcements.status() if self.announcements is not None else None
         if announced is not None:
@@ -488,15 +496,17 @@ class Checker:
             rest["refused"] += [announced["refused"]] if announced["refused"] else []
         pools = ((service, self.states[name]) for name, service in self.plan.services.items())
         results = self.runner.results()
-        return checker_status.report(pools, results, self.loads, rest, now=self.loop.now(), moment=self.moment)
+        return checker_status.report(
+            pools, results, self.loads, rest, now=self.loop.now(), weights_time=self.weights_time
+        )
 
     # -- verdicts --------------------------------------------------------------
 
-    def _on_result(self, key: Any, before: scheduler.State, after: scheduler.State, outcome: Outcome) -> None:
+    def _on_result(self, key: CheckKey, before: scheduler.State, after: scheduler.State, outcome: Outcome) -> None:
         """Record a check's result. All verdicts of one loop iteration are applied together."""
         first = after.has_run is not before.has_run and outcome.ok is after.up
         if outcome.answer is not None and self._apply_load(
-            key, outcome.answer, same=after.up is before.up and not first
+            key, outcome.answer, verdict_unchanged=after.up is before.up and not first
         ):
             return
         if after.up is not before.up or first:
@@ -505,24 +515,24 @@ class Checker:
         elif not outcome.ok:
             log.info(events.CHECK_FAILED_ONCE, key.check.name, key.server, key.service, outcome.text)
         if after.up is not before.up or (first and key.check.name in plan_mail.MAILED_AT_FIRST):
-            change = Changed(key.server, key.check.name, outcome.text, after.up)
+            change = CheckChange(key.server, key.check.name, outcome.text, after.up)
             self._changes.setdefault(key.service, []).append(change)
         # keepalived notifies of a server that is down from the start once its retries are used up, never for HTTP_GET
-        told = first and not after.failures
-        verdict = pool_state.Verdict(key.server, key, after.up, told, outcome.weight, outcome.delta)
+        is_initial = first and not after.failures
+        verdict = pool_state.Verdict(key.server, key, after.up, is_initial, outcome.weight, outcome.delta)
         self._verdicts.setdefault(key.service, []).append(verdict)
         self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
 
-    def _apply_load(self, key: Any, answer: Any, *, same: bool) -> bool:
-        """Apply a load agent's answer; return whether that is all. same: the answer leaves the verdict unchanged."""
-        state = self.loads.hear(
+    def _apply_load(self, key: CheckKey, answer: AgentAnswer | tuple[()], *, verdict_unchanged: bool) -> bool:
+        """Apply a load agent's answer; return whether nothing else is to be done with the result."""
+        state = self.loads.apply_answer(
             self.plan.services[key.service], self.states[key.service], key.server, answer, self.loop.now()
         )
         if state is not None:
             self.states[key.service] = state
-            self._loaded.add(key.service)
+            self._load_changed.add(key.service)
             self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
-        return same
+        return verdict_unchanged
 
     def _on_verdicts(self, _now: float) -> None:
         self._apply_verdicts()
@@ -531,24 +541,24 @@ class Checker:
         """Update the pools with the new verdicts, and the table for pools that changed."""
         new, self._verdicts = self._verdicts, {}
         changes, self._changes = self._changes, {}
-        changed, self._loaded = list(self._loaded), set()
+        changed, self._load_changed = list(self._load_changed), set()
         for name, verdicts in new.items():
             service, before = self.plan.services[name], self.states[name]
             self.states[name], effects = pool_state.step(service.pool, before, verdicts, self.loop.now())
-            if self.states[name].rising:
+            if self.states[name].slow_starts:
                 self._slow_starting.add(name)
             self._report(service, effects)
-            self.notices.checked(service, changes.get(name, ()), self.states[name], effects)
+            self.notices.mail_check_changes(service, changes.get(name, ()), self.states[name], effects)
             if effects and name not in changed:
                 changed.append(name)
         if changed:
             self._update_weights(changed)
-        if changed or (self.announcements is not None and not self.announcements.begun):
+        if changed or (self.announcements is not None and not self.announcements.checks_settled):
             self._announce()
 
     def _update_weights(self, changed: Sequence[str] = ()) -> None:
         """Update the table for `changed` virtual servers and for slow starts, and schedule the next slow-start step."""
-        now = self.moment = self.loop.now()
+        now = self.weights_time = self.loop.now()
         names = [name for name in self._slow_starting if name in self.states and name not in changed]
         self._sync_services([*changed, *names])
         for name in names:
@@ -563,24 +573,26 @@ class Checker:
 
     def settled(self) -> bool:
         """Whether every check that is not suspended has a result."""
-        rests = self.runner.context.suspended
-        return all(state.has_run or (rests is not None and rests(key)) for key, state, _last in self.runner.results())
+        suspended = self.runner.context.suspended
+        return all(
+            state.has_run or (suspended is not None and suspended(key)) for key, state, _last in self.runner.results()
+        )
 
-    def _down_by_files(self) -> frozenset[Any]:
+    def _down_by_files(self) -> frozenset[CheckKey]:
         """The FILE_CHECKs that fail by the file's present content, so that their servers do not start as up."""
         if not self.document.track_files:
             return frozenset()
         files = [(key, check) for key, (_schedule, check) in self.plan.checks.items() if isinstance(check, FileCheck)]
-        return frozenset(key for key, check in files if not check.judge(read(check.path)).ok)
+        return frozenset(key for key, check in files if not check.evaluate(read(check.path)).ok)
 
-    def _failed(self, service: plan_checks.Service) -> dict[Any, Any]:
+    def _failed_checks(self, service: plan_checks.Service) -> dict[Hashable, frozenset[Hashable]]:
         """By server, its checks that fail now."""
         return {
             server.key: frozenset(key for key in server.checks if not self._is_up(key))
             for server in service.pool.servers
         }
 
-    def _is_up(self, key: Any) -> bool:
+    def _is_up(self, key: Hashable) -> bool:
         state = self.runner.state(key)
         return state is None or state.up
 
@@ -590,12 +602,14 @@ class Checker:
         """Log the changes of a pool, run the notify scripts and inform SNMP."""
         for effect in effects:
             log.info(*checker_status.describe(service, effect))
-            self.notices.tell(service, effect)
+            self.notices.notify(service, effect)
         if self.send_event is None:
             return
         state = self.states.get(service.name)
-        told = snmp_events.stop(service, state) if stopping and state else snmp_events.changes(service, state, effects)
-        for each in told:
+        snmp_changes = (
+            snmp_events.stop(service, state) if stopping and state else snmp_events.changes(service, state, effects)
+        )
+        for each in snmp_changes:
             self.send_event(each)
 
     # -- the kernel's table ------------------------------------------------------
@@ -605,42 +619,42 @@ class Checker:
         if self.scripts.pending:
             self.scripts.flush()
         self._apply_verdicts()
-        made = self._sync_table() + self._sync_settings(self.sync, self.timeouts)
+        change_count = self._sync_table() + self._sync_settings(self.sync, self.timeouts)
         self._announce(repair=True)
-        if made:
-            self.table.counters["repaired"] += made
-            log.warning(events.TABLE_REPAIRED, made)
-        self.loop.wake("reconcile", now + RECONCILE, self._reconcile)
+        if change_count:
+            self.table.counters["repaired"] += change_count
+            log.warning(events.TABLE_REPAIRED, change_count)
+        self.loop.wake("reconcile", now + RECONCILE_INTERVAL, self._reconcile)
 
     def _sync_services(self, names: list[str]) -> None:
         """Like _sync_table, for these virtual servers only."""
         started = self.loop.now()
         services = [self.plan.services[name] for name in names]
-        have = self.table.dump([key for service in services for key in service.keys])
-        if have is not None:
+        current = self.table.dump([key for service in services for key in service.keys])
+        if current is not None:
             entries = [entry for service in services for entry in self._entries(service)]
-            self.table.apply(diff(have, {entry.service.key: entry for entry in entries}))
+            self.table.apply(diff(current, {entry.service.key: entry for entry in entries}))
         now = self.loop.now()
-        self._next_update = now + TABLE_SHARE * (now - started)
+        self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
 
     def _entries(self, service: plan_checks.Service) -> Iterator[Entry]:
-        return self.drains.apply(plan_checks.entries_of(service, self.states[service.name], self.moment))
+        return self.drains.apply(plan_checks.entries_of(service, self.states[service.name], self.weights_time))
 
-    def _sync_table(self, have: Table | None = None) -> int:
+    def _sync_table(self, current: Table | None = None) -> int:
         """Bring the kernel's table in line with the pools; return the number of changes."""
         started = self.loop.now()
-        have = self.table.dump() if have is None else have
-        made = 0
-        if have is not None:
-            want = {e.service.key: e for name in self.states for e in self._entries(self.plan.services[name])}
-            ours = {key: entry for key, entry in have.items() if key in want or key in self.table.to_remove}
-            made = self.table.apply(diff(ours, want))
+        current = self.table.dump() if current is None else current
+        change_count = 0
+        if current is not None:
+            desired = {e.service.key: e for name in self.states for e in self._entries(self.plan.services[name])}
+            owned = {key: entry for key, entry in current.items() if key in desired or key in self.table.to_remove}
+            change_count = self.table.apply(diff(owned, desired))
         now = self.loop.now()
-        self._next_update = now + TABLE_SHARE * (now - started)
-        return made
+        self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+        return change_count
 
 
 def _known_verdict(state: pool_state.State | None, server: str) -> bool | None:
     """The first state of a new check after a reload: True if its server was up, so that alpha does not take it down."""
-    standing = state.standings.get(server) if state is not None else None
+    standing = state.server_states.get(server) if state is not None else None
     return True if standing is not None and standing.up else None

@@ -29,27 +29,27 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
-LOOK = 1.0
+MAINTENANCE_POLL_INTERVAL = 1.0
 """Seconds between two checks of the maintenance directory."""
-FALLBACK = ("sh", "mh")
+FALLBACK_SCHEDULERS = ("sh", "mh")
 """Schedulers whose first flag (sh-fallback, mh-fallback) sends clients of a server with weight 0 to another one."""
 
 
-Back = Callable[[str, int], bool]
+IsRestored = Callable[[str, int], bool]
 """Whether the server with this address and port was drained and now serves again."""
 
 
 class Drains:
     """`clock` gives seconds since the epoch; `changed` is called when the table may need an update."""
 
-    def __init__(self, loop: Loop, clock: Callable[[], float], changed: Callable[[Back], None]) -> None:
+    def __init__(self, loop: Loop, clock: Callable[[], float], changed: Callable[[IsRestored], None]) -> None:
         self.loop, self.clock, self._changed = loop, clock, changed
         self.path = ""
         self.drains: tuple[drain.Drain, ...] = ()
         self.folder: str | None = None
         self.files: frozenset[str] = frozenset()
-        self._hosts: Mapping[str, Any] = {}
-        self._trouble = ""
+        self._hosts: Mapping[str, list[str]] = {}
+        self._last_error = ""
 
     # journal and maintenance directory
 
@@ -68,10 +68,12 @@ class Drains:
         """Watch this maintenance directory; None: the file sets none."""
         self.folder = folder
         self.files = self._files()
-        self.loop.wake("maintenance", self.loop.now() + LOOK if folder else None, self._read_folder)
+        self.loop.wake(
+            "maintenance", self.loop.now() + MAINTENANCE_POLL_INTERVAL if folder else None, self._read_folder
+        )
 
     def _read_folder(self, now: float) -> None:
-        self.loop.wake("maintenance", now + LOOK, self._read_folder)
+        self.loop.wake("maintenance", now + MAINTENANCE_POLL_INTERVAL, self._read_folder)
         files = self._files()
         if files != self.files:
             for name in sorted(files ^ self.files):
@@ -82,11 +84,11 @@ class Drains:
         if self.folder is None:
             return frozenset()
         try:
-            files, self._trouble = drain_file.files(self.folder), ""
+            files, self._last_error = drain_file.files(self.folder), ""
         except OSError as error:
-            if str(error) != self._trouble:
+            if str(error) != self._last_error:
                 log.error("the maintenance directory cannot be read: %s", error)
-            self._trouble = str(error)
+            self._last_error = str(error)
             return self.files  # drained servers stay drained
         if files != self.files:
             self._hosts = drain_file.hosts()
@@ -96,9 +98,9 @@ class Drains:
         """Set the timer for the next deadline."""
         now = self.clock()
         due = [each.deadline - now for each in self.drains if each.deadline is not None and each.deadline > now]
-        self.loop.wake("deadline", self.loop.now() + min(due) if due else None, self._deadline)
+        self.loop.wake("deadline", self.loop.now() + min(due) if due else None, self._on_deadline)
 
-    def _deadline(self, _now: float) -> None:
+    def _on_deadline(self, _now: float) -> None:
         self._replace_drains(self.drains, self.files)
 
     def _replace_drains(self, drains: tuple[drain.Drain, ...], files: frozenset[str]) -> None:
@@ -107,14 +109,14 @@ class Drains:
         self.drains, self.files = drains, files
         self._set_timer()
 
-        def back(address: str, port: int) -> bool:
+        def is_restored(address: str, port: int) -> bool:
             return self._is_drained(*before, address, port) and not self._is_drained(drains, files, address, port)
 
-        self._changed(back)
+        self._changed(is_restored)
 
     def _is_drained(self, drains: tuple[drain.Drain, ...], files: frozenset[str], address: str, port: int) -> bool:
-        asked = any(each.names(address, port) for each in drains)
-        return asked or drain.maintained(files, self._hosts, address, port)
+        by_request = any(each.applies_to(address, port) for each in drains)
+        return by_request or drain.is_in_maintenance(files, self._hosts, address, port)
 
     # the table
 
@@ -123,61 +125,63 @@ class Drains:
         if not self.drains and not self.files:
             return iter(entries)
         now = self.clock()
-        return (self._drained(entry, now) for entry in entries)
+        return (self._apply_to_service(entry, now) for entry in entries)
 
-    def _drained(self, entry: Entry, now: float) -> Entry:
+    def _apply_to_service(self, entry: Entry, now: float) -> Entry:
         """One service with the drains applied. With sh and mh a server of weight 0 keeps its share of the clients, and
         they are refused unless the fallback flag is set (sh-fallback, mh-fallback).
         """
         destinations = tuple(d for each in entry.destinations for d in self._with_drain(each, now))
         service = entry.service
-        if service.scheduler in FALLBACK and any(self.out(*each.key, now) is False for each in destinations):
+        if service.scheduler in FALLBACK_SCHEDULERS and any(
+            self.is_expired(*each.key, now) is False for each in destinations
+        ):
             service = replace(service, flags=service.flags | F_SCHED1)
         return entry._replace(service=service, destinations=destinations)
 
     def _with_drain(self, destination: Destination, now: float) -> Iterator[Destination]:
-        out = self.out(destination.address, destination.port, now)
-        if out is None:
+        expired = self.is_expired(destination.address, destination.port, now)
+        if expired is None:
             yield destination
-        elif not out:
+        elif not expired:
             yield replace(destination, weight=0)
 
-    def out(self, address: str, port: int, now: float) -> bool | None:
-        """None: it serves. False: it gets no new connections. True: its deadline is over, and it leaves the table."""
-        out = drain.out(self.drains, address, port, now)
-        if out is None and drain.maintained(self.files, self._hosts, address, port):
+    def is_expired(self, address: str, port: int, now: float) -> bool | None:
+        """The drain state of a server, with maintenance files; the values are those of `drain.is_expired`."""
+        expired = drain.is_expired(self.drains, address, port, now)
+        if expired is None and drain.is_in_maintenance(self.files, self._hosts, address, port):
             return False
-        return out
+        return expired
 
     # requests
 
-    def ask(
+    def handle_request(
         self, words: tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, state.State]
     ) -> dict[str, Any]:
         """Drain or undrain a server, and return the answer for the client."""
         kind, address, port, seconds, floor = words
         now = self.clock()
-        asked = drain.Drain(address, port, now, None if seconds is None else now + seconds)
+        requested = drain.Drain(address, port, now, None if seconds is None else now + seconds)
         if kind == "drains":
             return {"ok": True}
         if kind == "drain":
-            why = drain.refusal(list(self._entries_of(services, states, now)), asked, floor)
-            if why:
-                return {"ok": False, "error": why}
-            wanted = drain.with_one(self.drains, asked)
+            refusal = drain.find_refusal(list(self._list_candidates(services, states, now)), requested, floor)
+            if refusal:
+                return {"ok": False, "error": refusal}
+            drains = drain.add_drain(self.drains, requested)
         else:
-            wanted = tuple(each for each in self.drains if (each.address, each.port) != (address, port))
-            if wanted == self.drains:
+            drains = tuple(each for each in self.drains if (each.address, each.port) != (address, port))
+            if drains == self.drains:
                 return {"ok": True, "changed": False}
         try:
-            drain_file.write(self.path, drain.dump(wanted))
+            drain_file.write(self.path, drain.dump(drains))
         except OSError as error:
             return {"ok": False, "error": f"the journal {self.path} cannot be written: {error.strerror}"}
-        log.info(events.DRAIN, asked.text, "drained" if kind == "drain" else "serves again")
-        self._replace_drains(wanted, self.files)
+        log.info(events.DRAIN, requested.text, "drained" if kind == "drain" else "serves again")
+        self._replace_drains(drains, self.files)
         return {"ok": True, "changed": True}
 
-    def _entries_of(
+    def _list_candidates(
         self, services: Mapping[str, Service], states: Mapping[str, state.State], now: float
     ) -> Iterator[drain.DrainCandidate]:
         for name, service in services.items():
@@ -187,10 +191,10 @@ class Drains:
                 if entry.weight and not entry.sorry
             }
             for key in service.real_servers:
-                place = service.destinations[key]
-                takes = key in serving and self.out(place.address, place.port, now) is None
-                bound = any(each.scheduler == "dh" for each in service.services)
-                yield drain.DrainCandidate(name, place.address, place.port, takes, bound)
+                destination = service.destinations[key]
+                is_serving = key in serving and self.is_expired(destination.address, destination.port, now) is None
+                pins_clients = any(each.scheduler == "dh" for each in service.services)
+                yield drain.DrainCandidate(name, destination.address, destination.port, is_serving, pins_clients)
 
     def status(
         self, connections: Iterable[Connection] = (), stats: Callable[[], Iterable[ServiceStats]] = tuple
@@ -201,19 +205,21 @@ class Drains:
         """
         now = self.clock()
         servers = [one for service in stats() for one in service.destinations] if self.drains else []
-        many = sum(one.active + one.inactive + one.persistent for one in servers) > QUICK
-        listed = list(itertools.islice(connections, QUICK + 1)) if self.drains and not many else []
+        over_limit = sum(one.active + one.inactive + one.persistent for one in servers) > QUICK
+        entries = list(itertools.islice(connections, QUICK + 1)) if self.drains and not over_limit else []
 
-        def left(each: drain.Drain) -> tuple[int | None, int | None]:
-            if many or len(listed) > QUICK:
-                count = sum(one.active + one.inactive for one in servers if each.names(*one.destination.key))
+        def count_remaining(each: drain.Drain) -> tuple[int | None, int | None]:
+            if over_limit or len(entries) > QUICK:
+                count = sum(one.active + one.inactive for one in servers if each.applies_to(*one.destination.key))
                 return count, None
-            if not listed:
+            if not entries:
                 return None, None
-            own = [
-                one.client for one in listed if one.client_port and each.names(one.destination, one.destination_port)
+            clients = [
+                one.client
+                for one in entries
+                if one.client_port and each.applies_to(one.destination, one.destination_port)
             ]
-            return len(own), len(set(own))
+            return len(clients), len(set(clients))
 
         requested: list[Drain] = [
             {
@@ -224,7 +230,7 @@ class Drains:
                 "connections": count,
                 "clients": clients,
             }
-            for each, (count, clients) in zip(self.drains, map(left, self.drains))
+            for each, (count, clients) in zip(self.drains, map(count_remaining, self.drains))
         ]
         by_file: list[Drain] = [{"server": name, "maintenance": self.folder or ""} for name in sorted(self.files)]
         return requested + by_file

@@ -30,22 +30,22 @@ class Presence:
     """The suspended virtual servers, by the host's addresses. Without ha_suspend in the file nothing is watched."""
 
     def __init__(self, loop: Loop, resume: Resume) -> None:
-        self.resting: frozenset[str] = frozenset()
+        self.suspended: frozenset[str] = frozenset()
         self._loop, self._resume = loop, resume
-        self._awaits: Mapping[str, frozenset[str]] = {}
+        self._addresses: Mapping[str, frozenset[str]] = {}
         self._links: link.Links = {}
         self._monitor: Monitor | None = None
 
-    def configure(self, awaits: Mapping[str, frozenset[str]]) -> None:
+    def configure(self, addresses: Mapping[str, frozenset[str]]) -> None:
         """Set the addresses of each virtual server with ha_suspend."""
-        self._awaits = awaits
-        if awaits and self._monitor is None:
+        self._addresses = addresses
+        if addresses and self._monitor is None:
             self._monitor = Monitor()
-            self._loop.watch(self._monitor.fileno(), _READ, lambda _events: self._hear())
+            self._loop.watch(self._monitor.fileno(), _READ, lambda _events: self._on_messages())
             self._read_all()
-        elif not awaits:
+        elif not addresses:
             self.close()
-        self._judge()
+        self._update_suspended()
 
     def close(self) -> None:
         """Stop watching the addresses."""
@@ -60,7 +60,7 @@ class Presence:
             for message in self._monitor.dump():
                 self._links = link.apply(self._links, message)
 
-    def _hear(self) -> None:
+    def _on_messages(self) -> None:
         if self._monitor is None:
             return
         try:
@@ -68,20 +68,20 @@ class Presence:
                 self._links = link.apply(self._links, message)
         except OverflowError:
             self._read_all()
-        self._judge()
+        self._update_suspended()
 
-    def _judge(self) -> None:
-        here = {held.address for each in self._links.values() for held in each.addresses}
-        before, self.resting = (
-            self.resting,
+    def _update_suspended(self) -> None:
+        local_addresses = {address.address for each in self._links.values() for address in each.addresses}
+        before, self.suspended = (
+            self.suspended,
             frozenset(
                 name
-                for name, wanted in self._awaits.items()
-                if not any(ip_address(text).packed in here for text in wanted)
+                for name, addresses in self._addresses.items()
+                if not any(ip_address(text).packed in local_addresses for text in addresses)
             ),
         )
-        for name in sorted(self.resting ^ before):
-            log.info("%s: checks %s", name, "rest, its address is not here" if name in self.resting else "are made")
-        back = before - self.resting
-        if back:
-            self._resume(back)
+        for name in sorted(self.suspended ^ before):
+            log.info("%s: checks %s", name, "rest, its address is not here" if name in self.suspended else "are made")
+        resumed = before - self.suspended
+        if resumed:
+            self._resume(resumed)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
-RECONCILE = 10.0
+RECONCILE_INTERVAL = 10.0
 """Seconds between two comparisons with the kernel's table when no verdict changes."""
 
 
@@ -32,10 +32,10 @@ class KernelTable:
         self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0}
         self.refused: tuple[str, ...] = ()
         """What the kernel refused at the last update, one text per change."""
-        self.away = ""
+        self.access_error = ""
         """Why the table cannot be accessed; '' when it can."""
-        self.on_reach: Callable[[str], None] = lambda _error: None
-        """Called with the error when the table proves to be out of reach, and with '' when it is in reach."""
+        self.on_access_change: Callable[[str], None] = lambda _error: None
+        """Called with the error when the table cannot be accessed, and with '' when it can."""
         self._reported: str | None = None
         self.to_remove: set[ServiceKey] = set()
         """Services that only an earlier configuration has, until the kernel has removed them."""
@@ -48,7 +48,7 @@ class KernelTable:
         try:
             failures = self.ipvs.apply(changes)
         except OSError as error:
-            self.lost(error)
+            self.close_after_error(error)
             return 0
         texts = tuple(failure.text for failure in failures)
         for text in texts:
@@ -71,27 +71,27 @@ class KernelTable:
                     self.ipvs = Ipvs()
             table = self.ipvs.dump(keys)
         except OSError as error:
-            self.lost(error)
+            self.close_after_error(error)
             if is_new:  # one error on a socket that has worked is no reason to give up the addresses
-                self._report(self.away)
+                self._report(self.access_error)
             return None
         self._report("")
-        if self.away:
+        if self.access_error:
             log.info("the kernel's table is back in reach")
-            self.away = ""
+            self.access_error = ""
         return table
 
     def _report(self, error: str) -> None:
         if error != self._reported:
             self._reported = error
-            self.on_reach(error)
+            self.on_access_change(error)
 
-    def lost(self, error: OSError) -> None:
+    def close_after_error(self, error: OSError) -> None:
         """Close the socket after an error; the next dump opens another."""
         if self.ipvs is not None:
             self.ipvs.close()
             self.ipvs = None
         text = str(error)
-        if text != self.away:
-            log.error("no table in the kernel: %s; checks go on, tried again every %g s", text, RECONCILE)
-            self.away = text
+        if text != self.access_error:
+            log.error("no table in the kernel: %s; checks go on, tried again every %g s", text, RECONCILE_INTERVAL)
+            self.access_error = text

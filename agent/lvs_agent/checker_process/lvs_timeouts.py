@@ -29,45 +29,51 @@ class LvsTimeouts:
     """Sets and restores the kernel's timeouts."""
 
     def __init__(self) -> None:
-        self.before: Timeouts | None = None
+        self.original: Timeouts | None = None
         """The values before the first change by this or an earlier process; None while nothing is changed."""
         self.changed: Callable[[], None] = lambda: None
         """Called when the result of `handover` changes."""
 
-    def configure(self, told: str) -> None:
+    def configure(self, state: str) -> None:
         """Continue from the `handover` of the previous process."""
-        if told:
-            self.before = Timeouts(*json.loads(told))
+        if state:
+            self.original = Timeouts(*json.loads(state))
 
     def handover(self) -> str:
         """The original values for the next process; '' when there is nothing to restore."""
-        return "" if self.before is None else json.dumps(astuple(self.before))
+        return "" if self.original is None else json.dumps(astuple(self.original))
 
-    def look(self, ipvs: Ipvs, document: model.Document) -> int:
+    def reconcile(self, ipvs: Ipvs, document: model.Document) -> int:
         """Set the kernel's timeouts by the document; return 1 if they had to change, else 0. Raises OSError."""
-        said = effective.global_defs(document).lvs_timeouts
-        if said is None:
+        configured = effective.global_defs(document).lvs_timeouts
+        if configured is None:
             return self.restore(ipvs)
-        have = ipvs.timeouts()
-        if self.before is None:
-            self.before = have
+        current = ipvs.timeouts()
+        if self.original is None:
+            self.original = current
             self.changed()
-        was = self.before
-        return self._set(ipvs, have, Timeouts(said.tcp or was.tcp, said.tcpfin or was.tcp_fin, said.udp or was.udp))
+        original = self.original
+        return self._set(
+            ipvs,
+            current,
+            Timeouts(
+                configured.tcp or original.tcp, configured.tcpfin or original.tcp_fin, configured.udp or original.udp
+            ),
+        )
 
     def restore(self, ipvs: Ipvs) -> int:
         """Restore the original timeouts; return 1 if the kernel's had to change, else 0. Raises OSError."""
-        if self.before is None:
+        if self.original is None:
             return 0
-        made = self._set(ipvs, ipvs.timeouts(), self.before)
-        self.before = None
+        change_count = self._set(ipvs, ipvs.timeouts(), self.original)
+        self.original = None
         self.changed()
-        return made
+        return change_count
 
     @staticmethod
-    def _set(ipvs: Ipvs, have: Timeouts, want: Timeouts) -> int:
-        if have == want:
+    def _set(ipvs: Ipvs, current: Timeouts, desired: Timeouts) -> int:
+        if current == desired:
             return 0
-        ipvs.set_timeouts(want)
-        log.info("timeouts of connections: tcp %d s, tcpfin %d s, udp %d s", want.tcp, want.tcp_fin, want.udp)
+        ipvs.set_timeouts(desired)
+        log.info("timeouts of connections: tcp %d s, tcpfin %d s, udp %d s", desired.tcp, desired.tcp_fin, desired.udp)
         return 1

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from ..plan.checks import Service
     from ..status_types import Pipe
 
-SCRIPT_LIMIT = 300.0
+SCRIPT_TIMEOUT = 300.0
 """Seconds a notify or quorum script may run."""
 
 
@@ -37,7 +37,7 @@ class _Pipe:
     reader: Job | None
 
 
-class Changed(NamedTuple):
+class CheckChange(NamedTuple):
     """A check that came up or went down: its server, its name, and the text of its result."""
 
     server: str
@@ -65,24 +65,24 @@ class Notices:
         # notify_fifo has one reader: with vrrp_instances the VRRP process starts it.
         common = None if document.vrrp_instances else glob.notify_fifo_script
         pairs = ((glob.notify_fifo, common), (glob.lvs_notify_fifo, glob.lvs_notify_fifo_script))
-        wanted = [
+        pipes = [
             _Pipe(fifo.path, fifo.user, fifo.group, self._job(script, (fifo.path,), keep=True) if script else None)
             for fifo, script in pairs
             if fifo is not None
         ]
-        for told in [told for told in self._pipes if told not in wanted]:
-            self._pipes.pop(told).close()
-        for told in wanted:
-            if told not in self._pipes:
-                self._pipes[told] = Fifo(told.path, told.user, told.group)
-                self._read(told)
+        for pipe in [pipe for pipe in self._pipes if pipe not in pipes]:
+            self._pipes.pop(pipe).close()
+        for pipe in pipes:
+            if pipe not in self._pipes:
+                self._pipes[pipe] = Fifo(pipe.path, pipe.user, pipe.group)
+                self._start_reader(pipe)
 
-    def revived(self) -> None:
+    def restart_readers(self) -> None:
         """Start the FIFOs' readers again, because the helper process that ran them was replaced."""
-        for told in self._pipes:
-            self._read(told)
+        for pipe in self._pipes:
+            self._start_reader(pipe)
 
-    def tell(self, service: Service, effect: events.Effect) -> None:
+    def notify(self, service: Service, effect: events.Effect) -> None:
         """Notify of one change: run the script, write to the FIFOs, send the mail."""
         script = script_of(service, effect)
         if script is not None:
@@ -91,29 +91,29 @@ class Notices:
         if line is not None:
             for pipe in self._pipes.values():
                 pipe.write(line)
-        document, office = self._document, self._mail_plan
-        if document and office and effective.virtual_server_smtp_alert(document, service.block):
-            self._mail(plan_mail.quorum(office, service, effect))
+        document, mail_plan = self._document, self._mail_plan
+        if document and mail_plan and effective.virtual_server_smtp_alert(document, service.block):
+            self._mail(plan_mail.quorum(mail_plan, service, effect))
 
-    def checked(
+    def mail_check_changes(
         self,
         service: Service,
-        changes: Iterable[Changed],
+        changes: Iterable[CheckChange],
         state: pool_state.State,
         effects: tuple[events.Effect, ...],
     ) -> None:
         """Mail the changed checks. state, effects: the pool after these changes, and what changed in it."""
-        moved = {each.server for each in effects if isinstance(each, (events.ServerUp, events.ServerDown))}
+        changed_servers = {each.server for each in effects if isinstance(each, (events.ServerUp, events.ServerDown))}
         for server, check, text, up in changes:
             if self._mail_plan is None or not self._mail_enabled(service, server):
                 continue
-            if self._mail_plan.checks or server in moved:
-                alive = state.standings[server].up
+            if self._mail_plan.checks or server in changed_servers:
+                alive = state.server_states[server].up
                 self._mail(
                     plan_mail.check(self._mail_plan, service.keepalived_name, server, check, text, up=up, alive=alive)
                 )
 
-    def removed(self, service: Service, effects: tuple[events.Effect, ...], *, stopping: bool) -> None:
+    def mail_removals(self, service: Service, effects: tuple[events.Effect, ...], *, stopping: bool) -> None:
         """Mail that servers went down because a reload removed them or the daemon stops."""
         for server in [str(each.server) for each in effects if isinstance(each, events.ServerDown)]:
             if self._mail_plan is not None and self._mail_enabled(service, server):
@@ -138,15 +138,15 @@ class Notices:
         """Ready for JSON."""
         return [{"path": pipe.path, "dropped": pipe.dropped} for pipe in self._pipes.values()]
 
-    def _read(self, told: _Pipe) -> None:
-        if told.reader is not None:
-            self._start(told.reader)
+    def _start_reader(self, pipe: _Pipe) -> None:
+        if pipe.reader is not None:
+            self._start(pipe.reader)
 
     def _job(self, script: model.Script, words: tuple[str, ...], *, keep: bool = False) -> Job:
         user, group = script.user, script.group
         if user is None and self._script_user is not None:
             user, group = self._script_user.user, self._script_user.group
-        limit = 0.0 if keep else SCRIPT_LIMIT
+        limit = 0.0 if keep else SCRIPT_TIMEOUT
         return Job((*script.argv, *words), user, group, limit, secure=self._secure, keep=keep)
 
 
@@ -175,9 +175,9 @@ def line_of(service: Service, effect: events.Effect) -> str | None:
 
 def default_user(document: model.Document) -> model.UserGroup | None:
     """The user for scripts that name none; None for the daemon's own user."""
-    named = effective.global_defs(document).script_user
-    if named is not None:
-        return named
+    configured = effective.global_defs(document).script_user
+    if configured is not None:
+        return configured
     try:
         pwd.getpwnam(DEFAULT_USER)
     except KeyError:

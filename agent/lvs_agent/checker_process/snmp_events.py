@@ -18,27 +18,27 @@ _SERVERS = (events.ServerUp, events.ServerDown)
 
 def changes(service: Service, state: pool_state.State | None, effects: tuple[events.Effect, ...]) -> list[Happened]:
     """The changes of one step. state: the pool's after the step, None if the pool was removed."""
-    up, whole = sum(each.up for each in state.standings.values()) if state else 0, len(service.pool.servers)
-    found: list[Happened] = []
+    up, total = sum(each.up for each in state.server_states.values()) if state else 0, len(service.pool.servers)
+    result: list[Happened] = []
     for effect in reversed(effects):
         if isinstance(effect, _SERVERS):
-            rose = isinstance(effect, events.ServerUp)
-            found.append(ServerMoved(service.name, str(effect.server), rose, up, whole))
-            up += -1 if rose else 1
+            is_up = isinstance(effect, events.ServerUp)
+            result.append(ServerMoved(service.name, str(effect.server), is_up, up, total))
+            up += -1 if is_up else 1
         elif isinstance(effect, (events.QuorumUp, events.QuorumDown)):
-            found.append(QuorumMoved(service.name, isinstance(effect, events.QuorumUp), up, whole))
-    return found[::-1]
+            result.append(QuorumMoved(service.name, isinstance(effect, events.QuorumUp), up, total))
+    return result[::-1]
 
 
 def stop(service: Service, state: pool_state.State) -> list[Happened]:
     """The changes reported when the daemon stops, as in keepalived: each server that was up, and the quorum.
 
-    These do not depend on what scripts are told.
+    These do not depend on the notifications for scripts.
     """
-    whole = len(service.pool.servers)
-    up = [str(key) for key, standing in state.standings.items() if standing.up]
-    gone: list[Happened] = [
-        ServerMoved(service.name, key, up=False, servers_up=left, servers=whole)
-        for key, left in zip(up, range(len(up) - 1, -1, -1))
+    total = len(service.pool.servers)
+    up = [str(key) for key, server_state in state.server_states.items() if server_state.up]
+    server_events: list[Happened] = [
+        ServerMoved(service.name, key, up=False, servers_up=remaining, servers=total)
+        for key, remaining in zip(up, range(len(up) - 1, -1, -1))
     ]
-    return [*gone, QuorumMoved(service.name, up=False, servers_up=0, servers=whole, stopping=True)]
+    return [*server_events, QuorumMoved(service.name, up=False, servers_up=0, servers=total, stopping=True)]

@@ -5,66 +5,73 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from json.encoder import encode_basestring_ascii as _quoted
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 
 from ..checks.protocols.bfd import BfdCheck
+from ..checks.protocols.misc import MiscCheck
 from ..checks.protocols.track_file import FileCheck
 from ..control import events
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
+    from ..checks.runner_io import Check
     from ..checks.scheduler import State
-    from ..checks.task import Last
+    from ..checks.task import LastAttempt
+    from ..plan.checkers import CheckKey
     from ..plan.checks import Service
     from ..status_types import CheckerHost, Pool
     from .loads import Loads
 
-_WORDS = {True: "true", False: "false"}
+_JSON_BOOLEANS = {True: "true", False: "false"}
 
 
 def report(
     pools: Iterable[tuple[Service, pool_state.State]],
-    results: Iterable[tuple[Any, State, Last | None]],
+    results: Iterable[tuple[CheckKey, State, LastAttempt | None]],
     loads: Loads,
     rest: CheckerHost,
     *,
     now: float,
-    moment: float,
+    weights_time: float,
 ) -> str:
     """The JSON of status_types.Checker.
 
-    rest: the keys besides `services`. moment: the time for which slow-start weights were last computed.
+    rest: the keys besides `services`. weights_time: the time for which slow-start weights were last computed.
 
     The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
     """
-    checks: dict[Any, list[str]] = {}
+    checks: dict[tuple[str, Hashable], list[str]] = {}
     for key, state, last in results:
         checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now))
-    services = ",".join(_service(service, state, checks, moment, loads) for service, state in pools)
+    services = ",".join(_service(service, state, checks, weights_time, loads) for service, state in pools)
     return f'{{"services":[{services}],{_json(rest)[1:]}'
 
 
-def _json(value: Any) -> str:
+def _json(value: object) -> str:
     return json.dumps(value, separators=(",", ":"))
 
 
 def _service(
-    service: Service, state: pool_state.State, checks: Mapping[Any, list[str]], now: float, loads: Loads
+    service: Service,
+    state: pool_state.State,
+    checks: Mapping[tuple[str, Hashable], list[str]],
+    now: float,
+    loads: Loads,
 ) -> str:
     pool = service.pool
     weights = {entry.server: entry.weight for entry in pool_state.table_entries(pool, state, now) if not entry.sorry}
     servers = []
     for server in pool.servers:
         key = server.key
-        slow = key in state.rising and now < state.rising[key] + pool.slow_start
+        slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
         servers.append(
-            f'{{"name":{_quoted(str(key))},"alive":{_WORDS[state.standings[key].up]},'
-            f'"held":{_WORDS[key in state.held]},"slow_start":{_WORDS[slow]},'
+            f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
+            f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
             f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
             f"{_load(service, str(key), loads)}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
@@ -82,32 +89,29 @@ def _service(
 
 def _load(service: Service, server: str, loads: Loads) -> str:
     """The weight share by a server's load agent, if it has one."""
-    load = loads.status(service, server) if service.pool.following is not None else None
+    load = loads.status(service, server) if service.pool.load_settings is not None else None
     return "" if load is None else f'"load":{_json(load)},'
 
 
-def _check(check: Any, state: State, last: Last | None, now: float) -> str:
+def _check(check: Check, state: State, last: LastAttempt | None, now: float) -> str:
     row = (
-        f'{{"check":"{check.name}","target":{_quoted(_target(check))},"up":{_WORDS[state.up]},'
-        f'"has_run":{_WORDS[state.has_run]},"failures":{state.failures},"next":{state.due - now:.3f}'
+        f'{{"check":"{check.name}","target":{_quoted(_target(check))},"up":{_JSON_BOOLEANS[state.up]},'
+        f'"has_run":{_JSON_BOOLEANS[state.has_run]},"failures":{state.failures},"next":{state.due - now:.3f}'
     )
     if last is None:
         return row + "}"
-    outcome, at, took = last
-    text = f'"text":{_quoted(outcome.text)},"age":{now - at:.3f},"took":{took:.6f}'
-    return f'{row},"ok":{_WORDS[outcome.ok]},{text}}}'
+    outcome, at, duration = last
+    text = f'"text":{_quoted(outcome.text)},"age":{now - at:.3f},"took":{duration:.6f}'
+    return f'{row},"ok":{_JSON_BOOLEANS[outcome.ok]},{text}}}'
 
 
-def _target(check: Any) -> str:
+def _target(check: Check) -> str:
     """An address and port, a file, a BFD session, or a command without its arguments, which may be passwords."""
-    end = getattr(check, "endpoint", None)
-    if end is not None:
-        return str(end.name)
+    if isinstance(check, MiscCheck):
+        return " ".join([check.argv[0], *(MASK for _word in check.argv[1:])])
     if isinstance(check, BfdCheck):
         return check.instance
-    return (
-        check.path if isinstance(check, FileCheck) else " ".join([check.argv[0], *(MASK for _word in check.argv[1:])])
-    )
+    return check.path if isinstance(check, FileCheck) else check.endpoint.name
 
 
 def describe(service: Service, effect: pool_events.Effect) -> tuple[object, ...]:

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
-_WORDS = {STATE_MASTER: "master", STATE_BACKUP: "backup"}
+_ROLE_NAMES = {STATE_MASTER: "master", STATE_BACKUP: "backup"}
 
 
 def backup_only() -> bool:
@@ -42,43 +42,50 @@ def backup_only() -> bool:
         return False
 
 
-def wanted(
-    document: model.Document, states: Mapping[str, str], only: Callable[[], bool] = backup_only
+def desired_daemons(
+    document: model.Document, states: Mapping[str, str], is_backup_only: Callable[[], bool] = backup_only
 ) -> tuple[Daemon, ...] | None:
     """The daemons that should run while the instances are in these states; None if the file has no lvs_sync_daemon."""
-    said = effective.global_defs(document).lvs_sync_daemon
-    if said is None:
+    configured = effective.global_defs(document).lvs_sync_daemon
+    if configured is None:
         return None
     numbers = {block.name: block.virtual_router_id or 0 for block in document.vrrp_instances}
     shared = {block.name for block in document.vrrp_instances if block.active_active}
-    syncid = numbers.get(said.instance or "", 0) if said.id is None else said.id
+    syncid = numbers.get(configured.instance or "", 0) if configured.id is None else configured.id
     roles: tuple[int, ...] = (STATE_MASTER, STATE_BACKUP)
-    if said.instance in shared:
-        roles = (STATE_MASTER,) if only() else roles
-    elif said.instance is not None:
-        if states.get(said.instance) != "MASTER":
+    if configured.instance in shared:
+        roles = (STATE_MASTER,) if is_backup_only() else roles
+    elif configured.instance is not None:
+        if states.get(configured.instance) != "MASTER":
             roles = (STATE_BACKUP,)
-        elif not effective.global_defs(document).peers or only():
+        elif not effective.global_defs(document).peers or is_backup_only():
             roles = (STATE_MASTER,)
-    more = (said.maxlen or 0, said.group or "", said.port or 0, said.ttl or 0)
-    return tuple(Daemon(role, said.interface, syncid, *more) for role in roles)
+    options = (configured.maxlen or 0, configured.group or "", configured.port or 0, configured.ttl or 0)
+    return tuple(Daemon(role, configured.interface, syncid, *options) for role in roles)
 
 
-def steps(have: tuple[Daemon, ...], want: tuple[Daemon, ...]) -> tuple[tuple[int, ...], tuple[Daemon, ...]]:
-    """The roles to stop and then the daemons to start, to get from `have` to `want`. A 0 or '' in a wanted daemon
+def plan_changes(
+    current: tuple[Daemon, ...], desired: tuple[Daemon, ...]
+) -> tuple[tuple[int, ...], tuple[Daemon, ...]]:
+    """The roles to stop and then the daemons to start, to get from `current` to `desired`. A 0 or '' in a wanted daemon
     leaves the value to the kernel and is no difference.
     """
-    running = {daemon.state: daemon for daemon in have}
-    start = tuple(daemon for daemon in want if not _fits(running.get(daemon.state), daemon))
-    leave = {daemon.state for daemon in want if daemon not in start}
-    return tuple(state for state in running if state not in leave), start
+    running = {daemon.state: daemon for daemon in current}
+    start = tuple(daemon for daemon in desired if not _matches(running.get(daemon.state), daemon))
+    unchanged = {daemon.state for daemon in desired if daemon not in start}
+    return tuple(state for state in running if state not in unchanged), start
 
 
-def _fits(runs: Daemon | None, want: Daemon) -> bool:
-    if runs is None or (runs.interface, runs.syncid) != (want.interface, want.syncid):
+def _matches(running: Daemon | None, desired: Daemon) -> bool:
+    if running is None or (running.interface, running.syncid) != (desired.interface, desired.syncid):
         return False
-    pairs = ((runs.maxlen, want.maxlen), (runs.group, want.group), (runs.port, want.port), (runs.ttl, want.ttl))
-    return all(not said or said == real for real, said in pairs)
+    pairs = (
+        (running.maxlen, desired.maxlen),
+        (running.group, desired.group),
+        (running.port, desired.port),
+        (running.ttl, desired.ttl),
+    )
+    return all(not configured or configured == actual for actual, configured in pairs)
 
 
 class SyncDaemons:
@@ -87,56 +94,58 @@ class SyncDaemons:
     def __init__(self) -> None:
         self.states: dict[str, str] = {}
         self.running: tuple[Daemon, ...] = ()
-        """The kernel's daemons at the last `look`."""
+        """The kernel's daemons at the last `reconcile`."""
         self.refused = ""
         """Why the kernel refused a daemon; '' if it did not."""
-        self.asked = False
+        self.configured = False
         """Whether this file, or the previous checker's, configures daemons."""
 
-    def look(self, ipvs: Ipvs, document: model.Document) -> int:
+    def reconcile(self, ipvs: Ipvs, document: model.Document) -> int:
         """Start and stop the kernel's daemons as needed; return how many were started and stopped. Raises OSError if
         IPVS cannot be accessed.
         """
-        want = wanted(document, self.states)
-        if want is None and not self.asked:
+        desired = desired_daemons(document, self.states)
+        if desired is None and not self.configured:
             return 0
-        self.asked = want is not None
-        have = ipvs.daemons()
-        stop, start = steps(have, want or ())
+        self.configured = desired is not None
+        current = ipvs.daemons()
+        stop, start = plan_changes(current, desired or ())
         if stop or start:
             self._change(ipvs, stop, start)
-            have = ipvs.daemons()
-        self.running = have
+            current = ipvs.daemons()
+        self.running = current
         return len(stop) + len(start)
 
     def _change(self, ipvs: Ipvs, stop: tuple[int, ...], start: tuple[Daemon, ...]) -> None:
-        trouble = ""
+        refusal = ""
         for state in stop:
             try:
                 ipvs.stop_daemon(state)
-                log.info("the %s sync daemon is stopped", _WORDS[state])
+                log.info("the %s sync daemon is stopped", _ROLE_NAMES[state])
             except ProcessLookupError:
                 continue
         for daemon in start:
             try:
                 ipvs.start_daemon(daemon)
-                log.info("the %s sync daemon runs on %s, id %d", _WORDS[daemon.state], daemon.interface, daemon.syncid)
+                log.info(
+                    "the %s sync daemon runs on %s, id %d", _ROLE_NAMES[daemon.state], daemon.interface, daemon.syncid
+                )
             except OSError as error:
-                trouble = f"the {_WORDS[daemon.state]} sync daemon on {daemon.interface}: {error.strerror}"
-        if trouble and trouble != self.refused:
-            log.error("the kernel refuses %s", trouble)
-        self.refused = trouble
+                refusal = f"the {_ROLE_NAMES[daemon.state]} sync daemon on {daemon.interface}: {error.strerror}"
+        if refusal and refusal != self.refused:
+            log.error("the kernel refuses %s", refusal)
+        self.refused = refusal
 
     def stop(self, ipvs: Ipvs) -> None:
         """Stop the daemons if the file configures them."""
-        if self.asked:
+        if self.configured:
             self._change(ipvs, tuple(daemon.state for daemon in ipvs.daemons()), ())
 
     def status(self) -> list[SyncDaemon]:
         """The running daemons, ready for JSON."""
         return [
             {
-                "role": _WORDS[daemon.state],
+                "role": _ROLE_NAMES[daemon.state],
                 "interface": daemon.interface,
                 "id": daemon.syncid,
                 "group": daemon.group,

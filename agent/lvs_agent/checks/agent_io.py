@@ -5,22 +5,25 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
+from .protocols.load_agent import AgentCheck
 from .stream_io import StreamTask
 
 if TYPE_CHECKING:
+    from .context_io import Context, Key
     from .outcome import Outcome
+    from .scheduler import Schedule, State
 
 
-class AgentTask(StreamTask):
+class AgentTask(StreamTask[AgentCheck]):
     """One agent_check."""
 
     __slots__ = ("refused_at",)
 
-    def __init__(self, *given: Any) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: AgentCheck, state: State) -> None:
         self.refused_at = -math.inf  # when the agent last reported its server as unusable
-        super().__init__(*given)
+        super().__init__(context, key, schedule, check, state)
 
     def end(self, outcome: Outcome) -> None:
         """Use the agent's answer. Without one the last answer counts for `hold` seconds, then only the other checks."""

@@ -14,15 +14,18 @@ from ..system.watched_files_io import Texts
 from .connecting_io import Connecting
 from .outcome import Conversation, Outcome
 from .path_io import Paths
+from .protocols.http import HttpCheck
 from .protocols.tcp import ACCEPTED
 from .scheduler import State
 from .slots import Slots
+from .tls_settings import Secured
 
 if TYPE_CHECKING:
     import ssl
 
     from ..loop import Loop
     from .tls_settings import Tls
+    from .transports import StreamCheck
 
 Key = Any
 """The owner's key for a check; hashable."""
@@ -42,12 +45,12 @@ class Context:
         self.loop = loop
         self.on_result = on_result
         self.runs = 0
-        self.not_made: dict[str, int] = {}
+        self.local_errors: dict[str, int] = {}
         """The attempts that could not be made, by errno name; they gave no verdict."""
         self.failing: dict[Key, str] = {}
         """The checks whose last attempt could not be made, and why."""
         self.slots = Slots(open_files_io.read_limit())
-        self.forbidden: Callable[[str], str | None] | None = None
+        self.refuse_script: Callable[[str], str | None] | None = None
         """Returns why root must not run a script, or None (enable_script_security); unset: root runs all scripts."""
         self.bfd_sessions: Mapping[str, int] = {}
         """The known states of BFD sessions, 1 or 0."""
@@ -70,21 +73,21 @@ class Context:
         """Read the files for TLS again at their next use."""
         self._contexts.clear()
 
-    def converse(self, check: Any, step: int) -> Conversation:
+    def converse(self, check: StreamCheck, step: int) -> Conversation:
         """Start a conversation for this check, with TLS if configured. After its last step a run only connects."""
         if step >= check.steps:
             return ACCEPTED
-        talk: Conversation = check.converse(step)
-        tls = getattr(check, "tls", None)
-        if tls is None:
-            return talk
-        from .tls_io import TlsConversation, context  # noqa: PLC0415 - ssl takes time at the start, and memory
+        conversation: Conversation = check.converse(step)
+        if not isinstance(check, (Secured, HttpCheck)) or check.tls is None:
+            return conversation
+        tls = check.tls
+        from .tls_io import TlsConversation, create_context  # noqa: PLC0415 - ssl takes time at the start, and memory
 
         tls_context = self._contexts.get(tls)
         if tls_context is None:
-            tls_context = self._contexts[tls] = context(tls)
+            tls_context = self._contexts[tls] = create_context(tls)
         name = check.server_name(step)
-        return TlsConversation(tls_context, name or (check.endpoint.address if tls.verify else None), talk, tls)
+        return TlsConversation(tls_context, name or (check.endpoint.address if tls.verify else None), conversation, tls)
 
     def warn(self, key: Key, name: str, text: str) -> None:
         """Log a warning, at most once a day for each check."""
@@ -93,9 +96,9 @@ class Context:
             self._warned[key] = now
             _LOG.warning("%s of %s for %s: %s", name, getattr(key, "server", "?"), getattr(key, "service", "?"), text)
 
-    def complain(self, what: str, error: OSError) -> None:
+    def count_local_error(self, check_name: str, error: OSError) -> None:
         """Count an attempt that could not be made; log the first and then every thousandth."""
         name = errno.errorcode.get(error.errno or 0, "?")
-        count = self.not_made[name] = self.not_made.get(name, 0) + 1
+        count = self.local_errors[name] = self.local_errors.get(name, 0) + 1
         if count % 1000 == 1:
-            _LOG.error("%s could not be tried (%s): %s; such attempts so far: %d", what, name, error, count)
+            _LOG.error("%s could not be tried (%s): %s; such attempts so far: %d", check_name, name, error, count)

@@ -9,71 +9,80 @@ import os
 import random
 import select
 import socket
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from .outcome import Outcome
 from .stream_io import bind
 from .task import Task
+from .transports import DatagramCheck
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
     from .outcome import Exchange
     from .scheduler import Schedule, State
 
-_LONGEST = 65535
+_MAX_DATAGRAM_SIZE = 65535
 _IP_RECVERR, _IPV6_RECVERR = 11, 25
-_OURS = {errno.EADDRNOTAVAIL, errno.EADDRINUSE, errno.ENODEV, errno.EPERM, errno.EACCES, errno.EINVAL, errno.ENOBUFS}
+_LOCAL_ERRORS = {
+    errno.EADDRNOTAVAIL,
+    errno.EADDRINUSE,
+    errno.ENODEV,
+    errno.EPERM,
+    errno.EACCES,
+    errno.EINVAL,
+    errno.ENOBUFS,
+}
 """Errors of this host, which give no verdict on the server: no such source address or interface, no permission."""
 
 
-class DatagramTask(Task):
+class DatagramTask(Task[DatagramCheck]):
     """One check over datagrams."""
 
     __slots__ = ("exchange", "sock")
 
-    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: DatagramCheck, state: State) -> None:
         self.sock: socket.socket | None = None
         self.exchange: Exchange | None = None
         super().__init__(context, key, schedule, check, state)
 
     def start(self, now: float) -> None:
         """Send the datagram."""
-        end = self.check.endpoint
+        endpoint = self.check.endpoint
         exchange = self.check.exchange(random.getrandbits(32))
         try:
-            sock = _open(end.family, self.check.protocol)
+            sock = _open(endpoint.family, self.check.protocol)
         except OSError as error:
-            self.put_off(error)
+            self.postpone(error)
             return
         try:
             # To receive ICMP errors such as "host unreachable".
-            if end.family == socket.AF_INET6:
+            if endpoint.family == socket.AF_INET6:
                 sock.setsockopt(socket.IPPROTO_IPV6, _IPV6_RECVERR, 1)
             else:
                 sock.setsockopt(socket.IPPROTO_IP, _IP_RECVERR, 1)
-            bind(sock, end, self.context.paths)
-            sock.connect((end.address, 0 if self.check.protocol else end.port))
+            bind(sock, endpoint, self.context.paths)
+            sock.connect((endpoint.address, 0 if self.check.protocol else endpoint.port))
             sock.send(exchange.request())
         except OSError as error:
             sock.close()
-            if error.errno in _OURS:
-                self.put_off(error)
+            if error.errno in _LOCAL_ERRORS:
+                self.postpone(error)
                 return
             self.started = now
             self.end(Outcome(False, error.strerror or str(error)))
             return
         self.started = now
         self.sock, self.exchange = sock, exchange
-        self.loop.watch(sock.fileno(), select.EPOLLIN, self.readable)
-        self.loop.wake(self, now + end.timeout, self.late)
+        self.loop.watch(sock.fileno(), select.EPOLLIN, self.on_readable)
+        self.loop.wake(self, now + endpoint.timeout, self.on_timeout)
 
-    def readable(self, _bits: int) -> None:
+    def on_readable(self, _bits: int) -> None:
         """Handle a datagram or an ICMP error."""
         sock, exchange = self.sock, self.exchange
         if sock is None or exchange is None:
             return
         try:
-            data = sock.recv(_LONGEST)
+            data = sock.recv(_MAX_DATAGRAM_SIZE)
         except BlockingIOError:
             return
         except OSError as error:
@@ -83,7 +92,7 @@ class DatagramTask(Task):
         if outcome is not None:
             self.close(outcome)
 
-    def late(self, _now: float) -> None:
+    def on_timeout(self, _now: float) -> None:
         """Handle the time limit without a decisive answer."""
         if self.exchange is not None:
             self.close(self.exchange.silence())

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from .protocols.track_file import FileCheck
 from .task import Task
 
 
-class FileTask(Task):
+class FileTask(Task[FileCheck]):
     """One FILE_CHECK. A run is finished at once, so none is ever in progress."""
 
     __slots__ = ()
@@ -15,13 +16,13 @@ class FileTask(Task):
     def start(self, now: float) -> None:
         """Read and evaluate the file."""
         self.started = now
-        self.end(self.check.judge(self.context.texts.text(self.check.path, now)))
+        self.end(self.check.evaluate(self.context.texts.text(self.check.path, now)))
 
-    def _due(self, now: float) -> None:
+    def _on_due(self, now: float) -> None:
         """Run it even if the virtual server's checks are suspended, as in keepalived."""
         self.start(now)
 
-    def late(self, _now: float) -> None:
+    def on_timeout(self, _now: float) -> None:
         """Not used: there is no time limit."""
         raise AssertionError(self.key)
 

@@ -13,9 +13,9 @@ import sys
 from typing import TYPE_CHECKING
 
 from .endpoint import Endpoint
-from .protocols.http import HttpConversation, Url, request
-from .stream_io import once
-from .tls_io import TlsConversation, context
+from .protocols.http import HttpConversation, Url, encode_request
+from .stream_io import run_blocking
+from .tls_io import TlsConversation, create_context
 from .tls_settings import Tls
 
 if TYPE_CHECKING:
@@ -28,19 +28,21 @@ _PROTOCOLS = {"1.0": "1.0", "1.0c": "1.0C", "1.0C": "1.0C", "1.1": "1.1"}
 def main(arguments: list[str]) -> int:
     """Print the digest. Returns 0, or 1 without an answer to hash; argparse exits with 2 for wrong options."""
     options = _parser().parse_args(arguments)
-    end = Endpoint(options.server, options.port, options.timeout, fwmark=options.fwmark)
+    endpoint = Endpoint(options.server, options.port, options.timeout, fwmark=options.fwmark)
     url = Url(options.url, digest="-")
-    page = _Page(url, request(end, url, options.use_virtualhost, _PROTOCOLS[options.protocol]))
-    talk: Conversation = page
+    page = _Page(url, encode_request(endpoint, url, options.use_virtualhost, _PROTOCOLS[options.protocol]))
+    conversation: Conversation = page
     if options.use_ssl:
-        talk = TlsConversation(context(Tls()), options.use_virtualhost if options.use_sni else None, page, Tls())
+        conversation = TlsConversation(
+            create_context(Tls()), options.use_virtualhost if options.use_sni else None, page, Tls()
+        )
     try:
-        outcome = once(end, talk)
+        outcome = run_blocking(endpoint, conversation)
     except OSError as error:
-        print(f"no answer from {end.name}: {error.strerror or error}", file=sys.stderr)
+        print(f"no answer from {endpoint.name}: {error.strerror or error}", file=sys.stderr)
         return 1
     if not page.header:
-        print(f"no answer from {end.name}: {outcome.text}", file=sys.stderr)
+        print(f"no answer from {endpoint.name}: {outcome.text}", file=sys.stderr)
         return 1
     if options.verbose:
         print(page.report())
@@ -53,8 +55,8 @@ class _Page(HttpConversation):
 
     __slots__ = ("body", "header")
 
-    def __init__(self, url: Url, asked: bytes) -> None:
-        super().__init__(url, asked)
+    def __init__(self, url: Url, request_bytes: bytes) -> None:
+        super().__init__(url, request_bytes)
         self.header = b""
         self.body = b""
 

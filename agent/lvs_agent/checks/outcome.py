@@ -5,7 +5,20 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from typing import Any, NamedTuple, Optional
+from typing import NamedTuple, Optional
+
+
+class AgentAnswer(NamedTuple):
+    """A parsed line of a load agent. share: percent of the configured weight; weight: replaces the configured one.
+    out: why the server must not be used, "" if it may be. unknown: unknown words.
+    """
+
+    share: int | None = None
+    weight: int | None = None
+    max_connections: int | None = None
+    drain: bool = False
+    out: str = ""
+    unknown: tuple[str, ...] = ()
 
 
 class Outcome(NamedTuple):
@@ -13,7 +26,7 @@ class Outcome(NamedTuple):
 
     weight: from a dynamic MISC_CHECK, 0 to 253, or -1 for the configured one. delta: from a FILE_CHECK, added to the
     configured weight. None: no effect. warning: a problem to log although the check succeeded. answer: from an
-    agent_check, its Answer, or () without one.
+    agent_check, its answer, or () without one.
     """
 
     ok: bool
@@ -21,7 +34,7 @@ class Outcome(NamedTuple):
     weight: int | None = None
     delta: int | None = None
     warning: str = ""
-    answer: tuple[Any, ...] | None = None
+    answer: AgentAnswer | tuple[()] | None = None
 
 
 Step = tuple[bytes, Optional[Outcome]]
@@ -34,7 +47,7 @@ class Conversation(ABC):
     __slots__ = ()
 
     @property
-    def hurried(self) -> bool:
+    def has_total_timeout(self) -> bool:
         """Whether the rest of the answer has one time limit; otherwise each wait for data has its own."""
         return False
 
@@ -50,11 +63,11 @@ class Conversation(ABC):
     def ended(self) -> Outcome:
         """The peer has closed its side."""
 
-    def broken(self, text: str) -> Outcome:
+    def on_read_error(self, text: str) -> Outcome:
         """Reading from the connection failed. text: the error."""
         return Outcome(False, f"reading: {text}")
 
-    def late(self) -> Outcome | None:
+    def on_timeout(self) -> Outcome | None:
         """The time limit is over. Returns the outcome if it is known already; None means a failure."""
         return None
 

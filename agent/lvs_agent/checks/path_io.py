@@ -21,7 +21,7 @@ from ..system import netlink
 _RTM_NEWROUTE, _RTM_GETROUTE = 24, 26
 _RTA_DST, _RTA_OIF = 1, 4
 _DEPRECATED = 0x20
-_SETTING = "/proc/sys/net/ipv4/conf/{}/accept_local"
+_ACCEPT_LOCAL_PATH = "/proc/sys/net/ipv4/conf/{}/accept_local"
 
 _LOG = logging.getLogger("checks")
 
@@ -30,10 +30,10 @@ class Paths:
     """Finds source addresses, and sets accept_local on the interfaces that one process's checks use."""
 
     def __init__(self) -> None:
-        self.opened: dict[str, str] = {}
+        self.original: dict[str, str] = {}
         """The original accept_local by interface, if this or an earlier process has changed it."""
         self.changed: Callable[[], None] = lambda: None
-        """Called when an interface was added to `opened`."""
+        """Called when an interface was added to `original`."""
 
     def source(self, toward: str, target: str) -> str:
         """The source address that this host uses toward a server, but not `target`. For IPv4 also set accept_local on
@@ -44,35 +44,35 @@ class Paths:
             sock.connect((toward, 9))
             address: str = sock.getsockname()[0]
         if family == socket.AF_INET:
-            self._open(interface(toward))
+            self._enable_accept_local(interface(toward))
         if address == target:
             # The kernel prefers the virtual address if it has the longest prefix.
             with open("/proc/net/if_inet6", encoding="ascii") as table:
-                address = another(table.read(), address)
+                address = find_other_address(table.read(), address)
         return address
 
     def restore(self) -> None:
         """Restore accept_local."""
-        for name, before in self.opened.items():
+        for name, before in self.original.items():
             _write(name, before)
-        self.opened.clear()
+        self.original.clear()
 
-    def _open(self, name: str) -> None:
+    def _enable_accept_local(self, name: str) -> None:
         if not name:
             return
         try:
-            with open(_SETTING.format(name), encoding="ascii") as setting:
+            with open(_ACCEPT_LOCAL_PATH.format(name), encoding="ascii") as setting:
                 before = setting.read().strip()
         except OSError:
             return
         # Checked every time, because another process may have reset it.
         if before == "0" and _write(name, "1"):
-            self.opened.setdefault(name, before)
+            self.original.setdefault(name, before)
             self.changed()
             _LOG.info("%s: accept_local is set: answers of data paths come from our own addresses", name)
 
 
-def another(table: str, address: str) -> str:
+def find_other_address(table: str, address: str) -> str:
     """Another IPv6 address with the same interface and scope, from /proc/net/if_inet6; the same one if there is none.
     Deprecated ones come last, because virtual addresses often are.
     """
@@ -80,15 +80,15 @@ def another(table: str, address: str) -> str:
     rows = [line.split() for line in table.splitlines()]
     for digits_of, _index, _length, scope, _flags, name in rows:
         if digits_of == digits:
-            beside = [row for row in rows if row[3] == scope and row[5] == name and row[0] != digits]
-            beside.sort(key=lambda row: int(row[4], 16) & _DEPRECATED)
-            return str(ip_address(int(beside[0][0], 16).to_bytes(16, "big"))) if beside else address
+            others = [row for row in rows if row[3] == scope and row[5] == name and row[0] != digits]
+            others.sort(key=lambda row: int(row[4], 16) & _DEPRECATED)
+            return str(ip_address(int(others[0][0], 16).to_bytes(16, "big"))) if others else address
     return address
 
 
 def _write(name: str, value: str) -> bool:
     try:
-        with open(_SETTING.format(name), "w", encoding="ascii") as setting:
+        with open(_ACCEPT_LOCAL_PATH.format(name), "w", encoding="ascii") as setting:
             setting.write(value)
     except OSError as error:
         _LOG.error("%s: accept_local cannot be set to %s: %s", name, value, error.strerror)

@@ -5,44 +5,27 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Callable, Union, get_args
+from typing import TYPE_CHECKING, Any, Callable, Union, get_args
 
 from .agent_io import AgentTask
 from .context_io import Context, Key, OnResult
 from .datagram_io import DatagramTask
 from .file_io import FileTask
 from .protocols.bfd import BfdCheck, BfdTask
-from .protocols.dns import DnsCheck
-from .protocols.ftp import FtpCheck
-from .protocols.http import HttpCheck
-from .protocols.ldap import LdapCheck
 from .protocols.load_agent import AgentCheck
-from .protocols.mail import ImapCheck, PopCheck
 from .protocols.misc import MiscCheck
-from .protocols.mysql import MysqlCheck
-from .protocols.nntp import NntpCheck
-from .protocols.pgsql import PgsqlCheck
-from .protocols.ping import PingCheck
-from .protocols.radius import RadiusCheck
-from .protocols.simpletcp import SimpletcpCheck
-from .protocols.sip import SipCheck, SipStreamCheck
-from .protocols.smtp import SmtpCheck
-from .protocols.tcp import TcpCheck
 from .protocols.track_file import FileCheck
-from .protocols.udp import UdpCheck
-from .scheduler import Schedule, State, begin, carry_over
+from .scheduler import Schedule, State, carry_over, initial_state
 from .script_io import ScriptTask
 from .stream_io import StreamTask
+from .transports import DatagramCheck, StreamCheck
 
 if TYPE_CHECKING:
     from ..loop import Loop
-    from .task import Last, Task
+    from .task import LastAttempt, Task
 
-SecuredCheck = Union[HttpCheck, SimpletcpCheck, FtpCheck, ImapCheck, PopCheck, LdapCheck, NntpCheck, SipStreamCheck]
-StreamCheck = Union[SecuredCheck, TcpCheck, SmtpCheck, MysqlCheck, PgsqlCheck, AgentCheck]
-DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck]
 Check = Union[StreamCheck, DatagramCheck, MiscCheck, FileCheck, BfdCheck]
-TASKS: dict[type, type[Task]] = {
+TASKS: dict[type, type[Task[Any]]] = {
     **dict.fromkeys(get_args(StreamCheck), StreamTask),
     **dict.fromkeys(get_args(DatagramCheck), DatagramTask),
     AgentCheck: AgentTask,
@@ -60,28 +43,28 @@ class Runner:
         self.loop = loop
         self.context = Context(loop, on_result)
         self._share = share
-        self._tasks: dict[Key, Task] = {}
+        self._tasks: dict[Key, Task[Check]] = {}
 
     def load(
         self,
-        wanted: Mapping[Key, tuple[Schedule, Check]],
-        known: Callable[[Key], bool | None],
+        checks: Mapping[Key, tuple[Schedule, Check]],
+        known_verdict: Callable[[Key], bool | None],
         *,
         reloaded: bool = False,
     ) -> None:
         """Run exactly these checks. Existing ones keep their verdicts; known(key) gives that of a new one, if known."""
         now = self.loop.now()
-        for key in [key for key in self._tasks if key not in wanted]:
+        for key in [key for key in self._tasks if key not in checks]:
             self._tasks.pop(key).retire()
             self.context.forget(key)
         self.context.forget_certificates()
         self.context.texts.configure(
-            {check.path for _schedule, check in wanted.values() if check.__class__ is FileCheck}
+            {check.path for _schedule, check in checks.values() if check.__class__ is FileCheck}
         )
-        for key, (schedule, check) in wanted.items():
+        for key, (schedule, check) in checks.items():
             task = self._tasks.get(key)
             if task is None:
-                state = begin(schedule, now, self._share(), up=known(key), reloaded=reloaded)
+                state = initial_state(schedule, now, self._share(), up=known_verdict(key), reloaded=reloaded)
                 self._tasks[key] = TASKS[type(check)](self.context, key, schedule, check, state)
             elif task.schedule is not schedule and task.schedule != schedule:
                 task.state = carry_over(schedule, task.state, now)
@@ -95,10 +78,10 @@ class Runner:
         self.context.paths.restore()
         self.context.texts.close()
 
-    def resume(self, which: Callable[[Key], bool]) -> None:
+    def resume(self, is_selected: Callable[[Key], bool]) -> None:
         """Run these checks again after a suspension."""
         for key, task in self._tasks.items():
-            if which(key):
+            if is_selected(key):
                 task.resume()
 
     def set_bfd_states(self, bfd_sessions: Mapping[str, int]) -> None:
@@ -113,7 +96,7 @@ class Runner:
         task = self._tasks.get(key)
         return task.state if task is not None else None
 
-    def results(self) -> Iterator[tuple[Key, State, Last | None]]:
+    def results(self) -> Iterator[tuple[Key, State, LastAttempt | None]]:
         """Every check with its state and its last attempt."""
         for key, task in self._tasks.items():
             yield key, task.state, task.last

@@ -22,8 +22,8 @@ class Schedule:
     check without urls. from_start: delay_loop counts from the start of a run, not from its end (MISC_CHECK).
     fast_recovery: a recovering server is checked again at once. log_all_failures: report every failure of a server that
     is up, not only the one that takes it down. connects: the number of runs that only connect between two full ones,
-    counted by `step` from 1; after a failure the next run is a full one. patient: retries apply to every run, including
-    the first and those of a server that is down (SMTP_CHECK).
+    counted by `step` from 1; after a failure the next run is a full one. always_retry: retries apply to every run,
+    including the first and those of a server that is down (SMTP_CHECK).
     """
 
     delay_loop: float = 60.0
@@ -36,7 +36,7 @@ class Schedule:
     from_start: bool = False
     log_all_failures: bool = False
     connects: int = 0
-    patient: bool = False
+    always_retry: bool = False
 
 
 class State(NamedTuple):
@@ -58,28 +58,35 @@ _make_state = partial(tuple.__new__, State)
 """Makes a State in a third of the time, because most runs make one."""
 
 
-def begin(schedule: Schedule, now: float, share: float, *, up: bool | None = None, reloaded: bool = False) -> State:
+def initial_state(
+    schedule: Schedule, now: float, share: float, *, up: bool | None = None, reloaded: bool = False
+) -> State:
     """The state of a new check. share: from 0 to 1, when in the warmup it first runs.
 
     Until its first run it counts as up, with alpha as down. up: its verdict if it is known already (adopted table).
     reloaded: it was added by a reload; unlike at a start it then has all its retries.
     """
-    known = not schedule.alpha if up is None else up
+    verdict = not schedule.alpha if up is None else up
     return State(
-        known, False, 0 if schedule.patient or reloaded else schedule.retry, 0, None, now + schedule.warmup * share
+        verdict,
+        False,
+        0 if schedule.always_retry or reloaded else schedule.retry,
+        0,
+        None,
+        now + schedule.warmup * share,
     )
 
 
-def judge(schedule: Schedule, state: State, ok: bool, started: float, now: float) -> State:
+def next_state(schedule: Schedule, state: State, ok: bool, started: float, now: float) -> State:
     """The state after a run from `started` to `now`. ok: whether it succeeded."""
     if schedule.urls:
-        return _judge_urls(schedule, state, ok, now)
+        return _next_url_state(schedule, state, ok, now)
     since = started if schedule.from_start else now
     if ok:
         step = (state.step + 1) % (schedule.connects + 1) if schedule.connects else 0
         due = since + schedule.delay_loop
         return _make_state((True, True, 0, step, None, max(now, due)))
-    if schedule.patient and state.failures < schedule.retry:
+    if schedule.always_retry and state.failures < schedule.retry:
         due = max(now, since + schedule.delay_before_retry)
         return State(state.up, state.has_run, state.failures + 1, 0, None, due)
     if state.up or not state.has_run:
@@ -87,10 +94,12 @@ def judge(schedule: Schedule, state: State, ok: bool, started: float, now: float
             due = max(now, since + (schedule.delay_before_retry if state.up else schedule.delay_loop))
             return State(state.up, True, state.failures + 1, 0, None, due)
         return State(False, True, 0, 0, None, max(now, since + schedule.delay_loop))
-    return State(False, True, 0 if schedule.patient else state.failures, 0, None, max(now, since + schedule.delay_loop))
+    return State(
+        False, True, 0 if schedule.always_retry else state.failures, 0, None, max(now, since + schedule.delay_loop)
+    )
 
 
-def _judge_urls(schedule: Schedule, state: State, ok: bool, now: float) -> State:
+def _next_url_state(schedule: Schedule, state: State, ok: bool, now: float) -> State:
     if ok:
         return _after_good_url(schedule, state, now)
     failures, up, failed_step = state.failures, state.up, state.failed_step
@@ -112,11 +121,11 @@ def _after_good_url(schedule: Schedule, state: State, now: float) -> State:
         up, has_run, step = True, True, 0
     if not has_run:
         failures = schedule.retry
-    hurry = schedule.fast_recovery and not (up and has_run)
-    return _make_state((up, has_run, failures, step, None, now if hurry else now + schedule.delay_loop))
+    immediate = schedule.fast_recovery and not (up and has_run)
+    return _make_state((up, has_run, failures, step, None, now if immediate else now + schedule.delay_loop))
 
 
-def put_off(schedule: Schedule, state: State, now: float) -> State:
+def postpone(schedule: Schedule, state: State, now: float) -> State:
     """The state after a run that could not be made (no descriptor or source address): the verdict is unchanged."""
     return state._replace(due=now + schedule.delay_loop)
 
@@ -124,7 +133,7 @@ def put_off(schedule: Schedule, state: State, now: float) -> State:
 def carry_over(schedule: Schedule, old: State, now: float) -> State:
     """The state under a reloaded schedule: verdict and position are kept, and it is due no later than a new check."""
     if not old.has_run:
-        failures = min(old.failures, schedule.retry) if schedule.patient else schedule.retry
+        failures = min(old.failures, schedule.retry) if schedule.always_retry else schedule.retry
     elif schedule.urls and not old.up:
         failures = schedule.retry + 1
     else:

@@ -16,7 +16,7 @@ from ..paths import SEARCH_PATH
 from ..system.processes_io import open_pidfd
 from ..system.run_as import run_as
 from .outcome import Outcome
-from .protocols.misc import TERM_PATIENCE
+from .protocols.misc import TERM_GRACE, MiscCheck
 from .task import Task
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from .context_io import Context, Key
     from .scheduler import Schedule, State
 
-REAP_EVERY = 1.0
+REAP_INTERVAL = 1.0
 """Seconds between two checks whether a killed script has ended."""
 
 POLL_INTERVAL = 0.02
@@ -36,15 +36,15 @@ _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATC
 """Variables that scripts do not inherit: they are for the dynamic loader and the service manager."""
 
 
-class ScriptTask(Task):
+class ScriptTask(Task[MiscCheck]):
     """One MISC_CHECK."""
 
-    __slots__ = ("ending", "pidfd", "process")
+    __slots__ = ("pidfd", "process", "terminating")
 
-    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: MiscCheck, state: State) -> None:
         self.process: subprocess.Popen[bytes] | None = None
         self.pidfd = -1
-        self.ending = False
+        self.terminating = False
         super().__init__(context, key, schedule, check, state)
 
     def start(self, now: float) -> None:
@@ -53,7 +53,7 @@ class ScriptTask(Task):
         check = self.check
         try:
             identity = _identity(check.user, check.group)
-            reason = self._forbidden(identity)
+            reason = self._find_refusal(identity)
             if reason is not None:
                 self.end(Outcome(False, f"{check.argv[0]} is not run as root: {reason}"))
                 return
@@ -63,18 +63,18 @@ class ScriptTask(Task):
             )  # fmt: skip
         except (OSError, KeyError, ValueError, subprocess.SubprocessError) as error:
             if isinstance(error, OSError) and error.errno in _EXHAUSTED:
-                self.put_off(error)
+                self.postpone(error)
             else:  # a script that cannot be run is a failed check
                 self.end(Outcome(False, f"{check.argv[0]}: {error}"))
             return
-        self.ending = False
-        self.loop.wake(self, now + check.timeout, self.late)
+        self.terminating = False
+        self.loop.wake(self, now + check.timeout, self.on_timeout)
         pidfd = open_pidfd(self.process.pid)
         if pidfd is None:
             self._poll(now)
         else:
             self.pidfd = pidfd
-            self.loop.watch(pidfd, select.EPOLLIN, self.ended)
+            self.loop.watch(pidfd, select.EPOLLIN, self.on_exit)
 
     def _poll(self, now: float) -> None:
         if self.process is None:
@@ -82,37 +82,37 @@ class ScriptTask(Task):
         if self.process.poll() is None:
             self.loop.wake((self, "poll"), now + POLL_INTERVAL, self._poll)
         else:
-            self.ended(0)
+            self.on_exit(0)
 
-    def _forbidden(self, identity: Mapping[str, Any]) -> str | None:
+    def _find_refusal(self, identity: Mapping[str, Any]) -> str | None:
         """Why this script must not run as root; None if it may, or if another user runs it."""
-        forbidden = self.context.forbidden
-        if forbidden is None or os.geteuid() != 0 or identity.get("user", 0) != 0:
+        refuse_script = self.context.refuse_script
+        if refuse_script is None or os.geteuid() != 0 or identity.get("user", 0) != 0:
             return None
-        return forbidden(self.check.argv[0])
+        return refuse_script(self.check.argv[0])
 
-    def ended(self, _bits: int) -> None:
+    def on_exit(self, _bits: int) -> None:
         """Evaluate the script's exit status."""
-        process, ending = self.process, self.ending
+        process, terminating = self.process, self.terminating
         if process is None:
             return
         status = process.wait()
-        if ending:
+        if terminating:
             _signal_group(process.pid, signal.SIGKILL)
         self._release()
-        self.end(self.check.timed_out() if ending and status < 0 else self.check.judge(status))
+        self.end(self.check.timed_out() if terminating and status < 0 else self.check.evaluate(status))
 
-    def late(self, now: float) -> None:
+    def on_timeout(self, now: float) -> None:
         """Send SIGTERM at the time limit, then SIGKILL."""
         if self.process is None:
             return
-        if self.ending:  # its end is not awaited: it may hang in the kernel, and the check would never fail
+        if self.terminating:  # its end is not awaited: it may hang in the kernel, and the check would never fail
             self.abandon()
             self.end(self.check.timed_out())
             return
         _signal_group(self.process.pid, signal.SIGTERM)
-        self.ending = True
-        self.loop.wake(self, now + TERM_PATIENCE, self.late)
+        self.terminating = True
+        self.loop.wake(self, now + TERM_GRACE, self.on_timeout)
 
     def abandon(self) -> None:
         """Kill the script without an outcome."""
@@ -143,7 +143,7 @@ def _identity(user: str | None, group: str | None) -> dict[str, Any]:
 def _reap(loop: Loop, process: subprocess.Popen[bytes]) -> None:
     """Reap a killed script, which may end late if it hangs in the kernel (state D)."""
     if process.poll() is None:
-        loop.wake(process, loop.now() + REAP_EVERY, lambda _now: _reap(loop, process))
+        loop.wake(process, loop.now() + REAP_INTERVAL, lambda _now: _reap(loop, process))
 
 
 def _signal_group(pid: int, number: int) -> None:

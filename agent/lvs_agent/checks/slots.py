@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Hashable
 from typing import Callable
 
-RESERVED = 64
+RESERVED_DESCRIPTORS = 64
 """Descriptors that checks leave to the rest of the process: netlink, pipes, the journal of drains."""
 
 
@@ -17,7 +17,7 @@ class Slots:
     def __init__(self, open_files: int) -> None:
         """open_files: the limit of the process."""
         self.open_files = open_files
-        self.capacity = max(1, open_files - min(RESERVED, open_files // 2))
+        self.capacity = max(1, open_files - min(RESERVED_DESCRIPTORS, open_files // 2))
         self._running: set[Hashable] = set()
         self.waiting: dict[Hashable, Callable[[], None]] = {}
 

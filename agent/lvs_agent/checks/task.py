@@ -9,43 +9,54 @@ from __future__ import annotations
 
 import math
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
 from .protocols.tcp import CONNECTED
-from .scheduler import Schedule, State, judge, put_off
+from .scheduler import Schedule, State, next_state, postpone
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
     from .outcome import Outcome
 
-PER_SECOND = 64
+STEPS_PER_SECOND = 64
 """Start times are rounded up to this many steps per second, so that one wake-up serves all checks of a step."""
 
 
-class Last(NamedTuple):
-    """The last attempt of a check, for the status. at: when it ended, in monotonic seconds; took: seconds."""
+class LastAttempt(NamedTuple):
+    """The last attempt of a check, for the status. at: when it ended, in monotonic seconds; duration: in seconds."""
 
     outcome: Outcome
     at: float
-    took: float
+    duration: float
 
 
-_last = partial(tuple.__new__, Last)
+_last = partial(tuple.__new__, LastAttempt)
 
 
-class Task:
-    """One check. Subclasses implement the attempts: `start`, `late` and `abandon`."""
+class NamedCheck(Protocol):
+    """What a task needs of every check."""
+
+    @property
+    def name(self) -> str:
+        """The check's keyword."""
+
+
+CheckT_co = TypeVar("CheckT_co", bound=NamedCheck, covariant=True)
+
+
+class Task(Generic[CheckT_co]):
+    """One check. Subclasses implement the attempts: `start`, `on_timeout` and `abandon`."""
 
     __slots__ = ("check", "context", "key", "last", "loop", "schedule", "started", "state")
 
-    def __init__(self, context: Context, key: Key, schedule: Schedule, check: Any, state: State) -> None:
+    def __init__(self, context: Context, key: Key, schedule: Schedule, check: CheckT_co, state: State) -> None:
         self.context = context
         self.loop = context.loop
         self.key = key
         self.schedule = schedule
         self.check = check
         self.state = state
-        self.last: Last | None = None
+        self.last: LastAttempt | None = None
         self.started: float | None = None
         self.wait()
 
@@ -53,7 +64,7 @@ class Task:
         """Start an attempt."""
         raise NotImplementedError
 
-    def late(self, now: float) -> None:
+    def on_timeout(self, now: float) -> None:
         """Handle the time limit of the running attempt."""
         raise NotImplementedError
 
@@ -65,18 +76,18 @@ class Task:
         """Set the timer for the next attempt."""
         self.started = None
         self.context.slots.release(self)
-        self.loop.wake(self, math.ceil(self.state.due * PER_SECOND) / PER_SECOND, self._due)
+        self.loop.wake(self, math.ceil(self.state.due * STEPS_PER_SECOND) / STEPS_PER_SECOND, self._on_due)
 
-    def _due(self, now: float) -> None:
+    def _on_due(self, now: float) -> None:
         suspended = self.context.suspended
         if suspended is not None and suspended(self.key):
-            self.state = put_off(self.schedule, self.state, now)
+            self.state = postpone(self.schedule, self.state, now)
             self.wait()
-        elif self.context.slots.acquire(self, self._take_turn):
+        elif self.context.slots.acquire(self, self._on_slot_free):
             self.start(now)
 
-    def _take_turn(self) -> None:
-        self.loop.wake(self, self.loop.now(), self._due)
+    def _on_slot_free(self) -> None:
+        self.loop.wake(self, self.loop.now(), self._on_due)
 
     def resume(self) -> None:
         """Run the check at once after a suspension, because its verdict may be out of date."""
@@ -88,7 +99,7 @@ class Task:
         """Evaluate a finished attempt, schedule the next one, and report changes."""
         now = self.loop.now()
         before, started = self.state, self.started if self.started is not None else now
-        after = self.state = judge(self.schedule, before, outcome.ok, started, now)
+        after = self.state = next_state(self.schedule, before, outcome.ok, started, now)
         self.last = _last((outcome, now, now - started))
         self.context.runs += 1
         if self.context.failing:
@@ -105,11 +116,11 @@ class Task:
         if after.up is not before.up or after.has_run is not before.has_run or has_weight:
             self.context.on_result(self.key, before, after, outcome)
 
-    def put_off(self, error: OSError) -> None:
+    def postpone(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
-        self.context.complain(self.check.name, error)
+        self.context.count_local_error(self.check.name, error)
         self.context.failing[self.key] = f"{self.check.name}: {error}"
-        self.state = put_off(self.schedule, self.state, self.loop.now())
+        self.state = postpone(self.schedule, self.state, self.loop.now())
         self.wait()
 
     def retire(self) -> None:

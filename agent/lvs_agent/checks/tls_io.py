@@ -19,7 +19,7 @@ from .protocols.http import HttpConversation
 if TYPE_CHECKING:
     from .tls_settings import Tls
 
-_CHUNK = 16384
+_CHUNK_SIZE = 16384
 _DAY = 86400
 
 
@@ -58,13 +58,13 @@ class TlsConversation(Conversation):
         return self._inner.ended() if outcome is None else outcome
 
     @property
-    def hurried(self) -> bool:
+    def has_total_timeout(self) -> bool:
         """As in keepalived's SSL_GET, the whole answer has one connect_timeout from the request on."""
         return self._open and isinstance(self._inner, HttpConversation)
 
-    def broken(self, text: str) -> Outcome:
+    def on_read_error(self, text: str) -> Outcome:
         """Evaluate the data so far, because some servers reset the connection after their answer."""
-        return self.ended() if self._open else super().broken(text)
+        return self.ended() if self._open else super().on_read_error(text)
 
     def _check_expiry(self, outcome: Outcome) -> Outcome:
         """Add a warning to a good outcome if the certificate expires soon."""
@@ -80,7 +80,7 @@ class TlsConversation(Conversation):
         try:
             outcome = self._handshake() if not self._open else None
             while outcome is None and self._open:
-                outcome = self._take(self._object.read(_CHUNK))
+                outcome = self._pass_on(self._object.read(_CHUNK_SIZE))
         except ssl.SSLWantReadError:
             outcome = None
         except ssl.SSLZeroReturnError:
@@ -106,7 +106,7 @@ class TlsConversation(Conversation):
             self._expires = (self._object.getpeercert() or {}).get("notAfter")
         return self._write(self._inner.opened())
 
-    def _take(self, data: bytes) -> Outcome | None:
+    def _pass_on(self, data: bytes) -> Outcome | None:
         return self._write(self._inner.received(data)) if data else self._inner.ended()
 
     def _write(self, step: Step) -> Outcome | None:
@@ -122,7 +122,7 @@ def _use_system_ciphers(tls_context: ssl.SSLContext) -> None:
         tls_context.set_ciphers("DEFAULT")
 
 
-def context(tls: Tls) -> ssl.SSLContext:
+def create_context(tls: Tls) -> ssl.SSLContext:
     """Make a client context from the settings, as keepalived does from its SSL block.
 
     Raises OSError or ssl.SSLError if a file is unreadable or invalid.

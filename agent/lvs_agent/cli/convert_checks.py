@@ -16,7 +16,7 @@ from ..convert.old_checks import questions
 from ..convert.old_checks_io import ask_all
 from ..convert.source import Source
 from ..plan import checks as plan_checks
-from ..prove.run_once import once
+from ..prove.run_once import run_checks_once
 
 
 class Compared(NamedTuple):
@@ -36,7 +36,7 @@ def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Compared:
         document = convert([(file, text)], HERE, keepalived=keepalived).first.document
         asked = questions(ldirectord.read(Source(file, text, []), HERE))
         answers = iter(ask_all([question for section in asked for question in section]))
-        seen = once(document)
+        seen = run_checks_once(document)
         for block in document.virtual_servers:
             service = plan_checks.service_name(block)
             for real in block.real_servers:

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..config.load import Unreadable, load
-from ..prove.checks_can_fail import Proof, described, prove, suggest_remedy
+from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
@@ -47,23 +47,23 @@ def main(arguments: list[str]) -> int:
         print(json.dumps([_as_json(proof) for proof in proofs], indent=1))
     else:
         print("\n".join(_lines(options.file, proofs, sys.stdout.isatty() and "NO_COLOR" not in os.environ)))
-    return STAYS_GREEN if any(proof.green for proof in proofs) else SEES_ALL
+    return STAYS_GREEN if any(proof.undetected for proof in proofs) else SEES_ALL
 
 
 def _as_json(proof: Proof) -> dict[str, Any]:
     return {
-        "check": described(proof.check),
+        "check": describe_check(proof.check),
         "servers": [{"real_server": server, "virtual_server": service} for server, service in proof.servers],
-        "faults": {fault.name.lower(): {"green": ok, "text": text} for fault, (ok, text) in proof.seen.items()},
-        "green": [fault.name.lower() for fault in proof.green],
-        "not_proven": proof.open,
+        "faults": {fault.name.lower(): {"green": ok, "text": text} for fault, (ok, text) in proof.results.items()},
+        "green": [fault.name.lower() for fault in proof.undetected],
+        "not_proven": proof.skip_reason,
     }
 
 
 def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
-    green = [proof for proof in proofs if proof.green]
-    open_ = [proof for proof in proofs if proof.open]
-    good = [proof for proof in proofs if not proof.green and not proof.open]
+    green = [proof for proof in proofs if proof.undetected]
+    open_ = [proof for proof in proofs if proof.skip_reason]
+    good = [proof for proof in proofs if not proof.undetected and not proof.skip_reason]
     lines = []
     for title, code, group in (
         ("stays green", "33", green),
@@ -73,11 +73,11 @@ def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
         if not group:
             continue
         lines.append(f"\033[1;{code}m{title}\033[0m" if colour else title)
-        width = max(len(described(proof.check)) for proof in group)
+        width = max(len(describe_check(proof.check)) for proof in group)
         for proof in group:
-            what = proof.open or ", ".join(fault.value for fault in (proof.green or proof.seen))
-            lines.append(f"  {described(proof.check):<{width}}  {what}")
-            if proof.green:
+            what = proof.skip_reason or ", ".join(fault.value for fault in (proof.undetected or proof.results))
+            lines.append(f"  {describe_check(proof.check):<{width}}  {what}")
+            if proof.undetected:
                 lines.append(f"    under {_servers(proof)}")
                 lines.append(f"    {suggest_remedy(proof)}")
         lines.append("")

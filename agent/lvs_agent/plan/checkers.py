@@ -16,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import E
 from ..checks.endpoint import Endpoint
 from ..checks.protocols import track_file
 from ..checks.protocols.bfd import BfdCheck
-from ..checks.protocols.dns import DnsCheck, question
+from ..checks.protocols.dns import DnsCheck, encode_query
 from ..checks.protocols.http import HttpCheck, Url
 from ..checks.protocols.load_agent import AgentCheck
 from ..checks.protocols.match import Match
@@ -48,7 +48,7 @@ HOLD = 5
 """The number of unanswered requests for which an agent's last answer counts."""
 MOST_PATIENCE = 5.0
 """The longest time for an agent's answer in seconds; the interval, if that is shorter."""
-_FILE_SCHEDULE = Schedule(track_file.EVERY, track_file.EVERY, 0, 0.0)
+_FILE_SCHEDULE = Schedule(track_file.POLL_INTERVAL, track_file.POLL_INTERVAL, 0, 0.0)
 
 
 class CheckKey(NamedTuple):
@@ -259,7 +259,7 @@ def unsupported_settings(real: Real, declared: object) -> Iterator[str]:
         yield f"FILE_CHECK: there is no track_file {declared.track_file} with a file"
     if isinstance(declared, model.DnsCheck):
         try:
-            question(0, "A", declared.name or ".")
+            encode_query(0, "A", declared.name or ".")
         except (UnicodeError, ValueError):
             yield f"{declared.name} is not a name of the DNS"
     if not isinstance(declared, model.HttpGet):

@@ -170,7 +170,7 @@ def entries_of(service: Service, state: pool_state.State, now: float = 0.0) -> I
 def starting_states(planned: Plan) -> dict[str, pool_state.State]:
     """The pools at a first start, before any check ran."""
     return {
-        name: pool_state.begin(service.pool, pool_state.alpha_failed(service.pool.servers))[0]
+        name: pool_state.initial_state(service.pool, pool_state.alpha_failed(service.pool.servers))[0]
         for name, service in planned.services.items()
     }
 
@@ -183,8 +183,8 @@ def known_up(
     empty until checks succeed.
 
     A server in the table that gets connections counts as up, a missing or inhibited one as down. For a drained one
-    (out: as Drains.out) the table does not show this, because it has weight 0 or, after its deadline, is missing. It
-    counts as up, as it did for the quorum.
+    (out: as Drains.is_expired) the table does not show this, because it has weight 0 or, after its deadline, is
+    missing. It counts as up, as it did for the quorum.
     """
     places = [place for place in service.services if place.key in have]
     if not places:
@@ -214,7 +214,7 @@ def known_shares(service: Service, have: ipvs.Table) -> dict[str, int]:
     a server that gets no new connections. Without those that have their full weight.
     """
     place = next((place.key for place in service.services if place.key in have), None)
-    if place is None or service.pool.following is None or service.pool.following.dry_run:
+    if place is None or service.pool.load_settings is None or service.pool.load_settings.dry_run:
         return {}
     there = {destination.key: destination.weight for destination in have[place].destinations}
     destination = (
@@ -249,8 +249,8 @@ def placed(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.Destinat
 def _destination(service: Service, key: ipvs.ServiceKey, entry: pool_state.PoolEntry) -> ipvs.Destination:
     name = f"sorry {entry.server}" if entry.sorry else str(entry.server)
     destination = placed(service, key, name)
-    if entry.most:
-        upper = min(entry.most, destination.upper or entry.most)
+    if entry.max_connections:
+        upper = min(entry.max_connections, destination.upper or entry.max_connections)
         destination = replace(destination, upper=upper, lower=min(destination.lower, upper))
     return destination if destination.weight == entry.weight else replace(destination, weight=entry.weight)
 
@@ -289,7 +289,7 @@ def _service(
             )
             paths += private
             marks.update(entry.service.key.fwmark for entry in private)
-        alpha = frozenset([key for key, (schedule, _check) in own.items() if schedule.alpha]) or pool_state.NONE
+        alpha = frozenset([key for key, (schedule, _check) in own.items() if schedule.alpha]) or pool_state.NO_CHECKS
         servers.append(pool_state.Server(key, weight, shared.inhibit, frozenset(own), alpha))
     if not servers or not services:
         return None

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..checks.protocols.misc import LATE
+from ..checks.protocols.misc import TIMEOUT_TEXT
 from ..notify.mail import HERE, Mail, Server
 from ..pool import events
 from ..vrrp.events import Notice
@@ -158,7 +158,7 @@ def check(post: MailPlan, service: str, server: str, name: str, text: str, *, up
     words = _CHECKS.get(name, (f"=> {own.format('succeed')} <=", f"=> {own.format('failed')} <="))
     if name == "FILE_CHECK":
         return None
-    if name == "MISC_CHECK" and LATE in text and not up:
+    if name == "MISC_CHECK" and TIMEOUT_TEXT in text and not up:
         return _server(post, service, server, "=> MISC CHECK timed out on service <=", up=alive)
     return _server(post, service, server, words[not up].replace("{text}", text), up=alive)
 

@@ -93,7 +93,7 @@ class _Simulation:
 
     def after(self, before: pool_state.State) -> pool_state.State:
         """The pool after all events."""
-        state, _effects = pool_state.begin(self.service.pool, {}, kept=before.quorum_up)
+        state, _effects = pool_state.initial_state(self.service.pool, {}, had_quorum=before.quorum_up)
         down = [pool_state.Verdict(key, "", up=False) for key in self.failed]
         return pool_state.step(self.service.pool, state, down)[0]
 
@@ -104,7 +104,7 @@ def change(service: Service, events: Sequence[Event]) -> Changed | None:
         return None
     key = service.services[0].key
     service = replace(service, destinations={name: placed(service, key, name) for name in service.destinations})
-    before, _effects = pool_state.begin(service.pool, {})
+    before, _effects = pool_state.initial_state(service.pool, {})
     course = _Simulation(service)
     taken = tuple([event for event in events if course.take(event)])
     if events and not taken:

@@ -66,7 +66,7 @@ def changes(
             up = {server: alive or _is_new(service, server, running) for server, alive in known.items()}
             failed = {**plan_checks.failed_checks(service, up)}
         kept = known is not None and not plan_checks.sorry_stands(service, have)
-        states[name], _effects = state.begin(service.pool, failed, kept=kept)
+        states[name], _effects = state.initial_state(service.pool, failed, had_quorum=kept)
     want = plan_checks.desired(planned, states)
     ours = {key: entry for key, entry in have.items() if key in want or key in running.services}
     return [change.describe() for change in diff(ours, want)]

@@ -26,7 +26,7 @@ class Drain:
     since: float = 0.0
     deadline: float | None = None
 
-    def names(self, address: str, port: int) -> bool:
+    def applies_to(self, address: str, port: int) -> bool:
         """Whether the drain applies to this server."""
         return self.address == address and self.port in (None, port)
 
@@ -59,20 +59,22 @@ def dump(drains: Iterable[Drain]) -> list[dict[str, Any]]:
     return [asdict(each) for each in drains]
 
 
-def with_one(drains: Sequence[Drain], new: Drain) -> tuple[Drain, ...]:
+def add_drain(drains: Sequence[Drain], new: Drain) -> tuple[Drain, ...]:
     """Add a drain; it replaces an older one of the same address and port."""
     return (*(each for each in drains if (each.address, each.port) != (new.address, new.port)), new)
 
 
-def out(drains: Iterable[Drain], address: str, port: int, now: float) -> bool | None:
-    """None: it serves. False: it gets no new connections. True: its deadline is over, and it leaves the table."""
-    matching = [each for each in drains if each.names(address, port)]
+def is_expired(drains: Iterable[Drain], address: str, port: int, now: float) -> bool | None:
+    """The drain state of a server. None: not drained. False: it gets no new connections. True: the deadline has passed,
+    and it is removed from the table.
+    """
+    matching = [each for each in drains if each.applies_to(address, port)]
     if not matching:
         return None
     return any(each.deadline is not None and each.deadline <= now for each in matching)
 
 
-def maintained(files: frozenset[str], hosts: Mapping[str, Sequence[str]], address: str, port: int) -> bool:
+def is_in_maintenance(files: frozenset[str], hosts: Mapping[str, Sequence[str]], address: str, port: int) -> bool:
     """Whether a file of the maintenance directory names this server: address or host name, with or without port."""
     if not files:
         return False
@@ -83,30 +85,31 @@ def maintained(files: frozenset[str], hosts: Mapping[str, Sequence[str]], addres
 
 @dataclass(frozen=True)
 class DrainCandidate:
-    """One server of one virtual server, for the check against the floor. takes: whether it gets connections now.
-
-    bound: its scheduler (dh) does not move its clients to another server while it is drained.
+    """One server of one virtual server, for the check against the floor. serving: whether it gets connections now.
+    pins_clients: its scheduler (dh) does not move its clients to another server while it is drained.
     """
 
     service: str
     address: str
     port: int
-    takes: bool
-    bound: bool = False
+    serving: bool
+    pins_clients: bool = False
 
 
-def refusal(pool_entries: Sequence[DrainCandidate], new: Drain, floor: int) -> str:
+def find_refusal(pool_entries: Sequence[DrainCandidate], new: Drain, floor: int) -> str:
     """Why a drain is refused: the server is unknown, or too few would remain in a virtual server; '' if accepted."""
-    mine = [entry for entry in pool_entries if new.names(entry.address, entry.port)]
-    if not mine:
+    matching = [entry for entry in pool_entries if new.applies_to(entry.address, entry.port)]
+    if not matching:
         return f"no virtual_server has a real_server {new.text}"
-    bound = sorted({entry.service for entry in mine if entry.bound and entry.takes})
+    bound = sorted({entry.service for entry in matching if entry.pins_clients and entry.serving})
     if bound and floor:
         text = "the scheduler dh gives the clients of this server no other one: they would be refused"
         return f"{', '.join(bound)}: {text}; a floor of 0 drains it all the same"
-    short = []
-    for service in dict.fromkeys(entry.service for entry in mine):
-        left = sum(s.takes and not new.names(s.address, s.port) for s in pool_entries if s.service == service)
-        if left < floor and any(s.takes for s in mine if s.service == service):
-            short.append(f"{service} would keep {left} of its servers")
-    return f"{'; '.join(short)}: fewer than the floor of {floor}" if short else ""
+    shortfalls = []
+    for service in dict.fromkeys(entry.service for entry in matching):
+        remaining = sum(
+            s.serving and not new.applies_to(s.address, s.port) for s in pool_entries if s.service == service
+        )
+        if remaining < floor and any(s.serving for s in matching if s.service == service):
+            shortfalls.append(f"{service} would keep {remaining} of its servers")
+    return f"{'; '.join(shortfalls)}: fewer than the floor of {floor}" if shortfalls else ""

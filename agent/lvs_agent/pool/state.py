@@ -39,8 +39,8 @@ from .events import (
 if TYPE_CHECKING:
     from .weights import LoadEffect, LoadSettings
 
-MOST_WEIGHT = 0x7FFFFFFF
-NONE: frozenset[Hashable] = frozenset()
+MAX_WEIGHT = 0x7FFFFFFF
+NO_CHECKS: frozenset[Hashable] = frozenset()
 """No checks. A shared object, because each empty set takes 200 bytes."""
 
 
@@ -53,8 +53,8 @@ class Server:
     key: Hashable
     weight: int = 1
     inhibit: bool = False
-    checks: frozenset[Hashable] = NONE
-    alpha_checks: frozenset[Hashable] = NONE
+    checks: frozenset[Hashable] = NO_CHECKS
+    alpha_checks: frozenset[Hashable] = NO_CHECKS
 
 
 @dataclass(frozen=True)
@@ -70,7 +70,7 @@ class Pool:
     init_notifies: bool = False
     floor: int = 0
     slow_start: float = 0.0
-    following: LoadSettings | None = None
+    load_settings: LoadSettings | None = None
     """How weights follow the servers' load agents; None: there are no agents."""
 
     @cached_property
@@ -82,7 +82,7 @@ class Pool:
 class ServerState(NamedTuple):
     """The state of one server: its failed checks, and what dynamic checks add to its weight."""
 
-    failed: frozenset[Hashable] = NONE
+    failed: frozenset[Hashable] = NO_CHECKS
     deltas: tuple[tuple[Hashable, int], ...] = ()
 
     @property
@@ -92,23 +92,23 @@ class ServerState(NamedTuple):
 
     def weight(self, server: Server) -> int:
         """Its present weight while it is up."""
-        more = sum(delta for _check, delta in self.deltas) if self.deltas else 0
-        return max(0, min(MOST_WEIGHT, server.weight + more))
+        extra = sum(delta for _check, delta in self.deltas) if self.deltas else 0
+        return max(0, min(MAX_WEIGHT, server.weight + extra))
 
 
 @dataclass(frozen=True)
 class State:
-    """The state of a pool. standings: every server's state by key. sum: the weights of the servers that are up. held:
-    failed servers kept by the floor, the longest held first. rising: when a server's slow start began. loads: the
-    effect of the load agents on the weights.
+    """The state of a pool. server_states: by key. sum: the weights of the servers that are up. held: failed servers
+    kept by the floor, the longest held first. slow_starts: when each server's slow start began. loads: the effect of
+    the load agents on the weights.
     """
 
-    standings: Mapping[Hashable, ServerState] = field(default_factory=dict)
+    server_states: Mapping[Hashable, ServerState] = field(default_factory=dict)
     sum: int = 0
     quorum_up: bool = False
     sorry_in: bool = False
     held: tuple[Hashable, ...] = ()
-    rising: Mapping[Hashable, float] = field(default_factory=dict)
+    slow_starts: Mapping[Hashable, float] = field(default_factory=dict)
     loads: Mapping[Hashable, LoadEffect] = field(default_factory=dict)
 
 
@@ -131,28 +131,28 @@ class PoolEntry(NamedTuple):
     server: Hashable
     weight: int
     sorry: bool = False
-    most: int | None = None
+    max_connections: int | None = None
 
 
-def begin(
-    pool: Pool, failed: Mapping[Hashable, frozenset[Hashable]], *, kept: bool = False
+def initial_state(
+    pool: Pool, failed: Mapping[Hashable, frozenset[Hashable]], *, had_quorum: bool = False
 ) -> tuple[State, tuple[Effect, ...]]:
     """The pool at start. failed: by server, the checks that count as failed before any ran (alpha, or from the adopted
-    table). kept: the adopted table shows that the quorum was not lost, so it need not be gained again.
+    table). had_quorum: the adopted table shows that the quorum was not lost, so it need not be gained again.
     """
-    update = _Update(pool, {server.key: ServerState(failed.get(server.key, NONE)) for server in pool.servers})
+    update = _Update(pool, {server.key: ServerState(failed.get(server.key, NO_CHECKS)) for server in pool.servers})
     if pool.init_notifies:
-        update.effects += [ServerUp(key) for key, standing in update.standings.items() if standing.up]
-    update.update_quorum(at_start=True, kept=kept)
-    return update.close()
+        update.effects += [ServerUp(key) for key, server_state in update.server_states.items() if server_state.up]
+    update.update_quorum(at_start=True, had_quorum=had_quorum)
+    return update.result()
 
 
 def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0) -> tuple[State, tuple[Effect, ...]]:
     """The pool after these verdicts, applied in order. now: seconds of any monotonic clock."""
-    update = _Update(pool, state.standings, state, now)
+    update = _Update(pool, state.server_states, state, now)
     for verdict in verdicts:
-        update.take(verdict)
-    return update.close()
+        update.apply_verdict(verdict)
+    return update.result()
 
 
 def with_load(state: State, server: Hashable, load: LoadEffect) -> State:
@@ -162,42 +162,45 @@ def with_load(state: State, server: Hashable, load: LoadEffect) -> State:
 
 def begin_slow_start(state: State, keys: Iterable[Hashable], now: float) -> State:
     """The pool after these servers were undrained: their slow start begins."""
-    rising = {key: now for key in keys if state.standings[key].up or key in state.held}
-    return replace(state, rising={**state.rising, **rising}) if rising else state
+    slow_starts = {key: now for key in keys if state.server_states[key].up or key in state.held}
+    return replace(state, slow_starts={**state.slow_starts, **slow_starts}) if slow_starts else state
 
 
 def finish_slow_start(pool: Pool, state: State, now: float) -> State:
     """The pool without finished slow starts; with a longer slow_start after a reload they would resume."""
-    rising = {key: since for key, since in state.rising.items() if now < since + pool.slow_start}
-    return state if len(rising) == len(state.rising) else replace(state, rising=rising)
+    slow_starts = {key: since for key, since in state.slow_starts.items() if now < since + pool.slow_start}
+    return state if len(slow_starts) == len(state.slow_starts) else replace(state, slow_starts=slow_starts)
 
 
 def next_weight_change(pool: Pool, state: State, now: float) -> float | None:
     """When a slow start next changes a weight; None if there is none in progress."""
-    ends = [since + pool.slow_start for since in finish_slow_start(pool, state, now).rising.values()]
+    ends = [since + pool.slow_start for since in finish_slow_start(pool, state, now).slow_starts.values()]
     return min(now + slow_start.slow_start_pause(pool.slow_start), max(ends)) if ends else None
 
 
 def reload(
-    old: State, pool: Pool, standings: Mapping[Hashable, frozenset[Hashable]], was: Pool | None = None
+    old: State, pool: Pool, failed_checks: Mapping[Hashable, frozenset[Hashable]], old_pool: Pool | None = None
 ) -> tuple[State, tuple[Effect, ...]]:
-    """The pool under a new configuration. standings: by server, the checks of the new configuration that fail. was: the
-    old pool, whose sorry server may differ. The effects report changed and removed servers and the quorum.
+    """The pool under a new configuration. failed_checks: by server, the checks of the new configuration that fail.
+    old_pool: its sorry server may differ. The effects report changed and removed servers and the quorum.
     """
-    fresh: dict[Hashable, ServerState] = {}
+    server_states: dict[Hashable, ServerState] = {}
     for server in pool.servers:
-        before = old.standings.get(server.key, ServerState())
+        before = old.server_states.get(server.key, ServerState())
         deltas = tuple(delta for delta in before.deltas if delta[0] in server.checks)
-        fresh[server.key] = ServerState(standings.get(server.key, NONE), deltas)
-    sorry_in = old.sorry_in and pool.sorry is not None and (was is None or was.sorry == pool.sorry)
-    held = tuple(key for key in old.held if pool.floor and key in fresh and not fresh[key].up)
-    rising = old.rising if pool.slow_start else {}
-    loads = old.loads if pool.following is not None else {}
-    update = _Update(pool, fresh, State({}, 0, old.quorum_up, sorry_in, held, rising, loads))
-    stood = {key: standing.up or key in old.held for key, standing in old.standings.items()}
-    update.effects += [ServerDown(key) for key, was_up in stood.items() if was_up and key not in fresh]
-    stood = {**{key: update.counts_as_up(key) and not pool.init_notifies for key in fresh}, **stood}
-    changed = {key: update.share(key) for key in fresh if stood[key] is not update.counts_as_up(key)}
+        server_states[server.key] = ServerState(failed_checks.get(server.key, NO_CHECKS), deltas)
+    sorry_in = old.sorry_in and pool.sorry is not None and (old_pool is None or old_pool.sorry == pool.sorry)
+    held = tuple(key for key in old.held if pool.floor and key in server_states and not server_states[key].up)
+    slow_starts = old.slow_starts if pool.slow_start else {}
+    loads = old.loads if pool.load_settings is not None else {}
+    update = _Update(pool, server_states, State({}, 0, old.quorum_up, sorry_in, held, slow_starts, loads))
+    counted_as_up = {key: server_state.up or key in old.held for key, server_state in old.server_states.items()}
+    update.effects += [ServerDown(key) for key, was_up in counted_as_up.items() if was_up and key not in server_states]
+    counted_as_up = {
+        **{key: update.counts_as_up(key) and not pool.init_notifies for key in server_states},
+        **counted_as_up,
+    }
+    changed = {key: update.share(key) for key in server_states if counted_as_up[key] is not update.counts_as_up(key)}
     update.sum -= sum(changed.values())
     for key, share in changed.items():
         update.effects.append(ServerUp(key) if update.counts_as_up(key) else ServerDown(key))
@@ -206,7 +209,7 @@ def reload(
             update.update_quorum()
     update.release_held()
     update.update_quorum(at_start=pool.sorry is not None)
-    return update.close()
+    return update.result()
 
 
 def stop(pool: Pool, state: State) -> tuple[Effect, ...]:
@@ -216,13 +219,15 @@ def stop(pool: Pool, state: State) -> tuple[Effect, ...]:
     return (*_server_downs(state), QuorumDown(0, pool.quorum - pool.hysteresis, at_stop=True))
 
 
-def leave(pool: Pool, state: State) -> tuple[Effect, ...]:
+def removal_effects(pool: Pool, state: State) -> tuple[Effect, ...]:
     """The changes to report when a reload removes the pool, with or without omega."""
     return (*_server_downs(state), *([QuorumDown(0, pool.quorum - pool.hysteresis)] if state.quorum_up else ()))
 
 
 def _server_downs(state: State) -> tuple[Effect, ...]:
-    return tuple(ServerDown(key) for key, standing in state.standings.items() if standing.up or key in state.held)
+    return tuple(
+        ServerDown(key) for key, server_state in state.server_states.items() if server_state.up or key in state.held
+    )
 
 
 def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry, ...]:
@@ -230,18 +235,20 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
     pool_entries: list[PoolEntry] = []
     held = set(state.held)
     for server in pool.servers:
-        standing = state.standings[server.key]
+        server_state = state.server_states[server.key]
         if server.key == pool.sorry and state.sorry_in:
             continue
-        if (standing.up or server.key in held) and not state.sorry_in:
+        if (server_state.up or server.key in held) and not state.sorry_in:
             load = state.loads.get(server.key)
-            weight = standing.weight(server) if load is None else load.weight(standing.weight(server))
-            weight = slow_start.slow_start_share(pool.slow_start, weight, state.rising.get(server.key), now)
-            pool_entries.append(PoolEntry(server.key, weight, most=None if load is None else load.most))
+            weight = server_state.weight(server) if load is None else load.weight(server_state.weight(server))
+            weight = slow_start.slow_start_share(pool.slow_start, weight, state.slow_starts.get(server.key), now)
+            pool_entries.append(
+                PoolEntry(server.key, weight, max_connections=None if load is None else load.max_connections)
+            )
         elif server.inhibit:
             pool_entries.append(PoolEntry(server.key, 0))
-    taken = {entry.server for entry in pool_entries}
-    if pool.sorry is not None and pool.sorry not in taken:
+    present = {entry.server for entry in pool_entries}
+    if pool.sorry is not None and pool.sorry not in present:
         if state.sorry_in:
             pool_entries.append(PoolEntry(pool.sorry, 1, sorry=True))
         elif pool.sorry_inhibit:
@@ -249,7 +256,9 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
     return tuple(pool_entries)
 
 
-def alpha_failed(servers: Sequence[Server], down: frozenset[Hashable] = NONE) -> dict[Hashable, frozenset[Hashable]]:
+def alpha_failed(
+    servers: Sequence[Server], down: frozenset[Hashable] = NO_CHECKS
+) -> dict[Hashable, frozenset[Hashable]]:
     """By server, the checks that count as failed at start: all alpha checks, and those in `down`."""
     if not down:
         return {server.key: server.alpha_checks for server in servers}
@@ -262,32 +271,34 @@ class _Update:
     """
 
     def __init__(
-        self, pool: Pool, standings: Mapping[Hashable, ServerState], state: State = State(), now: float = 0.0
+        self, pool: Pool, server_states: Mapping[Hashable, ServerState], state: State = State(), now: float = 0.0
     ) -> None:
         self.pool = pool
         self.servers = pool.by_key
-        self.standings = dict(standings)
+        self.server_states = dict(server_states)
         self.quorum_up = state.quorum_up
         self.sorry_in = state.sorry_in
         self.now = now
         self.held = OrderedDict.fromkeys(state.held)
-        self.ups = sum(1 for standing in self.standings.values() if standing.up) if pool.floor else 0
-        self.rising = dict(finish_slow_start(pool, state, now).rising)
+        self.up_count = sum(1 for server_state in self.server_states.values() if server_state.up) if pool.floor else 0
+        self.slow_starts = dict(finish_slow_start(pool, state, now).slow_starts)
         self.loads = state.loads
         self.effects: list[Effect] = []
-        self.sum = state.sum if standings is state.standings else sum(self.share(key) for key in self.standings)
+        self.sum = (
+            state.sum if server_states is state.server_states else sum(self.share(key) for key in self.server_states)
+        )
 
     def counts_as_up(self, key: Hashable) -> bool:
         """Whether the server counts as up: it is up or held."""
-        return self.standings[key].up or key in self.held
+        return self.server_states[key].up or key in self.held
 
     def share(self, key: Hashable) -> int:
         """Its contribution to the sum of weights."""
-        return self.standings[key].weight(self.servers[key]) if self.counts_as_up(key) else 0
+        return self.server_states[key].weight(self.servers[key]) if self.counts_as_up(key) else 0
 
     def release_held(self) -> None:
         """Release held servers that the floor no longer needs, the longest held first."""
-        while self.held and self.ups + len(self.held) > self.pool.floor:
+        while self.held and self.up_count + len(self.held) > self.pool.floor:
             key = next(iter(self.held))
             self.sum -= self.share(key)
             del self.held[key]
@@ -300,16 +311,16 @@ class _Update:
                 del self.held[key]
                 self.effects.append(ServerFree(key))
             return True
-        if before.up and not after.up and self.ups + len(self.held) < self.pool.floor:
+        if before.up and not after.up and self.up_count + len(self.held) < self.pool.floor:
             self.held[key] = None
             self.effects.append(ServerHeld(key))
             return True
         return False
 
-    def take(self, verdict: Verdict) -> None:
+    def apply_verdict(self, verdict: Verdict) -> None:
         """Apply one verdict."""
         key, server = verdict.server, self.servers[verdict.server]
-        before = self.standings[key]
+        before = self.server_states[key]
         deltas = dict(before.deltas)
         if verdict.weight is not None and verdict.up:
             deltas[verdict.check] = 0 if verdict.weight < 0 else verdict.weight - server.weight
@@ -317,18 +328,18 @@ class _Update:
             deltas[verdict.check] = verdict.delta
         elif not verdict.up:
             deltas.pop(verdict.check, None)
-        failed = before.failed - {verdict.check} or NONE if verdict.up else before.failed | {verdict.check}
+        failed = before.failed - {verdict.check} or NO_CHECKS if verdict.up else before.failed | {verdict.check}
         after = ServerState(failed, tuple(item for item in deltas.items() if item[1]))
         share = self.share(key)
-        self.standings[key] = after
-        self.ups += after.up - before.up
-        kept = bool(self.pool.floor) and self._apply_floor(key, before, after)
+        self.server_states[key] = after
+        self.up_count += after.up - before.up
+        floor_applied = bool(self.pool.floor) and self._apply_floor(key, before, after)
         self.sum += self.share(key) - share
-        if kept:
+        if floor_applied:
             pass
         elif after.up is not before.up:
             if self.pool.slow_start and after.up:
-                self.rising[key] = self.now
+                self.slow_starts[key] = self.now
             self.effects.append(ServerUp(key) if after.up else ServerDown(key))
         elif not verdict.up and verdict.first and verdict.check in server.alpha_checks:
             # keepalived notifies of a server that fails its first check, although its state did not change.
@@ -338,11 +349,11 @@ class _Update:
         self.release_held()
         self.update_quorum()
 
-    def update_quorum(self, *, at_start: bool = False, kept: bool = False) -> None:
+    def update_quorum(self, *, at_start: bool = False, had_quorum: bool = False) -> None:
         """Gain or lose the quorum by the present sum."""
         pool = self.pool
         if not self.quorum_up:
-            threshold = pool.quorum - pool.hysteresis if kept else pool.quorum + pool.hysteresis
+            threshold = pool.quorum - pool.hysteresis if had_quorum else pool.quorum + pool.hysteresis
             if self.sum >= max(1, threshold):
                 self.quorum_up = True
                 if self.sorry_in:
@@ -359,9 +370,13 @@ class _Update:
                 self.effects.append(SorryIn())
             self.effects.append(QuorumDown(self.sum, threshold, at_start))
 
-    def close(self) -> tuple[State, tuple[Effect, ...]]:
+    def result(self) -> tuple[State, tuple[Effect, ...]]:
         """The resulting state and the changes to report."""
-        rising = {key: since for key, since in self.rising.items() if key in self.standings and self.counts_as_up(key)}
-        loads = self.loads and {key: load for key, load in self.loads.items() if key in self.standings}
-        state = State(self.standings, self.sum, self.quorum_up, self.sorry_in, tuple(self.held), rising, loads)
+        slow_starts = {
+            key: since
+            for key, since in self.slow_starts.items()
+            if key in self.server_states and self.counts_as_up(key)
+        }
+        loads = self.loads and {key: load for key, load in self.loads.items() if key in self.server_states}
+        state = State(self.server_states, self.sum, self.quorum_up, self.sorry_in, tuple(self.held), slow_starts, loads)
         return state, tuple(self.effects)

@@ -16,8 +16,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import NamedTuple
 
-WHOLE = 100.0
-BACK = 12
+FULL_SHARE = 100.0
+MIN_REVERSAL = 12
 """The smallest change against the direction of the last one, in percent of the weight. With smaller ones a weight
 between two values would change for ever: each change moves load, which the next answers report.
 """
@@ -45,11 +45,11 @@ class Load(NamedTuple):
     1 or -1 after a change of the weight upwards or downwards.
     """
 
-    share: float = WHOLE
+    share: float = FULL_SHARE
     applied: int = 100
     drain: bool = False
-    most: int | None = None
-    heard: float = 0.0
+    max_connections: int | None = None
+    answered_at: float = 0.0
     direction: int = 0
 
 
@@ -58,7 +58,7 @@ class LoadEffect(NamedTuple):
 
     share: int = 100
     drain: bool = False
-    most: int | None = None
+    max_connections: int | None = None
 
     def weight(self, configured: int) -> int:
         """The weight in the table: at least 1 unless the server is drained or has weight 0."""
@@ -67,28 +67,30 @@ class LoadEffect(NamedTuple):
         return max(1, round(configured * self.share / 100))
 
 
-def answered(following: LoadSettings, load: Load, share: float, now: float, *, drain: bool, most: int | None) -> Load:
+def after_answer(
+    settings: LoadSettings, load: Load, share: float, now: float, *, drain: bool, max_connections: int | None
+) -> Load:
     """The load state after an answer of `share` percent."""
-    return _move(following, load._replace(drain=drain, most=most, heard=now), share)
+    return _move(settings, load._replace(drain=drain, max_connections=max_connections, answered_at=now), share)
 
 
-def silent(following: LoadSettings, load: Load, now: float) -> Load:
+def after_timeout(settings: LoadSettings, load: Load, now: float) -> Load:
     """The load state after a missing answer: unchanged for `hold` seconds, then back to the full weight in steps."""
-    if now - load.heard < following.hold:
+    if now - load.answered_at < settings.hold:
         return load
-    return _move(following, load._replace(drain=False, most=None, direction=0), WHOLE)
+    return _move(settings, load._replace(drain=False, max_connections=None, direction=0), FULL_SHARE)
 
 
-def _move(following: LoadSettings, load: Load, wanted: float) -> Load:
-    wanted = min(WHOLE, max(float(following.floor), wanted))
-    move = (wanted - load.share) * (100 - following.damping) / 100
-    share = load.share + max(-following.step, min(following.step, move))
-    if abs(wanted - share) < 1:  # with damping alone it would never arrive
-        share = wanted
+def _move(settings: LoadSettings, load: Load, target: float) -> Load:
+    target = min(FULL_SHARE, max(float(settings.floor), target))
+    move = (target - load.share) * (100 - settings.damping) / 100
+    share = load.share + max(-settings.step, min(settings.step, move))
+    if abs(target - share) < 1:  # with damping alone it would never arrive
+        share = target
     change = share - load.applied
-    back = change * load.direction < 0
-    at_end = share == wanted and wanted in (WHOLE, following.floor)
-    if not at_end and abs(change) < max(following.threshold, BACK if back else 0):
+    reverses = change * load.direction < 0
+    at_end = share == target and target in (FULL_SHARE, settings.floor)
+    if not at_end and abs(change) < max(settings.threshold, MIN_REVERSAL if reverses else 0):
         return load._replace(share=share)
     direction = (change > 0) - (change < 0) or load.direction
     return load._replace(share=share, applied=round(share), direction=direction)

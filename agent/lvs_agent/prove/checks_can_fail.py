@@ -36,16 +36,16 @@ from ..checks.scheduler import Schedule
 from ..checks.stream_io import StreamTask
 from ..loop import Loop
 from ..plan import checks as plan_checks
-from .faulty_servers_io import HERE, Stubs
+from .faulty_servers_io import LOOPBACK, Stubs
 
 if TYPE_CHECKING:
     from ..checks.outcome import Outcome
     from ..checks.runner_io import Check
 
-LIMIT = 0.4
+STUB_TIMEOUT = 0.4
 """Time limit in seconds for a simulated server; a slowly dripping one is given up after 13 times that."""
 
-SCRIPT_LIMIT = 10.0
+MAX_SCRIPT_TIMEOUT = 10.0
 """The longest time limit for a script, in seconds."""
 
 _STREAM, _DATAGRAM = 1, 2
@@ -67,19 +67,19 @@ class Fault(enum.Enum):
 
 @dataclass
 class Proof:
-    """The result for one check. servers: the (server, service) pairs that use it; seen: by fault, whether it succeeded
-    and the text of its result; open: why it could not be tested, '' if it was.
+    """The result for one check. servers: the (server, service) pairs that use it; results: by fault, whether it
+    succeeded and the text of its result; skip_reason: why it could not be tested, '' if it was.
     """
 
     check: Check
     servers: list[tuple[str, str]] = field(default_factory=list)
-    seen: dict[Fault, tuple[bool, str]] = field(default_factory=dict)
-    open: str = ""
+    results: dict[Fault, tuple[bool, str]] = field(default_factory=dict)
+    skip_reason: str = ""
 
     @property
-    def green(self) -> list[Fault]:
+    def undetected(self) -> list[Fault]:
         """The faults that it does not detect."""
-        return [fault for fault, (ok, _text) in self.seen.items() if ok]
+        return [fault for fault, (ok, _text) in self.results.items() if ok]
 
 
 def prove(document: model.Document) -> list[Proof]:
@@ -93,30 +93,30 @@ def prove(document: model.Document) -> list[Proof]:
     stubs = Stubs(loop)
     waiting = 0
 
-    def on_result(key: Any, _before: object, _after: object, outcome: Outcome) -> None:
+    def on_result(key: tuple[int, Fault], _before: object, _after: object, outcome: Outcome) -> None:
         nonlocal waiting
         proof, fault = key
-        if fault not in proofs[proof].seen:
-            proofs[proof].seen[fault] = (outcome.ok, outcome.text)
+        if fault not in proofs[proof].results:
+            proofs[proof].results[fault] = (outcome.ok, outcome.text)
             waiting -= 1
             if not waiting:
                 loop.stop()
 
     runner = Runner(loop, on_result, lambda: 0.0)
-    wanted = {}
+    checks = {}
     for number, proof in enumerate(proofs):
-        proof.open = _untestable_reason(proof.check, secure)
-        for fault in () if proof.open else faults(proof.check):
-            wanted[number, fault] = (_ONCE, _directed_to(proof.check, fault, stubs))
-    waiting = len(wanted)
-    if wanted:
-        runner.load(wanted, lambda _key: None)
+        proof.skip_reason = _untestable_reason(proof.check, secure)
+        for fault in () if proof.skip_reason else faults(proof.check):
+            checks[number, fault] = (_ONCE, _directed_to(proof.check, fault, stubs))
+    waiting = len(checks)
+    if checks:
+        runner.load(checks, lambda _key: None)
         loop.run()
     runner.stop()
     stubs.close()
     loop.close()
     for proof in proofs:
-        proof.seen = {fault: proof.seen[fault] for fault in Fault if fault in proof.seen}
+        proof.results = {fault: proof.results[fault] for fault in Fault if fault in proof.results}
     return proofs
 
 
@@ -158,12 +158,14 @@ def _by_url(check: Check) -> Iterator[Check]:
 
 def _without_endpoint(check: Check) -> Check:
     """The check without its endpoint, to find equal ones."""
-    return check if isinstance(check, (MiscCheck, FileCheck, BfdCheck)) else _with_endpoint(check, Endpoint(HERE, 0))
+    return (
+        check if isinstance(check, (MiscCheck, FileCheck, BfdCheck)) else _with_endpoint(check, Endpoint(LOOPBACK, 0))
+    )
 
 
 def _with_endpoint(check: Any, end: Endpoint) -> Check:
-    moved: Check = replace(check, endpoint=end)
-    return moved
+    redirected: Check = replace(check, endpoint=end)
+    return redirected
 
 
 def _untestable_reason(check: Check, secure: bool) -> str:
@@ -188,30 +190,32 @@ def _why_script_cannot_run(check: MiscCheck, secure: bool) -> str:
 def _directed_to(check: Check, fault: Fault, stubs: Stubs) -> Check:
     """The check, directed to a simulated server with this fault."""
     if isinstance(check, MiscCheck):
-        return replace(check, argv=("unshare", "--net", "--", *check.argv), timeout=min(check.timeout, SCRIPT_LIMIT))
+        return replace(
+            check, argv=("unshare", "--net", "--", *check.argv), timeout=min(check.timeout, MAX_SCRIPT_TIMEOUT)
+        )
     kind = _kind(check)
     if fault is Fault.CLOSED:
         port = stubs.closed(kind)
     elif fault is Fault.SILENT:
         port = stubs.silent(kind)
     elif fault is Fault.SLOW:
-        port = stubs.dripping(LIMIT / 2)
+        port = stubs.dripping(STUB_TIMEOUT / 2)
     elif fault is Fault.PAGE:
         port = stubs.wrong(kind, lambda data: _PAGE if data else b"")
     elif isinstance(check, DnsCheck):
-        port = stubs.wrong(kind, _refused)
+        port = stubs.wrong(kind, _encode_refusal)
     else:
         port = stubs.wrong(kind, lambda _data: _JUNK)
-    bent = _with_endpoint(check, Endpoint(HERE, port, LIMIT))
-    return replace(bent, tls=None) if fault is Fault.PAGE and isinstance(bent, HttpCheck) else bent
+    redirected = _with_endpoint(check, Endpoint(LOOPBACK, port, STUB_TIMEOUT))
+    return replace(redirected, tls=None) if fault is Fault.PAGE and isinstance(redirected, HttpCheck) else redirected
 
 
-def _refused(query: bytes) -> bytes:
+def _encode_refusal(query: bytes) -> bytes:
     """A DNS answer with the code REFUSED."""
     return query[:2] + bytes([0x80 | query[2], 0x80 | _REFUSED]) + query[4:]
 
 
-def described(check: Check) -> str:
+def describe_check(check: Check) -> str:
     """A short description of a check, without its endpoint."""
     if isinstance(check, HttpCheck):
         url = check.urls[0]

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Callable
 if TYPE_CHECKING:
     from ..loop import Loop
 
-HERE = "127.0.0.1"
+LOOPBACK = "127.0.0.1"
 Answer = Callable[[bytes], bytes]
 """Returns the answer to received bytes (b"" for a new connection)."""
 
@@ -27,7 +27,7 @@ class Stubs:
     def closed(self, kind: int) -> int:
         """A port without a listener."""
         with socket.socket(socket.AF_INET, kind) as sock:
-            sock.bind((HERE, 0))
+            sock.bind((LOOPBACK, 0))
             port: int = sock.getsockname()[1]
             return port
 
@@ -38,20 +38,20 @@ class Stubs:
     def wrong(self, kind: int, answer: Answer) -> int:
         """A server that answers and closes. A stream gets an answer at once and after each request."""
 
-        def greeted(sock: socket.socket) -> None:
+        def greet(sock: socket.socket) -> None:
             self._send(sock, answer(b""))
 
-        return self._listen(kind, greeted, answer)
+        return self._listen(kind, greet, answer)
 
-    def dripping(self, every: float) -> int:
+    def dripping(self, interval: float) -> int:
         """A stream that sends one meaningless byte every so many seconds, without end."""
 
         def begin(sock: socket.socket) -> None:
-            self._loop.wake(sock, self._loop.now() + every, lambda now: drip(sock, now))
+            self._loop.wake(sock, self._loop.now() + interval, lambda now: drip(sock, now))
 
         def drip(sock: socket.socket, now: float) -> None:
             if self._send(sock, b"."):
-                self._loop.wake(sock, now + every, lambda later: drip(sock, later))
+                self._loop.wake(sock, now + interval, lambda later: drip(sock, later))
 
         return self._listen(socket.SOCK_STREAM, begin, lambda _data: b"")
 
@@ -62,7 +62,7 @@ class Stubs:
 
     def _listen(self, kind: int, greet: Callable[[socket.socket], None], answer: Answer) -> int:
         sock = socket.socket(socket.AF_INET, kind | socket.SOCK_NONBLOCK)
-        sock.bind((HERE, 0))
+        sock.bind((LOOPBACK, 0))
         if kind == socket.SOCK_STREAM:
             sock.listen(64)
             self._watch(sock, lambda _bits: self._accept(sock, greet, answer))

@@ -21,21 +21,21 @@ if TYPE_CHECKING:
 _ONCE = Schedule(delay_loop=3600.0, warmup=0.0, retry=0)
 
 
-def once(document: model.Document) -> dict[CheckKey, Outcome]:
+def run_checks_once(document: model.Document) -> dict[CheckKey, Outcome]:
     """Run all checks and return their results, at the latest after the longest time limit among them."""
     loop = Loop()
     outcomes: dict[CheckKey, Outcome] = {}
 
     def on_result(key: CheckKey, _before: object, _after: object, outcome: Outcome) -> None:
         outcomes.setdefault(key, outcome)
-        if len(outcomes) == len(wanted):
+        if len(outcomes) == len(scheduled):
             loop.stop()
 
     runner = Runner(loop, on_result, lambda: 0.0)
     checks = plan_checks.plan(document, default_user(document)).checks
-    wanted = {key: (_ONCE, check) for key, (_schedule, check) in checks.items()}
-    if wanted:
-        runner.load(wanted, lambda _key: None)
+    scheduled = {key: (_ONCE, check) for key, (_schedule, check) in checks.items()}
+    if scheduled:
+        runner.load(scheduled, lambda _key: None)
         loop.run()
     runner.stop()
     loop.close()

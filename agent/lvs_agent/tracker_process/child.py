@@ -88,7 +88,7 @@ class Tracker:
 
     def status(self) -> dict[str, object]:
         """The tracker's part of the status. The verdicts are in the part of the VRRP process, which uses them."""
-        return {"checks": len(self._plans), "not_made": self._runner.context.not_made}
+        return {"checks": len(self._plans), "not_made": self._runner.context.local_errors}
 
     def on_quorums(self, message: messages.Quorums) -> None:
         """Take the checker's answer."""

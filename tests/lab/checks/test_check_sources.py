@@ -103,7 +103,7 @@ def checked(text: str, times: int) -> tuple[list[tuple[bool, str]], dict[str, in
                 seen[last.at] = (last.outcome.ok, last.outcome.text)
     runner.stop()
     loop.close()
-    return list(seen.values()), dict(runner.context.not_made)
+    return list(seen.values()), dict(runner.context.local_errors)
 
 
 def virtual(keyword: str, address: str, lines: tuple[str, ...]) -> str:

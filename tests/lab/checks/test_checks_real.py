@@ -26,7 +26,7 @@ from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.ping import PingCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
-from lvs_agent.checks.script_io import REAP_EVERY
+from lvs_agent.checks.script_io import REAP_INTERVAL
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
 
@@ -257,7 +257,7 @@ def ours(text: str, seconds: float, expected):
     loop.run()
     seen, found = results(), wrong() if ready(loop.now()) else wrong() or {"all": f"not right for {SETTLED} s on end"}
     runner.stop()
-    loop.wake("enough", loop.now() + REAP_EVERY + 0.5, lambda _now: loop.stop())  # killed scripts are reaped by it
+    loop.wake("enough", loop.now() + REAP_INTERVAL + 0.5, lambda _now: loop.stop())  # killed scripts are reaped by it
     loop.run()
     loop.close()
     assert list(seen) == list(expected)

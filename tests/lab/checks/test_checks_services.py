@@ -25,7 +25,7 @@ from service_servers import V4, V6
 
 from lvs_agent.checks.outcome import Conversation, Outcome, Step
 from lvs_agent.checks.runner_io import Runner
-from lvs_agent.checks.tls_io import TlsConversation, context
+from lvs_agent.checks.tls_io import TlsConversation, create_context
 from lvs_agent.checks.tls_settings import Tls
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
@@ -252,7 +252,7 @@ def test_tls_compliant_ends_tls_with_a_good_bye(
     incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
     side = server.wrap_bio(incoming, outgoing, server_side=True)
     wanted = Tls(True, "lab", str(root / "ca.pem"), verify=True, expiry=9, compliant=compliant)
-    talk = TlsConversation(context(wanted), "lab", Page(), wanted)
+    talk = TlsConversation(create_context(wanted), "lab", Page(), wanted)
     said, outcome = talk.opened()
     while outcome is None:
         incoming.write(said)
@@ -280,7 +280,11 @@ def test_scripts_are_proven_in_a_network_of_their_own(servers: dict[str, service
         text += f'MISC_CHECK {{\nmisc_path "{path}"\nuser root\n}}\n'
     proofs = checks_can_fail.prove(conf.read(text + "}\n}\n", "keepalived.conf").document)
     assert subprocess.run(ask.split(), check=False).returncode == 0
-    assert [(proof.green, proof.open) for proof in proofs] == [([], ""), ([checks_can_fail.Fault.CLOSED], ""), ([], "")]
+    assert [(proof.undetected, proof.skip_reason) for proof in proofs] == [
+        ([], ""),
+        ([checks_can_fail.Fault.CLOSED], ""),
+        ([], ""),
+    ]
 
 
 @pytest.mark.parametrize("speed", DELAYS)

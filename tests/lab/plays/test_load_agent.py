@@ -17,7 +17,8 @@ import pytest
 from cluster import Cluster
 from topology import HostSpec, Topology
 
-from lvs_agent.checks.protocols.load_agent import Answer, read
+from lvs_agent.checks.outcome import AgentAnswer
+from lvs_agent.checks.protocols.load_agent import parse_answer
 
 pytestmark = pytest.mark.hosts
 
@@ -79,8 +80,8 @@ def test_check_mode_changes_nothing(cluster, before):
 
 def test_directors_are_answered_and_nobody_else(cluster, before):
     assert play(cluster, real_server_load_agent=True)
-    answer = read((ask(cluster) or "").strip().encode())
-    assert answer == Answer(share=answer.share)
+    answer = parse_answer((ask(cluster) or "").strip().encode())
+    assert answer == AgentAnswer(share=answer.share)
     assert 10 <= answer.share <= 100
     assert not ask(cluster, source=STRANGER)
     pid = cluster.ssh("r1", "systemctl show -P MainPID lvs-load-agent").stdout.strip()

@@ -16,7 +16,7 @@ from lvs_agent.checks.protocols import ldap, mysql, pgsql
 from lvs_agent.checks.protocols.ftp import FtpCheck
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
-from lvs_agent.checks.protocols.match import MOST_BODY, Match
+from lvs_agent.checks.protocols.match import MAX_BODY_SIZE, Match
 from lvs_agent.checks.protocols.nntp import NntpCheck
 from lvs_agent.checks.protocols.simpletcp import SimpletcpCheck
 from lvs_agent.checks.protocols.sip import SipStreamCheck
@@ -138,7 +138,7 @@ CHECKS = {
     "HTTP header": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/"),)), False,
                     lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\nX: ", 65500 * n, b"\r\n\r\n")], "200", "header without an end"),
     "HTTP body": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/", match=Match(Found())),)), False,
-                  lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\n\r\n", MOST_BODY * n, b"needle")], "200", "regex did not match"),
+                  lambda n: [lambda: chunks(b"HTTP/1.0 200 OK\r\n\r\n", MAX_BODY_SIZE * n, b"needle")], "200", "regex did not match"),
     "SMTP": (TEXT, SmtpCheck, True, lambda n: [lines(n), lambda: [b"250 x\r\n"], lambda: [b"221 x\r\n"]], "greets", "without an end"),
     "FTP": (TEXT, lambda end: FtpCheck(end, "a", "b", "f"), True, lambda n: [lines(n), lambda: [b"530 no\r\n"]], "530", "without an end"),
     "IMAP": (TEXT, ImapCheck, True, lambda n: [lambda: [b"* OK\r\n"], lines(n, tail=b"a1 NO\r\n", filling=b"* x\r\n")], "a1 NO", "without an end"),

@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from lvs_agent.checker_process.child import Checker
 from lvs_agent.checks import scheduler
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.checks.task import Last
+from lvs_agent.checks.task import LastAttempt
 from lvs_agent.parent import status as parent_status
 from lvs_agent.plan import checks as plan_checks
 
@@ -38,12 +38,12 @@ def checker(last, failed=False):
     silent = SimpleNamespace(status=list, refused="")
     return SimpleNamespace(
         loop=SimpleNamespace(now=lambda: 100.0, lateness=0.5),
-        runner=SimpleNamespace(results=lambda: iter(told), context=SimpleNamespace(runs=7, not_made={"EMFILE": 2})),
+        runner=SimpleNamespace(results=lambda: iter(told), context=SimpleNamespace(runs=7, local_errors={"EMFILE": 2})),
         plan=planned,
         states=states,
-        moment=100.0,
+        weights_time=100.0,
         table=SimpleNamespace(
-            counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), away=""
+            counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
         drains=silent,
         notices=silent,
@@ -61,11 +61,11 @@ RUN = {"check": "TCP_CHECK", "target": "[10.0.0.1]:80", "up": True, "has_run": T
     [
         (None, RUN),
         (
-            Last(Outcome(True, "connected"), 99.5, 0.001),
+            LastAttempt(Outcome(True, "connected"), 99.5, 0.001),
             {**RUN, "ok": True, "text": "connected", "age": 0.5, "took": 0.001},
         ),
         (
-            Last(Outcome(False, 'said "no"\\\n\t\x00 ü \udcff'), 40.0, 5.0),
+            LastAttempt(Outcome(False, 'said "no"\\\n\t\x00 ü \udcff'), 40.0, 5.0),
             {**RUN, "ok": False, "text": 'said "no"\\\n\t\x00 ü \udcff', "age": 60.0, "took": 5.0},
         ),
     ],

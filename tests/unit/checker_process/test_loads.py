@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
 from lvs_agent.checker_process.loads import Loads
-from lvs_agent.checks.protocols.load_agent import Answer
+from lvs_agent.checks.outcome import AgentAnswer
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool import state as pool_state
 
@@ -48,7 +48,7 @@ def weights(service, state):
 def started(text, *kernel):
     """The loads, the virtual server and its pool after a start with these weights in the kernel's table."""
     _services, service = planned(text)
-    fresh = pool_state.begin(service.pool, {})[0]
+    fresh = pool_state.initial_state(service.pool, {})[0]
     (entry,) = plan_checks.entries_of(service, fresh)
     found = tuple(replace(each, weight=weight) for each, weight in zip(entry.destinations, kernel))
     have = {entry.service.key: entry._replace(destinations=found)}
@@ -81,17 +81,17 @@ def test_a_start_with_a_dry_run_takes_the_weights_of_the_file():
 )
 def test_a_reload_keeps_the_loads_of_those_who_still_have_an_agent(after, left):
     loads, service, state = started(TEXT, 100, 100, 100)
-    state = loads.hear(service, state, ONE, Answer(share=50), 1.0)
-    state = loads.hear(service, state, TWO, Answer(drain=True), 1.0)
+    state = loads.apply_answer(service, state, ONE, AgentAnswer(share=50), 1.0)
+    state = loads.apply_answer(service, state, TWO, AgentAnswer(drain=True), 1.0)
     assert weights(service, state) == [50, 0, 100]
     services, new = planned(after)
     loads.configure(services, {service.name: service})
-    state, _effects = pool_state.reload(loads.without_gone(new, state), new.pool, {}, service.pool)
+    state, _effects = pool_state.reload(loads.without_removed(new, state), new.pool, {}, service.pool)
     assert weights(new, state) == left
 
 
 def test_a_dry_run_shows_the_weight_that_a_server_would_have():
     loads, service, state = started(DRY, 100, 100, 100)
-    assert loads.hear(service, state, ONE, Answer(share=50), 1.0) is None
+    assert loads.apply_answer(service, state, ONE, AgentAnswer(share=50), 1.0) is None
     shown = loads.status(service, ONE)
     assert (shown["weight"], shown["dry_run"]) == (50, True)

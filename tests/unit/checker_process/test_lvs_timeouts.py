@@ -38,20 +38,20 @@ def test_each_reload_sets_what_it_says_and_the_rest_as_it_was() -> None:
         ("", (800, 100, 200), 0),
     )
     for line, has, made in steps:
-        assert kept.look(kernel, document(line)) == made, line
+        assert kept.reconcile(kernel, document(line)) == made, line
         assert kernel.has == Timeouts(*has), line
     assert kernel.sets == 3
 
 
 def test_what_others_set_is_repaired_while_the_file_says_something_and_left_when_it_does_not() -> None:
     kernel, kept = Kernel(), LvsTimeouts()
-    kept.look(kernel, document("lvs_timeouts tcp 30"))
+    kept.reconcile(kernel, document("lvs_timeouts tcp 30"))
     kernel.has = Timeouts(1, 2, 3)
-    assert kept.look(kernel, document("lvs_timeouts tcp 30")) == 1
+    assert kept.reconcile(kernel, document("lvs_timeouts tcp 30")) == 1
     assert kernel.has == Timeouts(30, 100, 200)
-    kept.look(kernel, document(""))
+    kept.reconcile(kernel, document(""))
     kernel.has = Timeouts(1, 2, 3)
-    assert kept.look(kernel, document("")) == 0
+    assert kept.reconcile(kernel, document("")) == 0
     assert kernel.has == Timeouts(1, 2, 3)
 
 
@@ -59,11 +59,11 @@ def test_a_successor_puts_back_what_the_first_one_found() -> None:
     kernel, killed, told = Kernel(), LvsTimeouts(), []
     killed.changed = lambda: told.append(killed.handover())
     assert killed.handover() == ""
-    killed.look(kernel, document("lvs_timeouts tcp 30"))
+    killed.reconcile(kernel, document("lvs_timeouts tcp 30"))
     for line in ("lvs_timeouts tcp 40", ""):
         after = LvsTimeouts()
         after.configure(told[-1])
-        after.look(kernel, document(line))
+        after.reconcile(kernel, document(line))
         after.restore(kernel)
         assert kernel.has == OWN
         assert after.handover() == ""

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent.checker_process.sync_daemons import steps, wanted
+from lvs_agent.checker_process.sync_daemons import desired_daemons, plan_changes
 from lvs_agent.ipvs.stats import STATE_BACKUP, STATE_MASTER, Daemon
 
 INSTANCE = "vrrp_instance VI_1 {\n interface eth0\n virtual_router_id 51\n priority 1\n virtual_ipaddress {\n 192.0.2.1\n }\n}\n"
@@ -32,7 +32,7 @@ MASTER, BACKUP = STATE_MASTER, STATE_BACKUP
 )
 def test_what_is_wanted(line, states, daemons) -> None:
     document = read(f"global_defs {{\n {line}\n}}\n{INSTANCE}", "x").document
-    assert wanted(document, states) == (None if daemons is None else tuple(Daemon(*each) for each in daemons))
+    assert desired_daemons(document, states) == (None if daemons is None else tuple(Daemon(*each) for each in daemons))
 
 
 @pytest.mark.parametrize(("only", "roles"), [(False, (MASTER, BACKUP)), (True, (MASTER,))])
@@ -40,7 +40,7 @@ def test_all_directors_send_and_receive_with_active_active(only: bool, roles: tu
     text = f"global_defs {{\n lvs_sync_daemon eth0 VI_1\n}}\n{INSTANCE}".replace(
         "VI_1 {", "VI_1 {\n @lvs_agent active_active"
     )
-    daemons = wanted(read(text, "x").document, {"VI_1": "BACKUP"}, lambda: only)
+    daemons = desired_daemons(read(text, "x").document, {"VI_1": "BACKUP"}, lambda: only)
     assert tuple(daemon.state for daemon in daemons or ()) == roles
 
 
@@ -61,5 +61,5 @@ RUNS = Daemon(MASTER, "eth0", 7, 1472, "224.0.0.81", 8848, 1)
     ],
 )
 def test_what_leads_there(have, want, stop, start) -> None:
-    stopped, started = steps(have, want)
+    stopped, started = plan_changes(have, want)
     assert (stopped, len(started)) == (stop, start)

@@ -7,42 +7,43 @@ from __future__ import annotations
 import pytest
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols.load_agent import MOST_LINE, AgentCheck, Answer, read
+from lvs_agent.checks.outcome import AgentAnswer
+from lvs_agent.checks.protocols.load_agent import MAX_LINE_SIZE, AgentCheck, parse_answer
 
 
 @pytest.mark.parametrize(
     ("line", "answer"),
     [
-        (b"75%", Answer(share=75)),
-        (b"weight:50%", Answer(share=50)),
-        (b"weight:20", Answer(weight=20)),
-        (b"weight:99999", Answer(weight=256)),
-        (b"250%", Answer(share=100)),
-        (b"0%", Answer(share=0)),
-        (b"up ready 80%", Answer(share=80)),
-        (b"ready,\t80% up", Answer(share=80)),
-        (b"UP 80%", Answer(share=80)),
-        (b"maxconn:30 10%", Answer(share=10, most=30)),
-        (b"maxconn:0", Answer()),
-        (b"drain", Answer(drain=True)),
-        (b"drain 50%", Answer(share=50, drain=True)),
-        (b"maint", Answer(out="maint")),
-        (b"down", Answer(out="down")),
-        (b"down # the disk is full ", Answer(out="down: the disk is full")),
-        (b"fail#up", Answer(out="fail: up")),
-        (b"stopped 90%", Answer(share=90, out="stopped")),
-        (b"down up, drain ready, 10% 90%", Answer(share=90)),
-        (b"up down, ready drain", Answer(out="down", drain=True)),
-        (b"drain maint up", Answer(out="maint")),
-        (b"", Answer()),
-        (b"error", Answer(unknown=("error",))),
-        (b"50% -3% 1e3%", Answer(share=50, unknown=("-3%", "1e3%"))),
-        ("½% 50%".encode(), Answer(share=50, unknown=("½%",))),
-        (b"\xff 50%", Answer(share=50, unknown=("\\xff",))),
+        (b"75%", AgentAnswer(share=75)),
+        (b"weight:50%", AgentAnswer(share=50)),
+        (b"weight:20", AgentAnswer(weight=20)),
+        (b"weight:99999", AgentAnswer(weight=256)),
+        (b"250%", AgentAnswer(share=100)),
+        (b"0%", AgentAnswer(share=0)),
+        (b"up ready 80%", AgentAnswer(share=80)),
+        (b"ready,\t80% up", AgentAnswer(share=80)),
+        (b"UP 80%", AgentAnswer(share=80)),
+        (b"maxconn:30 10%", AgentAnswer(share=10, max_connections=30)),
+        (b"maxconn:0", AgentAnswer()),
+        (b"drain", AgentAnswer(drain=True)),
+        (b"drain 50%", AgentAnswer(share=50, drain=True)),
+        (b"maint", AgentAnswer(out="maint")),
+        (b"down", AgentAnswer(out="down")),
+        (b"down # the disk is full ", AgentAnswer(out="down: the disk is full")),
+        (b"fail#up", AgentAnswer(out="fail: up")),
+        (b"stopped 90%", AgentAnswer(share=90, out="stopped")),
+        (b"down up, drain ready, 10% 90%", AgentAnswer(share=90)),
+        (b"up down, ready drain", AgentAnswer(out="down", drain=True)),
+        (b"drain maint up", AgentAnswer(out="maint")),
+        (b"", AgentAnswer()),
+        (b"error", AgentAnswer(unknown=("error",))),
+        (b"50% -3% 1e3%", AgentAnswer(share=50, unknown=("-3%", "1e3%"))),
+        ("½% 50%".encode(), AgentAnswer(share=50, unknown=("½%",))),
+        (b"\xff 50%", AgentAnswer(share=50, unknown=("\\xff",))),
     ],
 )
 def test_a_line_means(line, answer):
-    assert read(line) == answer
+    assert parse_answer(line) == answer
 
 
 def asked(*pieces, closed=True):
@@ -57,12 +58,14 @@ def asked(*pieces, closed=True):
 
 
 def test_the_first_end_of_a_line_counts():
-    assert asked(b"7", b"5%\r\ndown\n").answer == Answer(share=75)
+    assert asked(b"7", b"5%\r\ndown\n").answer == AgentAnswer(share=75)
     assert asked(b"down\n75%\n").ok is False
     assert asked(b"75%", closed=False) is None
 
 
-@pytest.mark.parametrize("pieces", [(), (b"75%",), (b"7" * (MOST_LINE + 1),), (b"error\n",), (b"\x00\x01 nonsense\n",)])
+@pytest.mark.parametrize(
+    "pieces", [(), (b"75%",), (b"7" * (MAX_LINE_SIZE + 1),), (b"error\n",), (b"\x00\x01 nonsense\n",)]
+)
 def test_what_is_no_answer_judges_nothing(pieces):
     assert asked(*pieces).answer is None
 

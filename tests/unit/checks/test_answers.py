@@ -131,7 +131,7 @@ def outcome_of(check):
     ],
 )
 def test_the_end_of_a_page(context, monkeypatch, behave, secured: bool, ok: bool, text: str) -> None:
-    monkeypatch.setattr(stream_io, "MOST_TIMEOUTS", 2)  # and one more
+    monkeypatch.setattr(stream_io, "MAX_TIMEOUTS", 2)  # and one more
     with server(behave, context if secured else None) as port:
         end = Endpoint("127.0.0.1", port, 20.0 if behave in (close, reset) else 2.0)
         outcome = outcome_of(HttpCheck(end, (Url("/"),), tls=Tls() if secured else None))

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
-from lvs_agent.checks.path_io import another
+from lvs_agent.checks.path_io import find_other_address
 from lvs_agent.ipvs import save
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import services as plan_paths
@@ -102,4 +102,4 @@ fd000000000000000000000000000253 02 40 00 80     eth0
 
 @pytest.mark.parametrize(("address", "other"), [("fd00::100", "fd00::253"), ("::1", "::1"), ("fd00::9", "fd00::9")])
 def test_another_address_of_the_interface(address, other):
-    assert another(IF_INET6, address) == other
+    assert find_other_address(IF_INET6, address) == other

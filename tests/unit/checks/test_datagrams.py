@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols.dns import DnsCheck, question
+from lvs_agent.checks.protocols.dns import DnsCheck, encode_query
 from lvs_agent.checks.protocols.ping import PAYLOAD as ECHOED
 from lvs_agent.checks.protocols.ping import PingCheck
 from lvs_agent.checks.protocols.udp import UdpCheck
@@ -26,14 +26,14 @@ QUERIES = [
 
 @pytest.mark.parametrize(("kind", "name", "expected"), QUERIES)
 def test_query(kind: str, name: str, expected: str):
-    assert question(0x1234, kind, name).hex() == expected
+    assert encode_query(0x1234, kind, name).hex() == expected
     assert DnsCheck(V4, kind, name).exchange(0xABCD1234).request().hex() == expected
 
 
 @pytest.mark.parametrize("name", ["a..b", "x" * 64])
 def test_no_query_for_what_is_no_name(name: str):
     with pytest.raises(ValueError):
-        question(1, "A", name)
+        encode_query(1, "A", name)
 
 
 @pytest.mark.parametrize(

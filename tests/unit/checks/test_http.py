@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols.http import HttpCheck, Url, request
-from lvs_agent.checks.protocols.match import MOST_BODY, Match
+from lvs_agent.checks.protocols.http import HttpCheck, Url, encode_request
+from lvs_agent.checks.protocols.match import MAX_BODY_SIZE, Match
 from lvs_agent.checks.tls_settings import Tls
 
 V4 = Endpoint("192.0.2.1", 80)
@@ -55,7 +55,7 @@ HELLO = "b1946ac92492d2347c6235b4d2611184"  # md5sum of "hello\n"
     ],
 )
 def test_request(endpoint: Endpoint, url: Url, virtualhost, protocol: str, expected: str):
-    assert request(endpoint, url, virtualhost, protocol).decode() == expected
+    assert encode_request(endpoint, url, virtualhost, protocol).decode() == expected
 
 
 def ask(url: Url, answer: bytes, cut: int = 10**6):
@@ -197,12 +197,12 @@ def test_characters_or_bytes(wanted: Match, ok: bool):
 
 
 def test_a_long_body_is_searched_up_to_a_limit():
-    page = b"HTTP/1.0 200 OK\r\n\r\n" + b"x" * (MOST_BODY + 70000) + b"needle"
+    page = b"HTTP/1.0 200 OK\r\n\r\n" + b"x" * (MAX_BODY_SIZE + 70000) + b"needle"
     assert ask(Url("/", match=match("needle")), page, 65536).ok is False
-    assert ask(Url("/", match=match("needle", max_offset=MOST_BODY)), page, 65536).ok is False
-    assert ask(Url("/", match=match("needle", max_offset=MOST_BODY + 70000)), page, 65536).ok is True
-    assert ask(Url("/", match=match("needle", min_offset=MOST_BODY)), page, 65536).ok is True
-    page = page[: 19 + MOST_BODY - 1] + b"needle"
+    assert ask(Url("/", match=match("needle", max_offset=MAX_BODY_SIZE)), page, 65536).ok is False
+    assert ask(Url("/", match=match("needle", max_offset=MAX_BODY_SIZE + 70000)), page, 65536).ok is True
+    assert ask(Url("/", match=match("needle", min_offset=MAX_BODY_SIZE)), page, 65536).ok is True
+    page = page[: 19 + MAX_BODY_SIZE - 1] + b"needle"
     assert [ask(Url("/", match=match(word)), page, 65536).ok for word in ("needle", "n$", "xn")] == [False, True, True]
 
 
@@ -217,4 +217,4 @@ def test_a_search_that_is_given_up_fails_the_check():
 
 def test_a_path_of_bytes_that_are_no_utf8_is_sent_as_it_stands():
     path = b"/\xff\xe9".decode("utf-8", "surrogateescape")
-    assert request(V4, Url(path), None, "1.0").startswith(b"GET /\xff\xe9 HTTP/1.0\r\n")
+    assert encode_request(V4, Url(path), None, "1.0").startswith(b"GET /\xff\xe9 HTTP/1.0\r\n")

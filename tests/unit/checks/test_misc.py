@@ -26,7 +26,7 @@ from lvs_agent.checks.protocols.misc import AS_CONFIGURED, MiscCheck
     ],
 )
 def test_exit_status(dynamic: bool, status: int, ok: bool, weight):
-    outcome = MiscCheck(("/bin/check",), 5.0, dynamic).judge(status)
+    outcome = MiscCheck(("/bin/check",), 5.0, dynamic).evaluate(status)
     assert (outcome.ok, outcome.weight) == (ok, weight)
 
 

@@ -10,14 +10,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import E
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import ldap, mysql, pgsql
-from lvs_agent.checks.protocols.dialogue import MOST_REPLY
+from lvs_agent.checks.protocols.dialogue import MAX_REPLY_SIZE
 from lvs_agent.checks.protocols.ftp import FtpCheck
 from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
 from lvs_agent.checks.protocols.nntp import NntpCheck
 from lvs_agent.checks.protocols.sip import SipCheck, SipStreamCheck
 from lvs_agent.checks.protocols.tcp import ACCEPTED
 from lvs_agent.checks.runner_io import Runner
-from lvs_agent.checks.scheduler import Schedule, begin, judge
+from lvs_agent.checks.scheduler import Schedule, initial_state, next_state
 from lvs_agent.checks.tls_settings import Tls
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
@@ -55,7 +55,7 @@ IMAP_SAID = b'a1 LOGIN "m\\"e" "p\\\\w"\r\na2 LOGOUT\r\n'
         (FTP, (b"421 busy\r\n",), b"", False, "greeting: 421 busy"),
         (FTP, (b"220", None), b"", False, "closed instead of answering greeting"),
         (FTP, (b"x\r\n" * 30000,), b"", False, "reply without an end"),
-        (FTP, (b"x" * (MOST_REPLY + 1),), b"", False, "reply without an end"),
+        (FTP, (b"x" * (MAX_REPLY_SIZE + 1),), b"", False, "reply without an end"),
         (IMAP, (b"* OK hi\r\n", b"* CAPABILITY X\r\na1 OK in\r\n", b"* BYE\r\na2 OK\r\n"), IMAP_SAID, True, "takes the login"),
         (IMAP, (b"* PREAUTH hi\r\n", b"a1 NO [AUTHENTICATIONFAILED] no\r\n"), IMAP_SAID.partition(b"a2")[0], False, "LOGIN: a1 NO [AUTHENTICATIONFAILED] no"),
         (IMAP, (b"* BYE busy\r\n",), b"", False, "greeting: * BYE busy"),
@@ -109,14 +109,14 @@ def test_ldap(check, answers, ok, text):
 def hello(plugin: bytes = b"mysql_native_password") -> bytes:
     nonce = bytes(range(1, 21))
     rest = nonce[:8] + b"\0\xff\xff\x21\x02\0\xff\xff\x15" + bytes(10) + nonce[8:] + b"\0" + plugin + b"\0"
-    return mysql.packet(0, b"\x0a8.0.1\0\x07\0\0\0" + rest)
+    return mysql.encode_packet(0, b"\x0a8.0.1\0\x07\0\0\0" + rest)
 
 
-LOGGED = mysql.packet(2, b"\0\0\0\x02\0\0\0")
-REFUSED = mysql.packet(2, b"\xff\x15\x04#28000Access denied")
-EOF = mysql.packet(3, b"\xfe\0\0\x02\0")
+LOGGED = mysql.encode_packet(2, b"\0\0\0\x02\0\0\0")
+REFUSED = mysql.encode_packet(2, b"\xff\x15\x04#28000Access denied")
+EOF = mysql.encode_packet(3, b"\xfe\0\0\x02\0")
 SQL = mysql.MysqlCheck(END, "me", "pw", "shop", "SELECT 1")
-COLUMN = mysql.packet(1, b"\x01") + mysql.packet(2, b"\x03def") + EOF
+COLUMN = mysql.encode_packet(1, b"\x01") + mysql.encode_packet(2, b"\x03def") + EOF
 
 
 @pytest.mark.parametrize(
@@ -125,22 +125,22 @@ COLUMN = mysql.packet(1, b"\x01") + mysql.packet(2, b"\x03def") + EOF
         (mysql.MysqlCheck(END), (hello(), REFUSED), True, "greets: 8.0.1"),
         (mysql.MysqlCheck(END), (hello(), LOGGED), True, "greets: 8.0.1"),
         (mysql.MysqlCheck(END), (hello(), None), True, "greets: 8.0.1"),
-        (mysql.MysqlCheck(END), (hello(), mysql.packet(2, b"\xfedialog\0" + bytes(21)), REFUSED), True, "greets: 8.0.1"),
-        (mysql.MysqlCheck(END), (hello(), mysql.packet(2, b"\xff\x69\x04#HY000Blocked")), False, "login: 1129 this host is blocked (max_connect_errors): FLUSH HOSTS there; docs/checks.md says why"),
-        (mysql.MysqlCheck(END), (mysql.packet(0, b"\xff\x69\x04Blocked"),), False, "greeting: 1129 this host is blocked (max_connect_errors): FLUSH HOSTS there; docs/checks.md says why"),
-        (mysql.MysqlCheck(END), (mysql.packet(0, b"\xff\x10\x04Too many connections"),), False, "greeting: 1040 Too many connections"),
+        (mysql.MysqlCheck(END), (hello(), mysql.encode_packet(2, b"\xfedialog\0" + bytes(21)), REFUSED), True, "greets: 8.0.1"),
+        (mysql.MysqlCheck(END), (hello(), mysql.encode_packet(2, b"\xff\x69\x04#HY000Blocked")), False, "login: 1129 this host is blocked (max_connect_errors): FLUSH HOSTS there; docs/checks.md says why"),
+        (mysql.MysqlCheck(END), (mysql.encode_packet(0, b"\xff\x69\x04Blocked"),), False, "greeting: 1129 this host is blocked (max_connect_errors): FLUSH HOSTS there; docs/checks.md says why"),
+        (mysql.MysqlCheck(END), (mysql.encode_packet(0, b"\xff\x10\x04Too many connections"),), False, "greeting: 1040 Too many connections"),
         (mysql.MysqlCheck(END), (b"SSH-2.0-x\r\n" * 90,), False, None),
         (mysql.MysqlCheck(END, "me"), (hello(), LOGGED), True, "takes the login"),
         (SQL, (hello(), REFUSED), False, "login: 1045 Access denied"),
-        (SQL, (hello(), LOGGED, COLUMN + mysql.packet(4, b"\x011") + EOF), True, "the query gives a row"),
+        (SQL, (hello(), LOGGED, COLUMN + mysql.encode_packet(4, b"\x011") + EOF), True, "the query gives a row"),
         (SQL, (hello(), LOGGED, COLUMN, EOF), False, "query: no row"),
         (SQL, (hello(), LOGGED, LOGGED), False, "query: no row"),
         (SQL, (hello(), LOGGED, REFUSED), False, "query: 1045 Access denied"),
-        (SQL, (hello(b"caching_sha2_password"), mysql.packet(2, b"\x01\x03"), LOGGED, COLUMN, mysql.packet(4, b"\x011")), True, "the query gives a row"),
-        (SQL, (hello(b"caching_sha2_password"), mysql.packet(2, b"\x01\x04"), REFUSED), False, "login: caching_sha2_password wants TLS once; log in by another client before"),
-        (SQL, (hello(), mysql.packet(2, b"\xfemysql_native_password\0" + bytes(21)), LOGGED, COLUMN + mysql.packet(4, b"\x011")), True, "the query gives a row"),
-        (SQL, (hello(), mysql.packet(2, b"\xfedialog\0" + bytes(21)), REFUSED), False, "login: the server wants dialog, which this check has not"),
-        (SQL, (mysql.packet(0, b""),), False, "answer is not MySQL's: b''"),
+        (SQL, (hello(b"caching_sha2_password"), mysql.encode_packet(2, b"\x01\x03"), LOGGED, COLUMN, mysql.encode_packet(4, b"\x011")), True, "the query gives a row"),
+        (SQL, (hello(b"caching_sha2_password"), mysql.encode_packet(2, b"\x01\x04"), REFUSED), False, "login: caching_sha2_password wants TLS once; log in by another client before"),
+        (SQL, (hello(), mysql.encode_packet(2, b"\xfemysql_native_password\0" + bytes(21)), LOGGED, COLUMN + mysql.encode_packet(4, b"\x011")), True, "the query gives a row"),
+        (SQL, (hello(), mysql.encode_packet(2, b"\xfedialog\0" + bytes(21)), REFUSED), False, "login: the server wants dialog, which this check has not"),
+        (SQL, (mysql.encode_packet(0, b""),), False, "answer is not MySQL's: b''"),
         (SQL, (None,), False, "closed without an answer"),
     ],
 )  # fmt: skip
@@ -180,13 +180,13 @@ def test_postgresql(check, answers, ok, text):
 
 def test_a_whole_check_between_connects():
     schedule = Schedule(delay_loop=1.0, retry=0, warmup=0.0, connects=2)
-    state = begin(schedule, 0.0, 0.0)
+    state = initial_state(schedule, 0.0, 0.0)
     steps = []
     for ok in (True, True, True, True, True, False, True, False, False, True, True):
         steps.append(state.step)
-        state = judge(schedule, state, ok, 0.0, 0.0)
+        state = next_state(schedule, state, ok, 0.0, 0.0)
     assert steps == [0, 1, 2, 0, 1, 2, 0, 1, 0, 0, 1]
-    assert judge(Schedule(), state, True, 0.0, 0.0).step == 0
+    assert next_state(Schedule(), state, True, 0.0, 0.0).step == 0
 
 
 def test_beyond_its_last_step_a_check_only_connects():

@@ -11,7 +11,7 @@ import pytest
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.protocols import ldap, mysql, pgsql, radius, sip
-from lvs_agent.checks.protocols.pgsql import MOST_ITERATIONS, Scram, ScramError
+from lvs_agent.checks.protocols.pgsql import MAX_ITERATIONS, Scram, ScramError
 
 END = Endpoint("192.0.2.1", 1812)
 
@@ -23,13 +23,13 @@ NEMO = radius.RadiusCheck(END, "nemo", "arctangent", "xyzzy5461")
 
 
 def asked(number: int = 0):
-    return radius._Asked(NEMO, number, AUTHENTICATOR)
+    return radius._AccessRequest(NEMO, number, AUTHENTICATOR)
 
 
 def test_radius_hides_a_password_as_the_rfc_does():
-    assert radius.hidden(b"arctangent", b"xyzzy5461", AUTHENTICATOR) == PASSWORD
-    assert len(radius.hidden(b"x" * 17, b"s", AUTHENTICATOR)) == 32
-    assert len(radius.hidden(b"", b"s", AUTHENTICATOR)) == 16
+    assert radius.encrypt_password(b"arctangent", b"xyzzy5461", AUTHENTICATOR) == PASSWORD
+    assert len(radius.encrypt_password(b"x" * 17, b"s", AUTHENTICATOR)) == 32
+    assert len(radius.encrypt_password(b"", b"s", AUTHENTICATOR)) == 16
 
 
 def test_radius_takes_the_rfc_s_answer_and_no_forged_one():
@@ -54,7 +54,7 @@ def test_radius_signs_its_request():
 def test_radius_verifies_the_message_authenticator():
     secret = b"xyzzy5461"
     head = b"\x02\x00\x00\x26" + AUTHENTICATOR
-    signed = radius._signed(head + b"\x50\x12" + bytes(16), 22, secret)
+    signed = radius._sign(head + b"\x50\x12" + bytes(16), 22, secret)
     for number, ok in ((0, True), (1, False)):
         body = signed[20:22] + bytes([signed[22] ^ number]) + signed[23:]
         answer = signed[:4] + hashlib.md5(signed[:4] + AUTHENTICATOR + body + secret).digest() + body
@@ -80,7 +80,7 @@ def test_scram_is_the_rfc_s_exchange():
 @pytest.mark.parametrize(
     "message",
     [b"", b"r=else,s=W22Z,i=1", FIRST.replace(b"i=4096", b"i=0"), FIRST.replace(b"s=W", b"s=!"),
-     b"r=" + NONCE.encode() + b",s=W22Z,i=1", FIRST.replace(b"4096", str(MOST_ITERATIONS + 1).encode())],
+     b"r=" + NONCE.encode() + b",s=W22Z,i=1", FIRST.replace(b"4096", str(MAX_ITERATIONS + 1).encode())],
 )  # fmt: skip
 def test_scram_refuses_what_is_no_first_message(message):
     scram = Scram("user", "pencil", NONCE)
@@ -107,7 +107,7 @@ def test_scram_refuses_a_server_that_does_not_know_the_password(message):
 )
 def test_ber_numbers(number, data):
     assert ldap.ber_number(number).hex() == data
-    found = ldap.take_element(bytes.fromhex(data), 10)
+    found = ldap.decode_element(bytes.fromhex(data), 10)
     assert found is not None
     assert found[0].number == number
 
@@ -116,12 +116,12 @@ def test_ber_lengths():
     for size, head in ((127, "047f"), (128, "048180"), (256, "04820100")):
         data = ldap.element(ldap.OCTETS, bytes(size))
         assert data.startswith(bytes.fromhex(head))
-        assert ldap.take_element(data, size) == (ldap.Element(ldap.OCTETS, bytes(size)), b"")
-        assert ldap.take_element(data[:-1], size) is None
+        assert ldap.decode_element(data, size) == (ldap.Element(ldap.OCTETS, bytes(size)), b"")
+        assert ldap.decode_element(data[:-1], size) is None
         with pytest.raises(ValueError, match=f"{size} bytes"):
-            ldap.take_element(data, size - 1)
+            ldap.decode_element(data, size - 1)
     with pytest.raises(ValueError, match="no length"):
-        ldap.take_element(b"\x30\x80\x00\x00", 10)
+        ldap.decode_element(b"\x30\x80\x00\x00", 10)
     with pytest.raises(ValueError, match="cut"):
         list(ldap.elements(b"\x02\x02\x00"))
 
@@ -137,19 +137,19 @@ def test_mysql_scrambles_as_the_manual_says():
     # SHA1(password) XOR SHA1(nonce + SHA1(SHA1(password))); the stored hash of `secret` is MariaDB's PASSWORD('secret')
     nonce = bytes(range(20))
     stored = bytes.fromhex("14E65567ABDB5135D0CFD9A70B3032C179A49EE7")
-    answer = mysql.scrambled("mysql_native_password", "secret", nonce)
+    answer = mysql.scramble_password("mysql_native_password", "secret", nonce)
     once = bytes(one ^ other for one, other in zip(answer, hashlib.sha1(nonce + stored).digest()))
     assert hashlib.sha1(once).digest() == stored
-    assert mysql.scrambled("mysql_native_password", "", nonce) == b""
+    assert mysql.scramble_password("mysql_native_password", "", nonce) == b""
     with pytest.raises(ValueError, match="wants dialog"):
-        mysql.scrambled("dialog", "secret", nonce)
+        mysql.scramble_password("dialog", "secret", nonce)
 
 
 def test_a_caching_sha2_answer_is_taken_by_its_verifier():
     # the server keeps SHA256(SHA256(password)); it undoes the mask and hashes what is left once more
     nonce = bytes(range(20))
     stored = hashlib.sha256(hashlib.sha256(b"secret").digest()).digest()
-    answer = mysql.scrambled("caching_sha2_password", "secret", nonce)
+    answer = mysql.scramble_password("caching_sha2_password", "secret", nonce)
     once = bytes(one ^ other for one, other in zip(answer, hashlib.sha256(stored + nonce).digest()))
     assert hashlib.sha256(once).digest() == stored
 
@@ -162,7 +162,7 @@ def test_postgresql_is_asked_for_tls_by_who_only_asks_whether_it_is_there():
 
 @pytest.mark.parametrize("address", ["192.0.2.1", "2001:db8::1"])
 def test_sip_names_the_server_with_brackets_where_they_belong(address):
-    said = sip.options(Endpoint(address, 5060), None, "UDP", "c1").decode()
+    said = sip.encode_options(Endpoint(address, 5060), None, "UDP", "c1").decode()
     where = f"[{address}]" if ":" in address else address
     assert said.startswith(f"OPTIONS sip:{where}:5060 SIP/2.0\r\n")
     assert said.endswith("\r\n\r\n")
@@ -170,13 +170,13 @@ def test_sip_names_the_server_with_brackets_where_they_belong(address):
 
 def test_sip_answers():
     good = b"SIP/2.0 200 OK\r\nCall-ID: c1@lvs-agent\r\nContent-Length: 0\r\n\r\n"
-    assert sip.judge(good, "c1") == Outcome(True, "SIP/2.0 200 OK")
-    assert sip.judge(good, "c2") is None
-    assert sip.judge(good.replace(b"200 OK", b"100 Trying"), "c1") is None
+    assert sip.evaluate_response(good, "c1") == Outcome(True, "SIP/2.0 200 OK")
+    assert sip.evaluate_response(good, "c2") is None
+    assert sip.evaluate_response(good.replace(b"200 OK", b"100 Trying"), "c1") is None
     for line in (b"SIP/2.0 404 Not Found", b"SIP/2.0 500 No"):
-        outcome = sip.judge(good.replace(b"SIP/2.0 200 OK", line), "c1")
+        outcome = sip.evaluate_response(good.replace(b"SIP/2.0 200 OK", line), "c1")
         assert outcome is not None
         assert outcome[:2] == (False, line.decode())
-    junk = sip.judge(b"HTTP/1.0 200 OK\r\n\r\n", "c1")
+    junk = sip.evaluate_response(b"HTTP/1.0 200 OK\r\n\r\n", "c1")
     assert junk is not None
     assert not junk.ok

@@ -259,7 +259,7 @@ def test_adopted_servers_without_checks_are_up():
     planned = plan_checks.plan(model.Document(virtual_servers=(virtual(),)))
     (service,) = planned.services.values()
     failed = plan_checks.failed_checks(service, {"[10.0.0.1]:tcp:80": False})
-    state, _effects = pool_state.begin(service.pool, failed)
+    state, _effects = pool_state.initial_state(service.pool, failed)
     (entry,) = plan_checks.entries_of(service, state)
     assert entry == Entry(service.services[0], (there("10.0.0.1", 1),))
 
@@ -320,10 +320,10 @@ SECOND = Endpoint("10.0.0.1", 26, 4.0, "10.0.0.9")
 @pytest.mark.parametrize(
     ("words", "places", "schedule"),
     [
-        (("", "", ""), [FIRST, SECOND], Schedule(30.0, 1.0, 1, 30.0, patient=True)),
-        (("helo_name x\nretry 7", "delay_loop 11\nalpha", "warmup 3"), [FIRST, SECOND], Schedule(11.0, 1.0, 7, 3.0, alpha=True, patient=True)),
-        (("", "retry 4\ndelay_before_retry 6", "retry 2\nlog_all_failures"), [FIRST, SECOND], Schedule(30.0, 6.0, 2, 30.0, log_all_failures=True, patient=True)),
-        (("bindto 10.0.0.8\nfwmark 5", "", ""), [Endpoint("10.0.0.1", 25, 5.0, "10.0.0.8", fwmark=5), FIRST, SECOND], Schedule(30.0, 1.0, 1, 30.0, patient=True)),
+        (("", "", ""), [FIRST, SECOND], Schedule(30.0, 1.0, 1, 30.0, always_retry=True)),
+        (("helo_name x\nretry 7", "delay_loop 11\nalpha", "warmup 3"), [FIRST, SECOND], Schedule(11.0, 1.0, 7, 3.0, alpha=True, always_retry=True)),
+        (("", "retry 4\ndelay_before_retry 6", "retry 2\nlog_all_failures"), [FIRST, SECOND], Schedule(30.0, 6.0, 2, 30.0, log_all_failures=True, always_retry=True)),
+        (("bindto 10.0.0.8\nfwmark 5", "", ""), [Endpoint("10.0.0.1", 25, 5.0, "10.0.0.8", fwmark=5), FIRST, SECOND], Schedule(30.0, 1.0, 1, 30.0, always_retry=True)),
     ],
 )  # fmt: skip
 def test_the_hosts_of_an_smtp_check(words, places, schedule):

@@ -6,19 +6,19 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.checks.scheduler import Schedule, State, begin, carry_over, judge, put_off
+from lvs_agent.checks.scheduler import Schedule, State, carry_over, initial_state, next_state, postpone
 
 PLAIN = {"delay_loop": 10.0, "delay_before_retry": 2.0, "retry": 2, "warmup": 10.0}
 
 
 def play(schedule: Schedule, outcomes: str, took: float = 0.5, state: State | None = None):
     """(up, seconds until the next run) after each outcome: + good, - failed; a run takes `took` seconds."""
-    state = state or begin(schedule, 0.0, 0.0)
+    state = state or initial_state(schedule, 0.0, 0.0)
     now = 0.0
     seen = []
     for outcome in outcomes:
         started, now = state.due, state.due + took
-        state = judge(schedule, state, outcome == "+", started, now)
+        state = next_state(schedule, state, outcome == "+", started, now)
         seen.append(("up" if state.up else "down", round(state.due - now, 3)))
     return seen
 
@@ -53,7 +53,7 @@ def test_simple_checks(outcomes: str, expected):
     ],
 )
 def test_a_mail_server_is_always_tried_again(outcomes: str, expected):
-    assert play(Schedule(**PLAIN, patient=True), outcomes) == expected
+    assert play(Schedule(**PLAIN, always_retry=True), outcomes) == expected
 
 
 @pytest.mark.parametrize(
@@ -66,13 +66,13 @@ def test_a_mail_server_is_always_tried_again(outcomes: str, expected):
 )
 def test_a_check_that_a_reload_brings_has_its_retries(alpha: bool, outcomes: str, expected):
     schedule = Schedule(**PLAIN, alpha=alpha)
-    assert play(schedule, outcomes, state=begin(schedule, 0.0, 0.0, reloaded=True)) == expected
+    assert play(schedule, outcomes, state=initial_state(schedule, 0.0, 0.0, reloaded=True)) == expected
 
 
 @pytest.mark.parametrize("retry", [0, 1, 3])
 def test_alpha_is_down_until_the_first_success(retry: int):
     schedule = Schedule(alpha=True, retry=retry)
-    assert begin(schedule, 0.0, 0.0).up is False
+    assert initial_state(schedule, 0.0, 0.0).up is False
     assert play(schedule, "-+")[0][0] == "down"
     assert play(schedule, "-+")[1][0] == "up"
 
@@ -83,7 +83,7 @@ def test_without_retries_one_failure_is_down():
 
 @pytest.mark.parametrize(("share", "due"), [(0.0, 100.0), (0.25, 102.5), (1.0, 110.0)])
 def test_warmup_is_a_share_of_its_time(share: float, due: float):
-    assert begin(Schedule(**PLAIN), 100.0, share).due == due
+    assert initial_state(Schedule(**PLAIN), 100.0, share).due == due
 
 
 def test_scripts_are_spaced_from_start_to_start():
@@ -112,11 +112,11 @@ def test_two_urls(outcomes: str, expected):
 
 def test_a_failed_url_is_the_one_that_is_tried_again():
     schedule = Schedule(urls=2, **PLAIN)
-    state = begin(schedule, 0.0, 0.0)
+    state = initial_state(schedule, 0.0, 0.0)
     steps = []
     for ok in (True, False, False, True, True):
         steps.append(state.step)
-        state = judge(schedule, state, ok, 0.0, 0.0)
+        state = next_state(schedule, state, ok, 0.0, 0.0)
     assert steps == [0, 1, 1, 1, 0]
     assert state.step == 1
 
@@ -129,13 +129,13 @@ def test_fast_recovery_looks_again_at_once():
 
 def test_an_attempt_that_could_not_be_made_judges_nothing():
     schedule = Schedule(**PLAIN)
-    state = begin(schedule, 0.0, 0.0)
-    assert put_off(schedule, state, 5.0) == state._replace(due=15.0)
+    state = initial_state(schedule, 0.0, 0.0)
+    assert postpone(schedule, state, 5.0) == state._replace(due=15.0)
 
 
 def test_adoption_overrules_alpha_and_its_absence():
-    assert begin(Schedule(alpha=True), 0.0, 0.0, up=True).up is True
-    assert begin(Schedule(alpha=False), 0.0, 0.0, up=False).up is False
+    assert initial_state(Schedule(alpha=True), 0.0, 0.0, up=True).up is True
+    assert initial_state(Schedule(alpha=False), 0.0, 0.0, up=False).up is False
 
 
 @pytest.mark.parametrize(

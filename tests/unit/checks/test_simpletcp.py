@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
 from lvs_agent.checks.endpoint import Endpoint
-from lvs_agent.checks.protocols.simpletcp import MOST_ANSWER, SimpletcpCheck
+from lvs_agent.checks.protocols.simpletcp import MAX_ANSWER_SIZE, SimpletcpCheck
 from lvs_agent.plan.own_checks import unescaped
 
 END = Endpoint("10.0.0.1", 7)
@@ -33,7 +33,7 @@ def talk(receive: str, *pieces: bytes):
         ("^220 .*dy", (b"220 r", b"ea", b"dy"), True, "the answer matches"),
         ("^220 ", (b"421 busy\r\n",), False, "the answer does not match: '421 busy\\r\\n'"),
         ("^220 ", (), False, "closed without an answer"),
-        ("x", (b"-" * MOST_ANSWER, b"-"), False, "no match in 65536 bytes"),
+        ("x", (b"-" * MAX_ANSWER_SIZE, b"-"), False, "no match in 65536 bytes"),
         ("\\xff", (b"\xff",), True, "the answer matches"),
         ("^[[:digit:]]{3} ", (b"220 ready\r\n",), True, "the answer matches"),
         (r"^(\w+\s?)*$", (b"x" * 30 + b"!",), False, "the search for a match is given up: match limit exceeded"),

@@ -17,7 +17,7 @@ from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.load_agent import AgentCheck
 from lvs_agent.checks.protocols.misc import MiscCheck
-from lvs_agent.checks.protocols.mysql import MysqlCheck, packet
+from lvs_agent.checks.protocols.mysql import MysqlCheck, encode_packet
 from lvs_agent.checks.protocols.smtp import SmtpCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
@@ -56,7 +56,7 @@ def test_a_greeting_is_one_though_the_refusal_is_late(loop, login, ok, text):
         def greet(_bits: int) -> None:
             loop.forget(server.fileno())
             peer.append(server.accept()[0])
-            peer[0].sendall(packet(0, b"\x0a8\0\x07\0\0\0" + bytes(8)))
+            peer[0].sendall(encode_packet(0, b"\x0a8\0\x07\0\0\0" + bytes(8)))
 
         peer = []
         loop.watch(server.fileno(), select.EPOLLIN, greet)
@@ -88,7 +88,7 @@ def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop):
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
     runner = Runner(loop, tell, lambda: 0.0)
-    schedule = Schedule(60.0, 0.01, retry=2, warmup=0.0, patient=True)
+    schedule = Schedule(60.0, 0.01, retry=2, warmup=0.0, always_retry=True)
     runner.load({"check": (schedule, SmtpCheck(Endpoint("127.0.0.1", port)))}, lambda _key: None)
     loop.run()
     assert (told, runner.context.runs) == ([False], 3)

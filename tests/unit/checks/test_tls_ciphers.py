@@ -28,7 +28,7 @@ def test_a_server_with_one_old_cipher_is_reached(key_and_certificate, cipher) ->
     theirs.maximum_version = ssl.TLSVersion.TLSv1_2
     theirs.set_ciphers(cipher)
     up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
-    client, server = tls_io.context(Tls()).wrap_bio(down, up), theirs.wrap_bio(up, down, server_side=True)
+    client, server = tls_io.create_context(Tls()).wrap_bio(down, up), theirs.wrap_bio(up, down, server_side=True)
     for side in (client, server, client):
         with pytest.raises(ssl.SSLWantReadError):
             side.do_handshake()

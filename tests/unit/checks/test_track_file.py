@@ -41,7 +41,7 @@ def test_numbers_are_strtols(text: str, number):
     ],
 )
 def test_judge(weight: int, reverse: bool, text: str, ok: bool, delta):
-    outcome = FileCheck("/f", weight, reverse).judge(text)
+    outcome = FileCheck("/f", weight, reverse).evaluate(text)
     assert (outcome.ok, outcome.delta) == (ok, delta)
 
 

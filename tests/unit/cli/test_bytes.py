@@ -72,7 +72,7 @@ def md5_of_postgresql(_check: object) -> bytes:
         (pop, mail.PopCheck(END, TEXT, TEXT)),
         (md5_of_postgresql, None),
         (lambda _check: ldap.bind(TEXT, TEXT) + ldap.search(TEXT), None),
-        (lambda _check: sip.options(END, TEXT, "TCP", "1"), None),
+        (lambda _check: sip.encode_options(END, TEXT, "TCP", "1"), None),
         (lambda _check: said(nntp.NntpCheck(END, TEXT)), None),
         (lambda _check: radius.request(radius.RadiusCheck(END, TEXT, TEXT, TEXT), 1, bytes(16)), None),
     ],
@@ -87,7 +87,7 @@ def test_hashes_are_of_the_bytes_of_the_file() -> None:
 
     once = hashlib.sha1(OLD).digest()
     mask = hashlib.sha1(b"n" * 20 + hashlib.sha1(once).digest()).digest()
-    assert mysql.scrambled("mysql_native_password", TEXT, b"n" * 20) == bytes(a ^ b for a, b in zip(once, mask))
+    assert mysql.scramble_password("mysql_native_password", TEXT, b"n" * 20) == bytes(a ^ b for a, b in zip(once, mask))
     assert Scram("", TEXT, "abc").final(b"r=abcdef,s=c2FsdA==,i=4096").startswith(b"c=biws,r=abcdef,p=")
     assert plan_own_checks.unescaped(TEXT + r"\xfc") == OLD + b"\xfc"
 

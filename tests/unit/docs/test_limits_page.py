@@ -47,10 +47,10 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("requests at one time", [load.MOST_CLIENTS, load.MOST_OF_ONE]),
         ("time for a request", [load.CLIENT_LIMIT]),
         ("time for a `command`", [load.COMMAND_LIMIT]),
-        ("HTTP_GET, SSL_GET", [http.MOST_HEADER, match.MOST_BODY]),
-        ("SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP", [dialogue.MOST_REPLY]),
-        ("LDAP, PGSQL, MYSQL", [ldap.MOST_ANSWER >> 20]),
-        ("PGSQL with SCRAM", [pgsql.MOST_ITERATIONS]),
+        ("HTTP_GET, SSL_GET", [http.MAX_HEADER_SIZE, match.MAX_BODY_SIZE]),
+        ("SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP", [dialogue.MAX_REPLY_SIZE]),
+        ("LDAP, PGSQL, MYSQL", [ldap.MAX_MESSAGE_SIZE >> 20]),
+        ("PGSQL with SCRAM", [pgsql.MAX_ITERATIONS]),
         ("notify scripts waiting to start", [scripts.MOST_WAITING]),
         ("mails waiting for the mail server", [mail.MOST_WAITING]),
         ("a journal entry", [logs.LONGEST]),
@@ -68,5 +68,5 @@ def test_the_page_has_the_numbers_of_the_code(row, values) -> None:
 
 
 def test_checks_that_share_a_row_share_the_limit() -> None:
-    assert dialogue.MOST_REPLY == smtp.MOST_REPLY == simpletcp.MOST_ANSWER == sip.MOST_HEADER
-    assert ldap.MOST_ANSWER == pgsql.MOST_MESSAGE
+    assert dialogue.MAX_REPLY_SIZE == smtp.MAX_REPLY_SIZE == simpletcp.MAX_ANSWER_SIZE == sip.MAX_HEADER_SIZE
+    assert ldap.MAX_MESSAGE_SIZE == pgsql.MAX_MESSAGE_SIZE

@@ -85,7 +85,7 @@ def test_the_number_that_holds_a_server_out(services, more, numbers):
     for entry in pool_entries:
         for watch in entry.watches:  # as the agent's own check, proved beside keepalived, takes it
             if watch.path in numbers:
-                outcome = FileCheck(*watch).judge(f"{numbers[watch.path]}\n")
+                outcome = FileCheck(*watch).evaluate(f"{numbers[watch.path]}\n")
                 assert not outcome.ok or entry.weight + outcome.delta <= 0
 
 

@@ -14,7 +14,8 @@ import urllib.request
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as program
 
-from lvs_agent.checks.protocols.load_agent import Answer, read
+from lvs_agent.checks.outcome import AgentAnswer
+from lvs_agent.checks.protocols.load_agent import parse_answer
 
 LIMIT = 10  # s
 
@@ -56,7 +57,7 @@ def test_a_director_understands_it():
     ):
         for request in (b"", b"hello\n", b"x" * 9000):
             line = ask(port, request)
-            assert read(line.rstrip(b"\n")) == Answer(share=75)
+            assert parse_answer(line.rstrip(b"\n")) == AgentAnswer(share=75)
         with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=LIMIT) as answer:
             text = answer.read().decode()
         assert 'lvs_load_agent_busy_ratio{figure="command echo 25"} 0.2500' in text
@@ -66,8 +67,8 @@ def test_a_director_understands_it():
 def test_the_kernels_figures_are_there():
     figures = ("processor", "memory", "run_queue", "connections port=80 most=100")
     with running(*(word for one in figures for word in ("--figure", *one.split()))) as (port, _started):
-        answer = read(ask(port).rstrip(b"\n"))
-        assert answer == Answer(share=answer.share)
+        answer = parse_answer(ask(port).rstrip(b"\n"))
+        assert answer == AgentAnswer(share=answer.share)
         assert 10 <= answer.share <= 100
         assert ask(port, b"GET /metrics HTTP/1.1\r\n\r\n").count(b"busy_ratio{") == len(figures)
 

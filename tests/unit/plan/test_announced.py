@@ -65,7 +65,7 @@ SHOWN = """\
 
 
 def test_the_sessions_with_the_routers() -> None:
-    assert bird_io.parsed(SHOWN) == {"10.7.0.1": "Established", "fd07::1": "Idle"}
+    assert bird_io.parse_sessions(SHOWN) == {"10.7.0.1": "Established", "fd07::1": "Idle"}
     assert bird_io.sessions("/nowhere") == {}
 
 

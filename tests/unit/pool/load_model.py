@@ -13,7 +13,7 @@ import sys
 ROOT = pathlib.Path(__file__).parents[3]
 sys.path.insert(0, str(ROOT / "agent"))
 
-from lvs_agent.pool.weights import Load, LoadSettings, answered  # noqa: E402
+from lvs_agent.pool.weights import Load, LoadSettings, after_answer  # noqa: E402
 
 PICTURE = ROOT / "docs" / "_static" / "load.svg"
 INTERVAL = 2  # s
@@ -33,7 +33,7 @@ def shares(speeds, load, delay, lasting, following, answers):
             carried[number] = lasting * carried[number] + (1 - lasting) * load * loads[number].applied / whole
             idle[number].append(100 * max(0.0, 1 - carried[number] / speed))
         loads = [
-            answered(following, each, idle[number][-1 - delay], 0, drain=False, most=None)
+            after_answer(following, each, idle[number][-1 - delay], 0, drain=False, max_connections=None)
             for number, each in enumerate(loads)
         ]
         history.append([each.applied for each in loads])

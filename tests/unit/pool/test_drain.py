@@ -33,11 +33,11 @@ ONE, SIX = Drain("192.0.2.1", 80), Drain("2001:db8::1", None, 5.0, 50.0)
     ],
 )
 def test_out(address, port, now, out) -> None:
-    assert drain.out((ONE, SIX), address, port, now) is out
+    assert drain.is_expired((ONE, SIX), address, port, now) is out
 
 
 def test_journal() -> None:
-    drains = drain.with_one((ONE, SIX), Drain("192.0.2.1", 80, 7.0, 9.0))
+    drains = drain.add_drain((ONE, SIX), Drain("192.0.2.1", 80, 7.0, 9.0))
     assert drains == (SIX, Drain("192.0.2.1", 80, 7.0, 9.0))
     assert drain.load(json.loads(json.dumps(drain.dump(drains)))) == drains
     assert [each.text for each in (ONE, SIX, Drain("2001:db8::1", 1))] == [
@@ -54,9 +54,9 @@ def test_a_broken_journal_is_said(rows) -> None:
 
 
 SEATS = (
-    DrainCandidate("VS", "192.0.2.1", 80, takes=True),
-    DrainCandidate("VS", "192.0.2.2", 80, takes=True),
-    DrainCandidate("W", "192.0.2.1", 81, takes=True),
+    DrainCandidate("VS", "192.0.2.1", 80, serving=True),
+    DrainCandidate("VS", "192.0.2.2", 80, serving=True),
+    DrainCandidate("W", "192.0.2.1", 81, serving=True),
 )
 
 
@@ -71,21 +71,23 @@ SEATS = (
     ],
 )
 def test_floor(new, floor, said) -> None:
-    assert drain.refusal(SEATS, new, floor) == said
+    assert drain.find_refusal(SEATS, new, floor) == said
 
 
 def test_who_takes_nothing_may_always_be_drained() -> None:
     pool_entries = (
-        DrainCandidate("VS", "192.0.2.1", 80, takes=False),
-        DrainCandidate("VS", "192.0.2.2", 80, takes=False),
+        DrainCandidate("VS", "192.0.2.1", 80, serving=False),
+        DrainCandidate("VS", "192.0.2.2", 80, serving=False),
     )
-    assert drain.refusal(pool_entries, ONE, 1) == ""
+    assert drain.find_refusal(pool_entries, ONE, 1) == ""
 
 
 def test_under_dh_it_is_said_first_that_clients_would_be_refused() -> None:
-    pool_entries = tuple(DrainCandidate("VS", f"192.0.2.{number}", 80, takes=True, bound=True) for number in (1, 2, 3))
-    assert "dh gives the clients of this server no other one" in drain.refusal(pool_entries, ONE, 1)
-    assert drain.refusal(pool_entries, ONE, 0) == ""
+    pool_entries = tuple(
+        DrainCandidate("VS", f"192.0.2.{number}", 80, serving=True, pins_clients=True) for number in (1, 2, 3)
+    )
+    assert "dh gives the clients of this server no other one" in drain.find_refusal(pool_entries, ONE, 1)
+    assert drain.find_refusal(pool_entries, ONE, 0) == ""
 
 
 @pytest.mark.parametrize(
@@ -118,7 +120,7 @@ def test_the_clients_of_a_drained_server_get_another(tmp_path, scheduler, server
 )
 def test_maintenance(name, out) -> None:
     hosts = {"192.0.2.1": ["web1.example.org"], "192.0.2.2": ["web2"]}
-    assert drain.maintained(frozenset({name}), hosts, "192.0.2.1", 80) is out
+    assert drain.is_in_maintenance(frozenset({name}), hosts, "192.0.2.1", 80) is out
 
 
 def test_hosts(tmp_path) -> None:
@@ -182,7 +184,7 @@ def pool():
         destinations=servers,
         services=(),
     )
-    return {"VS": service}, {"VS": state.begin(service.pool, {})[0]}
+    return {"VS": service}, {"VS": state.initial_state(service.pool, {})[0]}
 
 
 @pytest.mark.parametrize(("inactive", "unread"), [(4, 39_999), (20_000, 50_000)])
@@ -206,23 +208,29 @@ def test_asked_kept_and_found_again(tmp_path) -> None:
     drains = Drains(loop, lambda: 100.0, changes.append)
     drains.open(path)
     services, states = pool()
-    assert drains.ask(("drain", "192.0.2.1", 80, 30.0, 1), services, states)["ok"]
+    assert drains.handle_request(("drain", "192.0.2.1", 80, 30.0, 1), services, states)["ok"]
     assert (loop.due["deadline"][0], [back("192.0.2.1", 80) for back in changes]) == (30.0, [False])
     # the journal is there before anything else; the second server is the last
     backs = []
     again = Drains(Clockwork(), lambda: 110.0, backs.append)
     again.open(path)
     assert again.drains == (Drain("192.0.2.1", 80, 100.0, 130.0),)
-    assert "VS would keep 0" in again.ask(("drain", "192.0.2.2", None, None, 1), services, states)["error"]
+    assert "VS would keep 0" in again.handle_request(("drain", "192.0.2.2", None, None, 1), services, states)["error"]
     row = again.status()[0]
     assert (row["server"], row["seconds_left"], row["connections"]) == ("192.0.2.1:80", 20.0, None)
     left = [SimpleNamespace(client="c", client_port=n, destination="192.0.2.1", destination_port=80) for n in (0, 1, 2)]
     assert (again.status(left)[0]["connections"], again.status(left)[0]["clients"]) == (2, 1)
-    assert again.ask(("undrain", "192.0.2.1", 80, None, 1), services, states) == {"ok": True, "changed": True}
+    assert again.handle_request(("undrain", "192.0.2.1", 80, None, 1), services, states) == {
+        "ok": True,
+        "changed": True,
+    }
     assert [[back(f"192.0.2.{n}", port) for n, port in ((1, 80), (1, 81), (2, 80))] for back in backs] == [
         [True, False, False]
     ]
-    assert again.ask(("undrain", "192.0.2.1", 80, None, 1), services, states) == {"ok": True, "changed": False}
+    assert again.handle_request(("undrain", "192.0.2.1", 80, None, 1), services, states) == {
+        "ok": True,
+        "changed": False,
+    }
     assert json.loads((tmp_path / "lib" / "drains.json").read_text()) == []
 
 
@@ -231,7 +239,7 @@ def test_who_is_still_out_is_not_back(tmp_path) -> None:
     drains = Drains(Clockwork(), lambda: 100.0, backs.append)
     drains.open(str(tmp_path / "drains.json"))
     for kind, server in (("drain", "192.0.2.1"), ("drain", "192.0.2.2"), ("undrain", "192.0.2.2")):
-        assert drains.ask((kind, server, None, None, 0), *pool())["ok"]
+        assert drains.handle_request((kind, server, None, None, 0), *pool())["ok"]
     assert [[back(f"192.0.2.{n}", 80) for n in (1, 2)] for back in backs] == [[False] * 2, [False] * 2, [False, True]]
 
 
@@ -240,7 +248,7 @@ def test_a_journal_that_cannot_be_written_drains_nothing(tmp_path) -> None:
     drains = Drains(Clockwork(), lambda: 100.0, lambda _back: None)
     drains.open(str(tmp_path / "file" / "drains.json"))
     services, states = pool()
-    answer = drains.ask(("drain", "192.0.2.1", None, None, 1), services, states)
+    answer = drains.handle_request(("drain", "192.0.2.1", None, None, 1), services, states)
     assert not answer["ok"]
     assert "cannot be written" in answer["error"]
     assert drains.drains == ()

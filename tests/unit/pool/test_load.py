@@ -10,12 +10,14 @@ import sys
 import load_model
 import pytest
 
-from lvs_agent.pool.weights import Load, LoadEffect, LoadSettings, answered, silent
+from lvs_agent.pool.weights import Load, LoadEffect, LoadSettings, after_answer, after_timeout
 
 
 def follow(following, load, share, times, **words):
     for _time in range(times):
-        load = answered(following, load, share, load.heard + 2, **{"drain": False, "most": None, **words})
+        load = after_answer(
+            following, load, share, load.answered_at + 2, **{"drain": False, "max_connections": None, **words}
+        )
     return load
 
 
@@ -44,12 +46,12 @@ def test_small_changes_are_not_made():
 
 def test_a_silent_agent_holds_and_then_the_files_weight_comes_back():
     following = LoadSettings(hold=10, step=10, damping=0)
-    load = follow(following, Load(), 50, 5, drain=True, most=9)
-    assert silent(following, load, load.heard + 9.9) == load
-    later = silent(following, load, load.heard + 10)
-    assert (later.applied, later.drain, later.most) == (60, False, None)
+    load = follow(following, Load(), 50, 5, drain=True, max_connections=9)
+    assert after_timeout(following, load, load.answered_at + 9.9) == load
+    later = after_timeout(following, load, load.answered_at + 10)
+    assert (later.applied, later.drain, later.max_connections) == (60, False, None)
     for _time in range(4):
-        later = silent(following, later, load.heard + 20)
+        later = after_timeout(following, later, load.answered_at + 20)
     assert later.applied == 100
 
 

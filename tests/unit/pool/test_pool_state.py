@@ -25,12 +25,12 @@ from lvs_agent.pool.state import (
     Server,
     Verdict,
     alpha_failed,
-    begin,
     begin_slow_start,
     finish_slow_start,
-    leave,
+    initial_state,
     next_weight_change,
     reload,
+    removal_effects,
     step,
     stop,
     table_entries,
@@ -44,7 +44,7 @@ def server(key: str, weight: int = 1, *, inhibit: bool = False, alpha: bool = Fa
 
 def play(pool: Pool, events: str):
     """The state after events such as "a- b+" (server, verdict), and everything that was told."""
-    state, effects = begin(pool, alpha_failed(pool.servers))
+    state, effects = initial_state(pool, alpha_failed(pool.servers))
     told = list(effects)
     for event in events.split():
         state, effects = step(pool, state, [Verdict(event[:-1], "c", event[-1] == "+")])
@@ -71,7 +71,7 @@ AB_ALPHA = (server("a", 3, alpha=True), server("b", 2, alpha=True))
 )
 def test_a_quorum_that_is_kept_at_adoption_need_not_be_gained(down: str, kept: bool, lost: bool) -> None:
     pool = Pool((server("a"), server("b"), server("c")), quorum=2, hysteresis=1, sorry="s")
-    state, effects = begin(pool, {key: frozenset("c") for key in down}, kept=kept)
+    state, effects = initial_state(pool, {key: frozenset("c") for key in down}, had_quorum=kept)
     assert (state.sorry_in, not state.quorum_up) == (lost, lost)
     assert [type(effect) for effect in effects] == ([SorryIn, QuorumDown] if lost else [QuorumUp])
 
@@ -156,7 +156,7 @@ def test_told(pool: Pool, events: str, expected):
 
 def test_a_server_is_down_while_any_of_its_checks_is_failed():
     pool = Pool((server("a", checks="cd"),))
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     state, told = step(pool, state, [Verdict("a", "c", False), Verdict("a", "d", False), Verdict("a", "c", True)])
     assert told == (ServerDown("a"), QuorumDown(0, 1))
     assert table_entries(pool, state) == ()
@@ -167,7 +167,7 @@ def test_a_server_is_down_while_any_of_its_checks_is_failed():
 
 def test_a_server_that_is_down_from_its_first_alpha_check_on_is_told_of():
     pool = Pool((server("a", alpha=True),))
-    state, _told = begin(pool, alpha_failed(pool.servers))
+    state, _told = initial_state(pool, alpha_failed(pool.servers))
     state, told = step(pool, state, [Verdict("a", "c", False, first=True)])
     assert told == (ServerDown("a"),)
     assert step(pool, state, [Verdict("a", "c", False)])[1] == ()
@@ -179,7 +179,7 @@ def test_a_server_that_is_down_from_its_first_alpha_check_on_is_told_of():
 )
 def test_dynamic_weights(weights, expected: int):
     pool = Pool(AB)
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     for weight in weights:
         state, _told = step(pool, state, [Verdict("a", "c", True, weight=weight)])
     assert table_entries(pool, state)[0] == PoolEntry("a", expected)
@@ -187,7 +187,7 @@ def test_dynamic_weights(weights, expected: int):
 
 def test_dynamic_weights_count_for_the_quorum_and_end_with_a_failure():
     pool = Pool(AB, quorum=4)
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     state, told = step(pool, state, [Verdict("a", "c", True, weight=1)])
     assert told == (WeightChanged("a", 1), QuorumDown(3, 4))
     state, _told = step(pool, state, [Verdict("a", "c", False), Verdict("a", "c", True)])
@@ -197,7 +197,7 @@ def test_dynamic_weights_count_for_the_quorum_and_end_with_a_failure():
 @pytest.mark.parametrize(("deltas", "expected"), [([5], 8), ([5, -2], 1), ([-9], 0), ([5, 0], 3)])
 def test_what_files_add(deltas, expected: int):
     pool = Pool(AB)
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     for delta in deltas:
         state, _told = step(pool, state, [Verdict("a", "c", True, delta=delta)])
     assert table_entries(pool, state)[0] == PoolEntry("a", expected)
@@ -205,14 +205,14 @@ def test_what_files_add(deltas, expected: int):
 
 def test_two_dynamic_checks_add_up():
     pool = Pool((server("a", 10, checks="cd"),))
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     state, _told = step(pool, state, [Verdict("a", "c", True, weight=7), Verdict("a", "d", True, weight=12)])
     assert table_entries(pool, state) == (PoolEntry("a", 9),)
 
 
 def test_reload_keeps_what_is_known_and_tells_what_changed():
     old_pool = Pool((*AB, server("gone")), sorry="s")
-    state, _told = begin(old_pool, {})
+    state, _told = initial_state(old_pool, {})
     state, _told = step(old_pool, state, [Verdict("a", "c", False)])
     new_pool = Pool((server("a", 3), server("b", 9), server("new", 4)), sorry="s")
     after, told = reload(state, new_pool, {"a": frozenset("c")})
@@ -222,7 +222,7 @@ def test_reload_keeps_what_is_known_and_tells_what_changed():
 
 def test_reload_that_takes_the_sorry_server_away_brings_the_servers_back():
     old_pool = Pool(AB, quorum=4, sorry="s")
-    state, _told = begin(old_pool, {})
+    state, _told = initial_state(old_pool, {})
     state, _told = step(old_pool, state, [Verdict("a", "c", False)])
     assert state.sorry_in
     after, _told = reload(state, Pool(AB, quorum=4), {"a": frozenset("c")})
@@ -230,7 +230,7 @@ def test_reload_that_takes_the_sorry_server_away_brings_the_servers_back():
 
 
 def test_reload_to_another_sorry_server_tells_of_the_quorum_again():
-    state, _told = begin(Pool(AB, quorum=9, sorry="s"), {})
+    state, _told = initial_state(Pool(AB, quorum=9, sorry="s"), {})
     after, told = reload(state, Pool(AB, quorum=9, sorry="t"), {}, Pool(AB, quorum=9, sorry="s"))
     assert told == (SorryIn(), QuorumDown(5, 9, True))
     assert table_entries(Pool(AB, quorum=9, sorry="t"), after) == (PoolEntry("t", 1, sorry=True),)
@@ -238,19 +238,19 @@ def test_reload_to_another_sorry_server_tells_of_the_quorum_again():
 
 def test_the_quorum_is_told_as_soon_as_the_first_servers_are_back_by_a_reload():
     down = {"a": frozenset("c"), "b": frozenset("c")}
-    state, _told = begin(Pool(AB), down)
+    state, _told = initial_state(Pool(AB), down)
     _after, told = reload(state, Pool(AB), {})
     assert [type(each) for each in told] == [ServerUp, QuorumUp, ServerUp]
 
 
 @pytest.mark.parametrize(("told", "expected"), [(True, (ServerUp("b"),)), (False, ())])
 def test_a_server_that_a_reload_brings_is_told_of_where_the_first_ones_are(told, expected):
-    state, _told = begin(Pool((server("a"),), init_notifies=told), {})
+    state, _told = initial_state(Pool((server("a"),), init_notifies=told), {})
     assert reload(state, Pool(AB, init_notifies=told), {})[1] == expected
 
 
 def test_reload_to_another_quorum():
-    state, _told = begin(Pool(AB), {})
+    state, _told = initial_state(Pool(AB), {})
     after, told = reload(state, Pool(AB, quorum=9, sorry="s"), {})
     assert told == (SorryIn(), QuorumDown(5, 9, True))
     assert after.sorry_in
@@ -261,7 +261,7 @@ def test_reload_to_another_quorum():
 )
 def test_stop(omega: bool, expected):
     pool = Pool(AB, omega=omega)
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     state, _told = step(pool, state, [Verdict("a", "c", False)])
     assert stop(pool, state) == expected
 
@@ -269,15 +269,15 @@ def test_stop(omega: bool, expected):
 @pytest.mark.parametrize(("quorum", "expected"), [(1, (QuorumDown(0, 1),)), (9, ())], ids=["had", "had not"])
 def test_a_pool_that_a_reload_takes_away_tells_of_its_servers_and_its_quorum(quorum: int, expected):
     pool = Pool(AB, quorum=quorum)
-    state, _told = begin(pool, {"a": frozenset("c")})
-    assert leave(pool, state) == (ServerDown("b"), *expected)
+    state, _told = initial_state(pool, {"a": frozenset("c")})
+    assert removal_effects(pool, state) == (ServerDown("b"), *expected)
 
 
 def test_a_check_that_is_known_to_be_down_is_failed_at_start_and_nobody_is_told():
     file = Pool((Server("a", checks=frozenset("cf"), alpha_checks=frozenset("c")), Server("b", checks=frozenset("g"))))
     failed = alpha_failed(file.servers, frozenset("fg"))
     assert failed == {"a": frozenset("cf"), "b": frozenset("g")}
-    state, told = begin(file, failed)
+    state, told = initial_state(file, failed)
     assert told == ()
     assert table_entries(file, state) == ()
 
@@ -285,8 +285,8 @@ def test_a_check_that_is_known_to_be_down_is_failed_at_start_and_nobody_is_told(
 def test_a_storm_of_verdicts_in_one_batch_ends_where_single_ones_end():
     pool = Pool(tuple(server(str(number), number % 5) for number in range(200)), quorum=150, hysteresis=20, sorry="s")
     verdicts = [Verdict(str(number), "c", number % 3 == 0) for number in range(200)]
-    whole, whole_told = step(pool, begin(pool, {})[0], verdicts)
-    single, told = begin(pool, {})[0], []
+    whole, whole_told = step(pool, initial_state(pool, {})[0], verdicts)
+    single, told = initial_state(pool, {})[0], []
     for verdict in verdicts:
         single, effects = step(pool, single, [verdict])
         told += effects
@@ -330,7 +330,7 @@ def test_a_held_server_stays_over_a_reload_and_goes_when_the_floor_does() -> Non
 
 def test_a_server_that_comes_back_rises_to_its_weight() -> None:
     pool = Pool((server("a", 100), server("b", 2)), slow_start=40.0)
-    state, _told = begin(pool, {})
+    state, _told = initial_state(pool, {})
     assert [entry.weight for entry in table_entries(pool, state, 0.0)] == [100, 2]
     state, _told = step(pool, state, [Verdict("a", "c", up=False)], 50.0)
     state, told = step(pool, state, [Verdict("a", "c", up=True)], 100.0)
@@ -342,7 +342,7 @@ def test_a_server_that_comes_back_rises_to_its_weight() -> None:
     assert weights == {100.0: 1, 101.0: 2, 110.0: 25, 120.0: 50, 139.9: 99, 140.0: 100, 999.0: 100}
     assert [next_weight_change(pool, state, now) for now in (100.0, 139.5, 140.0)] == [102.0, 140.0, None]
     state, _told = step(pool, state, [Verdict("a", "c", up=False)], 110.0)
-    assert state.rising == {}
+    assert state.slow_starts == {}
     state, _told = step(pool, state, [Verdict("a", "c", up=True)], 130.0)
     assert table_entries(pool, state, 150.0)[0].weight == 50
 
@@ -353,7 +353,7 @@ def test_a_server_that_comes_back_rises_to_its_weight() -> None:
 def test_a_server_that_is_undrained_rises_to_its_weight(slow_start, fails, weights) -> None:
     pool = Pool((server("a", 100), server("b", 1)), slow_start=slow_start)
     state = begin_slow_start(play(pool, fails)[0], ["a"], 100.0)
-    assert list(state.rising) == ["a"] * bool(weights)
+    assert list(state.slow_starts) == ["a"] * bool(weights)
     found = [
         entry.weight
         for now in (100.0, 120.0, 140.0)
@@ -379,12 +379,12 @@ def test_a_reload_that_changes_nothing_of_a_pool_leaves_it_as_it_is(seed: int) -
     servers = tuple(server(key, draw.randrange(4), **words) for key in "abcd"[: draw.randrange(1, 5)])
     sorry = draw.choice([None, "s", "a"])
     pool = Pool(servers, draw.randrange(1, 6), draw.randrange(2), sorry, floor=draw.randrange(3), slow_start=9.0)
-    state, _told = begin(pool, alpha_failed(servers), kept=draw.random() < 0.3)
+    state, _told = initial_state(pool, alpha_failed(servers), had_quorum=draw.random() < 0.3)
     for now in range(30):
         key, check = draw.choice(servers).key, draw.choice("cd")
         more = draw.choice([{}, {}, {"weight": draw.randrange(-1, 5)}, {"delta": draw.randrange(-2, 3)}])
         state, _told = step(pool, state, [Verdict(key, check, draw.random() < 0.5, **more)], float(now))
-        failed = {key: standing.failed for key, standing in state.standings.items()}
+        failed = {key: standing.failed for key, standing in state.server_states.items()}
         assert reload(state, pool, failed) == (state, ())
 
 

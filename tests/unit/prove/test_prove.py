@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model, wri
 from lvs_agent.checks.runner_io import TASKS
 from lvs_agent.cli import main as cli
 from lvs_agent.prove import checks_can_fail
-from lvs_agent.prove.checks_can_fail import Fault, described
+from lvs_agent.prove.checks_can_fail import Fault, describe_check
 
 URL, DIGEST = model.HttpUrl(path="/"), "0" * 32
 LOGIN = {"login": "me", "passwd": "pw"}
@@ -61,18 +61,18 @@ PATIENT = 2.0  # s
 
 @pytest.fixture(scope="module", autouse=True)
 def impatient():
-    before, checks_can_fail.LIMIT = checks_can_fail.LIMIT, 0.25
+    before, checks_can_fail.STUB_TIMEOUT = checks_can_fail.STUB_TIMEOUT, 0.25
     yield
-    checks_can_fail.LIMIT = before
+    checks_can_fail.STUB_TIMEOUT = before
 
 
 @pytest.fixture(scope="module")
 def proofs(impatient):
     checks = document(*(check for check, _green in CHECKS.values()))
-    found = {described(one.check): one for one in checks_can_fail.prove(checks)}
-    if any(green is not None and found[name].green != green for name, (_check, green) in CHECKS.items()):
-        checks_can_fail.LIMIT = PATIENT  # on a busy machine an answer may have been late
-        found = {described(one.check): one for one in checks_can_fail.prove(checks)}
+    found = {describe_check(one.check): one for one in checks_can_fail.prove(checks)}
+    if any(green is not None and found[name].undetected != green for name, (_check, green) in CHECKS.items()):
+        checks_can_fail.STUB_TIMEOUT = PATIENT  # on a busy machine an answer may have been late
+        found = {describe_check(one.check): one for one in checks_can_fail.prove(checks)}
     return found
 
 
@@ -82,11 +82,11 @@ def test_what_each_check_does_not_see(proofs, name):
     proof = proofs[name]
     assert len(proof.servers) == 2
     if green is None:
-        assert proof.open
-        assert proof.seen == {}
+        assert proof.skip_reason
+        assert proof.results == {}
     else:
-        assert proof.green == green, proof.seen
-        assert Fault.CLOSED in proof.seen
+        assert proof.undetected == green, proof.results
+        assert Fault.CLOSED in proof.results
 
 
 def test_there_is_a_proof_for_every_kind_of_check(proofs):
@@ -98,7 +98,7 @@ def test_there_is_a_proof_for_every_kind_of_check(proofs):
 def test_each_url_is_proven_by_itself_and_once(proofs):
     check = model.HttpGet(urls=(URL, model.HttpUrl(path="/d", digest=DIGEST)))
     found = checks_can_fail.prove(document(check, check, servers=3))
-    assert [(described(one.check), one.green, len(one.servers)) for one in found] == [
+    assert [(describe_check(one.check), one.undetected, len(one.servers)) for one in found] == [
         ("HTTP_GET /", [PAGE], 3),
         ("HTTP_GET /d (digest)", [], 3),
     ]
@@ -126,7 +126,7 @@ def test_a_script_is_not_run_as_root_where_the_daemon_does_not(tmp_path, monkeyp
     script.chmod(mode)
     check = model.MiscCheck(misc_path=model.Script((str(tmp_path / path),)))
     (proof,) = checks_can_fail.prove(replace(document(check), global_defs=model.GlobalDefs(**words)))
-    assert why in proof.open
+    assert why in proof.skip_reason
     assert not (tmp_path / "ran").exists()
 
 

@@ -79,7 +79,7 @@ def told(what: Any, parts: SnmpSettings = ALL) -> list[list[tuple]]:
 def test_changes_have_the_number_of_servers_between_them() -> None:
     """keepalived tells of two servers that fail at once with 1 and 0 left, then of the quorum."""
     pool = SERVICE.pool
-    before, _effects = pool_state.begin(pool, {})
+    before, _effects = pool_state.initial_state(pool, {})
     down = [pool_state.Verdict(key, check, up=False) for key in (TWO, THREE) for check in pool.by_key[key].checks]
     after, effects = pool_state.step(pool, before, down)
     found = snmp_events.changes(SERVICE, after, effects)
@@ -92,7 +92,7 @@ def test_changes_have_the_number_of_servers_between_them() -> None:
 
 
 def test_the_end_is_told_of_every_server_that_was_up_and_of_the_quorum() -> None:
-    state, _effects = pool_state.begin(SERVICE.pool, {})
+    state, _effects = pool_state.initial_state(SERVICE.pool, {})
     *servers, quorum = snmp_events.stop(SERVICE, state)
     assert [(each.server, each.servers_up) for each in servers] == [(ONE, 2), (TWO, 1), (THREE, 0)]
     assert quorum == QuorumMoved(SERVICE.name, up=False, servers_up=0, servers=3, stopping=True)

@@ -23,7 +23,7 @@ class BfdCheck:
     steps = 1
 
 
-class BfdTask(Task):
+class BfdTask(Task[BfdCheck]):
     """Evaluates a session's state at the start and whenever it is reported."""
 
     __slots__ = ()
@@ -35,7 +35,7 @@ class BfdTask(Task):
             self.started = now
             self.end(Outcome(bool(up), self.check.instance))
 
-    def late(self, _now: float) -> None:
+    def on_timeout(self, _now: float) -> None:
         """Not used: there is no time limit."""
         raise AssertionError(self.key)
 

@@ -9,22 +9,22 @@ from typing import NamedTuple
 
 from ..outcome import Conversation, Outcome, Step
 
-MOST_REPLY = 65536
+MAX_REPLY_SIZE = 65536
 """The longest reply in bytes, all its lines together."""
 
 
 class Turn(NamedTuple):
-    """One command and its answer. what: the name in verdicts; say: the command (b"" for the greeting).
+    """One command and its answer. name: as in verdicts; request: the command (b"" for the greeting).
 
     last: matches the last line of an answer, other lines are ignored; good: matches that line if the answer is good;
-    enough: matches a good answer after which the next turn is skipped.
+    skip_next: matches a good answer after which the next turn is skipped.
     """
 
-    what: str
+    name: str
     request: bytes
     last: re.Pattern[bytes]
     good: re.Pattern[bytes]
-    enough: re.Pattern[bytes] | None = None
+    skip_next: re.Pattern[bytes] | None = None
 
 
 ANY = re.compile(rb"")
@@ -33,11 +33,11 @@ ANY = re.compile(rb"")
 class Dialogue(Conversation):
     """Runs the turns in order; it succeeds if all answers are good. With ANY the last answer does not matter."""
 
-    __slots__ = ("_buffer", "_passed", "_place", "_turns", "_verdict")
+    __slots__ = ("_buffer", "_consumed", "_index", "_turns", "_verdict")
 
     def __init__(self, turns: tuple[Turn, ...], verdict: str) -> None:
         self._turns, self._verdict = turns, verdict
-        self._place = self._passed = 0
+        self._index = self._consumed = 0
         self._buffer = b""
 
     def opened(self) -> Step:
@@ -47,35 +47,35 @@ class Dialogue(Conversation):
     def received(self, data: bytes) -> Step:
         """Handle part of an answer."""
         self._buffer += data
-        turn, start = self._turns[self._place], 0
-        while self._passed + start <= MOST_REPLY:
+        turn, start = self._turns[self._index], 0
+        while self._consumed + start <= MAX_REPLY_SIZE:
             end = self._buffer.find(b"\n", start)
             if end < 0:
                 self._buffer = self._buffer[start:]
-                self._passed += start
-                if self._passed + len(self._buffer) > MOST_REPLY:
+                self._consumed += start
+                if self._consumed + len(self._buffer) > MAX_REPLY_SIZE:
                     break
                 return b"", None
             line = self._buffer[start:end].rstrip(b"\r")
             start = end + 1
             if turn.last.match(line):
-                self._buffer, self._passed = self._buffer[start:], 0
+                self._buffer, self._consumed = self._buffer[start:], 0
                 return self._answer(turn, line)
         return b"", Outcome(False, "reply without an end")
 
     def ended(self) -> Outcome:
         """The server closed the connection: a failure, unless only the answer to QUIT or LOGOUT is missing."""
-        turn = self._turns[self._place]
+        turn = self._turns[self._index]
         if turn.good is ANY:
             return Outcome(True, self._verdict)
-        return Outcome(False, f"closed instead of answering {turn.what}")
+        return Outcome(False, f"closed instead of answering {turn.name}")
 
     def _answer(self, turn: Turn, line: bytes) -> Step:
         if not turn.good.match(line):
-            return b"", Outcome(False, f"{turn.what}: {line[:80].decode('ascii', 'replace')}")
-        self._place += 1
-        if turn.enough is not None and turn.enough.match(line):
-            self._place += 1
-        if self._place == len(self._turns):
+            return b"", Outcome(False, f"{turn.name}: {line[:80].decode('ascii', 'replace')}")
+        self._index += 1
+        if turn.skip_next is not None and turn.skip_next.match(line):
+            self._index += 1
+        if self._index == len(self._turns):
             return b"", Outcome(True, self._verdict)
-        return self._turns[self._place].request, None
+        return self._turns[self._index].request, None

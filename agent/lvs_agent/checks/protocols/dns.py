@@ -37,7 +37,7 @@ class DnsCheck:
         return _Query(token & 0xFFFF, self.type, self.qname)
 
 
-def question(number: int, kind: str, name: str) -> bytes:
+def encode_query(number: int, kind: str, name: str) -> bytes:
     """Encode the query. Raises ValueError for a label that is empty or longer than 63 bytes."""
     encoded = b""
     for label in name.rstrip(".").split(".") if name.rstrip(".") else ():
@@ -61,7 +61,7 @@ class _Query(Exchange):
 
     def request(self) -> bytes:
         """The query."""
-        return question(self._number, self._kind, self._name)
+        return encode_query(self._number, self._kind, self._name)
 
     def received(self, data: bytes) -> Outcome | None:
         """Evaluate a response with the query's ID; ignore others."""

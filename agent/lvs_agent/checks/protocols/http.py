@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from ..tls_settings import Tls
     from .match import Match
 
-MOST_HEADER = 65536
+MAX_HEADER_SIZE = 65536
 """The longest header in bytes."""
 
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
@@ -68,7 +68,7 @@ class HttpCheck:
 
     @cached_property
     def _requests(self) -> tuple[bytes, ...]:
-        return tuple(request(self.endpoint, url, self.virtualhost, self.http_protocol) for url in self.urls)
+        return tuple(encode_request(self.endpoint, url, self.virtualhost, self.http_protocol) for url in self.urls)
 
     def server_name(self, step: int) -> str | None:
         """The TLS server name for the url number `step`; None for none."""
@@ -77,26 +77,26 @@ class HttpCheck:
         return self.tls.sni_name or self.urls[step].virtualhost or self.virtualhost
 
 
-def request(endpoint: Endpoint, url: Url, virtualhost: str | None, http_protocol: str) -> bytes:
+def encode_request(endpoint: Endpoint, url: Url, virtualhost: str | None, http_protocol: str) -> bytes:
     """The request exactly as keepalived sends it. Host: the virtual host, else the address and port."""
     host = url.virtualhost or virtualhost or format_endpoint(endpoint.address, endpoint.port)
     minor = 1 if http_protocol == "1.1" else 0
     close = "" if http_protocol == "1.0" else "Connection: close\r\n"
-    asked = f"GET {url.path} HTTP/1.{minor}\r\nUser-Agent: KeepAliveClient\r\n{close}Host: {host}\r\n\r\n"
-    return octets(asked)
+    text = f"GET {url.path} HTTP/1.{minor}\r\nUser-Agent: KeepAliveClient\r\n{close}Host: {host}\r\n\r\n"
+    return octets(text)
 
 
 class HttpConversation(Conversation):
     """One GET; as in keepalived the answer is read until the peer closes the connection."""
 
-    __slots__ = ("_body", "_digest", "_header", "_left", "_request", "_status", "_url")
+    __slots__ = ("_body", "_digest", "_header", "_remaining", "_request", "_status", "_url")
 
-    def __init__(self, url: Url, asked: bytes) -> None:
+    def __init__(self, url: Url, request: bytes) -> None:
         self._url = url
-        self._request = asked
+        self._request = request
         self._header: bytes | None = b""
         self._status = 0
-        self._left: int | None = None
+        self._remaining: int | None = None
         self._digest = hashlib.md5(usedforsecurity=False) if url.digest else None
         self._body = b""
 
@@ -115,7 +115,7 @@ class HttpConversation(Conversation):
         """Evaluate the complete answer."""
         if self._header is not None:
             return Outcome(False, "closed without an answer" if not self._header else "answer is not HTTP")
-        return judge(self._url, self._status, self.hexdigest(), self._body)
+        return evaluate_response(self._url, self._status, self.hexdigest(), self._body)
 
     def hexdigest(self) -> str:
         """The MD5 of the body so far, '' if the check has no digest."""
@@ -125,29 +125,29 @@ class HttpConversation(Conversation):
         end = data.find(b"\r\n\r\n")
         if end < 0:
             self._header = data
-            return Outcome(False, "header without an end") if len(data) > MOST_HEADER else None
+            return Outcome(False, "header without an end") if len(data) > MAX_HEADER_SIZE else None
         self._header = None
         status = _STATUS_LINE.match(data)
         self._status = int(status.group(1)) if status else 0
         length = _LENGTH.search(data, 0, end + 2) if self._digest is not None else None  # it ends what is hashed
-        self._left = int(length.group(1)) if length else None
+        self._remaining = int(length.group(1)) if length else None
         self._read_body(data[end + 4 :])
         return None
 
     def _read_body(self, data: bytes) -> None:
         match = self._url.match
-        if match is not None and len(self._body) < match.wanted:
+        if match is not None and len(self._body) < match.search_length:
             self._body += data
         if self._digest is None:
             return
-        if self._left is None:
+        if self._remaining is None:
             self._digest.update(data)
         else:
-            self._digest.update(data[: self._left])
-            self._left = max(0, self._left - len(data))
+            self._digest.update(data[: self._remaining])
+            self._remaining = max(0, self._remaining - len(data))
 
 
-def judge(url: Url, status: int, digest: str, body: bytes) -> Outcome:
+def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcome:
     """Evaluate a complete answer in keepalived's order: status code, digest, regular expression."""
     for low, high in url.status_codes:
         if low <= status <= high:
@@ -156,7 +156,7 @@ def judge(url: Url, status: int, digest: str, body: bytes) -> Outcome:
         return Outcome(False, f"{url.path}: HTTP status code {status}")
     if url.digest and digest != url.digest.lower():
         return Outcome(False, f"{url.path}: MD5 digest is {digest}")
-    fault = url.match.fault(body) if url.match is not None else ""
+    fault = url.match.find_mismatch(body) if url.match is not None else ""
     if fault:
         return Outcome(False, f"{url.path}: regex {fault}")
     return _success(url.path, status)

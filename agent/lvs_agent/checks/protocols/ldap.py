@@ -50,8 +50,10 @@ def ber_number(value: int, tag: int = INTEGER) -> bytes:
     return element(tag, value.to_bytes(value.bit_length() // 8 + 1, "big"))
 
 
-def take_element(data: bytes, most: int) -> tuple[Element, bytes] | None:
-    """Decode the first element; return it and the rest, None if incomplete. ValueError: longer than `most` bytes."""
+def decode_element(data: bytes, max_size: int) -> tuple[Element, bytes] | None:
+    """Decode the first element; return it and the rest, None if incomplete. ValueError: longer than
+    `max_size` bytes.
+    """
     if len(data) < 2:
         return None
     size, start = data[1], 2
@@ -62,7 +64,7 @@ def take_element(data: bytes, most: int) -> tuple[Element, bytes] | None:
         if len(data) < 2 + count:
             return None
         size, start = int.from_bytes(data[2 : 2 + count], "big"), 2 + count
-    if size > most:
+    if size > max_size:
         raise ValueError(f"an element of {size} bytes")
     if len(data) < start + size:
         return None
@@ -72,14 +74,14 @@ def take_element(data: bytes, most: int) -> tuple[Element, bytes] | None:
 def elements(data: bytes) -> Iterator[Element]:
     """Decode the elements in `data`. Raises ValueError if the last one is incomplete."""
     while data:
-        taken = take_element(data, len(data))
-        if taken is None:
+        decoded = decode_element(data, len(data))
+        if decoded is None:
             raise ValueError("an element is cut")
-        one, data = taken
-        yield one
+        item, data = decoded
+        yield item
 
 
-MOST_ANSWER = 1 << 20
+MAX_MESSAGE_SIZE = 1 << 20
 """The longest message in bytes."""
 
 _BIND, _BIND_ANSWER = 0x60, 0x61
@@ -156,12 +158,12 @@ class _Session(Conversation):
         reply = b""
         try:
             while True:
-                taken = take_element(self._buffer, MOST_ANSWER)
-                if taken is None:
+                decoded = decode_element(self._buffer, MAX_MESSAGE_SIZE)
+                if decoded is None:
                     return reply, None
-                whole, self._buffer = taken
-                parts = list(elements(whole.content))
-                if whole.tag != SEQUENCE or len(parts) < 2:
+                envelope, self._buffer = decoded
+                parts = list(elements(envelope.content))
+                if envelope.tag != SEQUENCE or len(parts) < 2:
                     raise ValueError("no message")
                 more, outcome = self._message(parts[1])
                 reply += more
@@ -182,17 +184,17 @@ class _Session(Conversation):
             return b"", None
         if operation.tag not in (_BIND_ANSWER, _DONE):
             raise ValueError(f"operation {operation.tag:#x}")
-        what = "bind" if operation.tag == _BIND_ANSWER else "search"
+        name = "bind" if operation.tag == _BIND_ANSWER else "search"
         code = next(elements(operation.content), Element(0, b"\x01")).number
         if code:
-            return b"", Outcome(False, f"{what}: {_CODES.get(code, f'result code {code}')}")
-        if what == "bind":
+            return b"", Outcome(False, f"{name}: {_CODES.get(code, f'result code {code}')}")
+        if name == "bind":
             return search(self._check.base), None
         if len(self._entries) != 1:
             return b"", Outcome(False, f"search: {len(self._entries)} entries")
-        wanted = self._check.receive
+        expression = self._check.receive
         try:
-            if wanted is not None and wanted.search(self._entries[0]) is None:
+            if expression is not None and expression.search(self._entries[0]) is None:
                 return b"", Outcome(False, "the entry does not match")
         except ValueError as error:
             return b"", Outcome(False, f"the search for a match is given up: {error}")

@@ -11,16 +11,16 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
-from ..outcome import Conversation, Outcome, Step
+from ..outcome import AgentAnswer, Conversation, Outcome, Step
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
 
-MOST_LINE = 1024
+MAX_LINE_SIZE = 1024
 """The longest line in bytes."""
-MOST_WEIGHT = 256
+MAX_WEIGHT = 256
 """HAProxy's largest weight."""
 
 _WORD = re.compile(r"[^ \t,]+")
@@ -32,32 +32,19 @@ _HEALTH = ("up", "down", "fail", "failed", "stopped")
 _ADMIN = ("ready", "drain", "maint")
 
 
-class Answer(NamedTuple):
-    """A parsed line. share: percent of the configured weight; weight: replaces the configured one; most: the connection
-    limit. out: why the server must not be used, "" if it may be. unknown: unknown words.
-    """
-
-    share: int | None = None
-    weight: int | None = None
-    most: int | None = None
-    drain: bool = False
-    out: str = ""
-    unknown: tuple[str, ...] = ()
-
-
-def read(line: bytes) -> Answer:
+def parse_answer(line: bytes) -> AgentAnswer:
     """Parse a line without its line end. Of several words of one kind the last one counts, as in HAProxy."""
     text, _hash, reason = line.decode("utf-8", "backslashreplace").partition("#")
-    answer, health, admin = Answer(), "", ""
+    answer, health, admin = AgentAnswer(), "", ""
     for word in _WORD.findall(text):
         low = word.lower()
-        share, weight, most = _SHARE.fullmatch(low), _WEIGHT.fullmatch(low), _CONNECTIONS.fullmatch(low)
+        share, weight, maxconn = _SHARE.fullmatch(low), _WEIGHT.fullmatch(low), _CONNECTIONS.fullmatch(low)
         if share:
             answer = answer._replace(share=min(100, int(share[1])), weight=None)
         elif weight:
-            answer = answer._replace(weight=min(MOST_WEIGHT, int(weight[1])), share=None)
-        elif most:
-            answer = answer._replace(most=int(most[1]) or None)  # 0: no limit, as in HAProxy
+            answer = answer._replace(weight=min(MAX_WEIGHT, int(weight[1])), share=None)
+        elif maxconn:
+            answer = answer._replace(max_connections=int(maxconn[1]) or None)  # 0: no limit, as in HAProxy
         elif low in _HEALTH:
             health = low
         elif low in _ADMIN:
@@ -83,17 +70,17 @@ class AgentCheck:
 
     def converse(self, _step: int) -> Conversation:
         """Start one request."""
-        return _Asked(self.request)
+        return _Session(self.request)
 
 
-class _Asked(Conversation):
+class _Session(Conversation):
     __slots__ = ("_received", "_request")
 
     def __init__(self, request: bytes) -> None:
         self._request, self._received = request, b""
 
     @property
-    def hurried(self) -> bool:
+    def has_total_timeout(self) -> bool:
         """The whole line has one time limit, so that a slow sender does not extend it."""
         return True
 
@@ -107,8 +94,8 @@ class _Asked(Conversation):
         line_end = re.search(rb"[\r\n]", self._received)
         if line_end is not None:
             return b"", _outcome(self._received[: line_end.start()])
-        if len(self._received) > MOST_LINE:
-            return b"", Outcome(False, f"no end of the line in {MOST_LINE} bytes")
+        if len(self._received) > MAX_LINE_SIZE:
+            return b"", Outcome(False, f"no end of the line in {MAX_LINE_SIZE} bytes")
         return b"", None
 
     def ended(self) -> Outcome:
@@ -117,9 +104,9 @@ class _Asked(Conversation):
 
 
 def _outcome(line: bytes) -> Outcome:
-    answer = read(line)
+    answer = parse_answer(line)
     warning = f"words that mean nothing here: {' '.join(answer.unknown)[:100]}" if answer.unknown else ""
-    if answer.unknown and answer._replace(unknown=()) == Answer():
+    if answer.unknown and answer._replace(unknown=()) == AgentAnswer():
         return Outcome(False, "not a word of it is known", warning=warning)
     return Outcome(
         not answer.out, answer.out or line.decode("utf-8", "backslashreplace"), warning=warning, answer=answer

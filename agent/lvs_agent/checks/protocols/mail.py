@@ -38,7 +38,7 @@ class ImapCheck(Secured):
     steps = 1
 
     def converse(self, _step: int) -> Conversation:
-        """A short visit."""
+        """Start one session."""
         turns = [Turn("greeting", b"", _GREETING, _READY)]
         if self.login is not None:
             words = f"LOGIN {_string(self.login)} {_string(self.passwd or '')}"
@@ -61,7 +61,7 @@ class PopCheck(Secured):
     steps = 1
 
     def converse(self, _step: int) -> Conversation:
-        """A short visit."""
+        """Start one session."""
         turns = [Turn("greeting", b"", _STATUS, _OK)]
         if self.login is not None:
             turns.append(Turn("USER", octets(f"USER {self.login}\r\n"), _STATUS, _OK))
@@ -70,10 +70,10 @@ class PopCheck(Secured):
         return Dialogue(tuple(turns), "greets" if self.login is None else "takes the login")
 
 
-def _tagged(what: str, number: int, words: str) -> Turn:
+def _tagged(name: str, number: int, words: str) -> Turn:
     tag = f"a{number} "
     good = re.compile(octets(f"{tag}OK\\b"), re.IGNORECASE)
-    return Turn(what, octets(f"{tag}{words}\r\n"), re.compile(octets(tag)), good)
+    return Turn(name, octets(f"{tag}{words}\r\n"), re.compile(octets(tag)), good)
 
 
 def _string(text: str) -> str:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Protocol
 
-MOST_BODY = 1 << 18
+MAX_BODY_SIZE = 1 << 18
 """The number of bytes of the body that are searched, beyond the offsets."""
 
 
@@ -40,18 +40,18 @@ class Match:
     max_offset: int | None = None
 
     @property
-    def wanted(self) -> int:
+    def search_length(self) -> int:
         """The number of bytes of the body to search."""
-        return max(self.min_offset, self.max_offset or 0) + MOST_BODY
+        return max(self.min_offset, self.max_offset or 0) + MAX_BODY_SIZE
 
-    def fault(self, body: bytes) -> str:
+    def find_mismatch(self, body: bytes) -> str:
         """Why the body fails the check, '' if it passes.
 
         An aborted search is a failure with no_match too, because the result is unknown; keepalived treats it as no
         match.
         """
         try:
-            start = self.expression.search(body[: self.wanted], self.min_offset)
+            start = self.expression.search(body[: self.search_length], self.min_offset)
         except ValueError as error:
             return f"was given up: {error}"
         matched = start is not None and (self.max_offset is None or start <= self.max_offset)

@@ -11,11 +11,11 @@ from ..outcome import Outcome
 AS_CONFIGURED = -1
 """The Outcome.weight by which a dynamic check keeps the server's configured weight."""
 
-TERM_PATIENCE = 2.0
+TERM_GRACE = 2.0
 """Seconds between SIGTERM at the time limit and SIGKILL, as in keepalived."""
 
 
-LATE = "no end within"
+TIMEOUT_TEXT = "no end within"
 """In the text for a script that exceeded its time limit."""
 
 
@@ -33,7 +33,7 @@ class MiscCheck:
     name = "MISC_CHECK"
     steps = 1
 
-    def judge(self, status: int) -> Outcome:
+    def evaluate(self, status: int) -> Outcome:
         """The outcome for an exit status as in subprocess, where -n means signal n."""
         if status < 0:
             return Outcome(False, f"{self.argv[0]}: ended by signal {-status}")
@@ -45,4 +45,4 @@ class MiscCheck:
 
     def timed_out(self) -> Outcome:
         """The outcome for a script that exceeded its time limit."""
-        return Outcome(False, f"{self.argv[0]}: {LATE} {self.timeout:g} s")
+        return Outcome(False, f"{self.argv[0]}: {TIMEOUT_TEXT} {self.timeout:g} s")

@@ -30,9 +30,9 @@ _SECURE_CONNECTION, _PLUGIN_AUTH, _TRANSACTIONS = 0x8000, 0x80000, 0x2000
 _UTF8 = 33
 _OK, _AUTH_MORE, _SWITCH, _ERROR = 0x00, 0x01, 0xFE, 0xFF
 _FAST, _FULL = 3, 4
-_EOF_LONGEST, _LOCAL_FILE = 8, 0xFB
+_MAX_EOF_SIZE, _LOCAL_FILE = 8, 0xFB
 _QUIT, _QUERY = b"\x01", b"\x03"
-_NOBODY = "lvs-agent"
+_PROBE_USER = "lvs-agent"
 _NOT_ABOUT_USER = {1040, 1053, 1129}
 """Errors that do not concern the user: too many connections, shutting down, this host is blocked."""
 _HINTS = {1129: "this host is blocked (max_connect_errors): FLUSH HOSTS there; docs/checks.md says why"}
@@ -52,16 +52,16 @@ class MysqlCheck:
     steps = 1
 
     def converse(self, _step: int) -> Conversation:
-        """A short visit."""
+        """Start one session."""
         return _Session(self)
 
 
-def packet(number: int, content: bytes) -> bytes:
+def encode_packet(number: int, content: bytes) -> bytes:
     """Encode one packet."""
     return struct.pack("<I", len(content))[:3] + bytes([number & 0xFF]) + content
 
 
-def scrambled(plugin: str, passwd: str, nonce: bytes) -> bytes:
+def scramble_password(plugin: str, passwd: str, nonce: bytes) -> bytes:
     """The answer to a nonce. Raises ValueError for an unsupported method."""
     if plugin == _NATIVE:
         if not passwd:
@@ -120,7 +120,7 @@ class _Session(Conversation):
         """The server closed the connection too early."""
         return self._known_outcome or Outcome(False, "closed without an answer")
 
-    def late(self) -> Outcome | None:
+    def on_timeout(self) -> Outcome | None:
         """A greeting counts even if the server delays its answer to the login (MySQL's connection_control)."""
         return self._known_outcome
 
@@ -138,47 +138,49 @@ class _Session(Conversation):
             nonce += rest[31 : 31 + more]
             plugin = rest[31 + more :].partition(b"\0")[0].decode("ascii", "replace") or _NATIVE
         self._handle = self._login
-        return packet(number + 1, self._response(self._check.login or _NOBODY, plugin, nonce[:20])), None
+        return encode_packet(number + 1, self._response(self._check.login or _PROBE_USER, plugin, nonce[:20])), None
 
     def _response(self, login: str, plugin: str, nonce: bytes) -> bytes:
-        known = plugin if plugin in (_NATIVE, _SHA2) else _NATIVE
-        answer = scrambled(known, self._check.passwd, nonce)
-        wanted = _LONG_PASSWORD | _PROTOCOL_41 | _SECURE_CONNECTION | _PLUGIN_AUTH | _TRANSACTIONS
+        method = plugin if plugin in (_NATIVE, _SHA2) else _NATIVE
+        answer = scramble_password(method, self._check.passwd, nonce)
+        capabilities = _LONG_PASSWORD | _PROTOCOL_41 | _SECURE_CONNECTION | _PLUGIN_AUTH | _TRANSACTIONS
         database = b""
         if self._check.database is not None:
-            wanted |= _CONNECT_WITH_DB
+            capabilities |= _CONNECT_WITH_DB
             database = octets(self._check.database) + b"\0"
-        head = struct.pack("<IIB23x", wanted, 1 << 24, _UTF8)
-        return head + octets(login) + b"\0" + bytes([len(answer)]) + answer + database + octets(known) + b"\0"
+        head = struct.pack("<IIB23x", capabilities, 1 << 24, _UTF8)
+        return head + octets(login) + b"\0" + bytes([len(answer)]) + answer + database + octets(method) + b"\0"
 
     def _login(self, number: int, content: bytes) -> Step:
         kind = content[0]
         if kind == _ERROR:
-            turned_away = struct.unpack_from("<H", content, 1)[0] in _NOT_ABOUT_USER
-            return b"", (None if turned_away else self._known_outcome) or Outcome(False, f"login: {_error(content)}")
+            unrelated_to_user = struct.unpack_from("<H", content, 1)[0] in _NOT_ABOUT_USER
+            return b"", (None if unrelated_to_user else self._known_outcome) or Outcome(
+                False, f"login: {_error(content)}"
+            )
         if kind == _SWITCH:
             name, _zero, nonce = content[1:].partition(b"\0")
-            return packet(number + 1, self._switch_method(name.decode("ascii", "replace"), nonce[:20])), None
+            return encode_packet(number + 1, self._switch_method(name.decode("ascii", "replace"), nonce[:20])), None
         if kind == _AUTH_MORE:
             if content[1] == _FAST:
                 return b"", None
-            wants = "login: caching_sha2_password wants TLS once; log in by another client before"
-            self._known_outcome = self._known_outcome or Outcome(False, wants)
-            return packet(number + 1, b"\0"), None
+            text = "login: caching_sha2_password wants TLS once; log in by another client before"
+            self._known_outcome = self._known_outcome or Outcome(False, text)
+            return encode_packet(number + 1, b"\0"), None
         if kind != _OK:
             raise struct.error
         if self._known_outcome is not None:
-            return packet(0, _QUIT), self._known_outcome
+            return encode_packet(0, _QUIT), self._known_outcome
         if self._check.query is None:
-            return packet(0, _QUIT), Outcome(True, "takes the login")
+            return encode_packet(0, _QUIT), Outcome(True, "takes the login")
         self._handle = self._result
-        return packet(0, _QUERY + octets(self._check.query)), None
+        return encode_packet(0, _QUERY + octets(self._check.query)), None
 
     def _switch_method(self, plugin: str, nonce: bytes) -> bytes:
         if self._known_outcome is not None:
             return b""
         try:
-            return scrambled(plugin, self._check.passwd, nonce)
+            return scramble_password(plugin, self._check.passwd, nonce)
         except ValueError as error:
             self._known_outcome = Outcome(False, f"login: {error}")
             return b""
@@ -187,17 +189,17 @@ class _Session(Conversation):
         """The answer to the query: the number of columns, each column, EOF, each row, EOF."""
         if content[0] == _ERROR:
             return b"", Outcome(False, f"query: {_error(content)}")
-        last = content[0] == _SWITCH and len(content) <= _EOF_LONGEST
+        last = content[0] == _SWITCH and len(content) <= _MAX_EOF_SIZE
         if self._columns < 0:
             if content[0] in (_OK, _LOCAL_FILE):
-                return packet(0, _QUIT), Outcome(False, "query: no row")
+                return encode_packet(0, _QUIT), Outcome(False, "query: no row")
             self._columns = content[0]
         elif self._columns:
             self._columns -= 1
         elif not self._rows:
             self._rows = last
         else:
-            return packet(0, _QUIT), Outcome(not last, "query: no row" if last else "the query gives a row")
+            return encode_packet(0, _QUIT), Outcome(not last, "query: no row" if last else "the query gives a row")
         return b"", None
 
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from ..tls_settings import Tls
 
 _LAST = re.compile(rb"[1-5][0-9][0-9]")
-_GREETS = re.compile(rb"20[01]")
+_GREETING = re.compile(rb"20[01]")
 _GROUP = re.compile(rb"211")
 
 
@@ -34,7 +34,7 @@ class NntpCheck(Secured):
 
     def converse(self, _step: int) -> Conversation:
         """Start one session."""
-        turns = [Turn("greeting", b"", _LAST, _GREETS)]
+        turns = [Turn("greeting", b"", _LAST, _GREETING)]
         if self.group is not None:
             turns.append(Turn("GROUP", octets(f"GROUP {self.group}\r\n"), _LAST, _GROUP))
         turns.append(Turn("QUIT", b"QUIT\r\n", _LAST, ANY))

@@ -26,7 +26,7 @@ from ..outcome import Conversation, Outcome, Step
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
 
-MOST_ITERATIONS = 100_000
+MAX_ITERATIONS = 100_000
 """The most hash iterations for a check, because a server could request any number."""
 
 
@@ -57,7 +57,7 @@ class Scram:
             raise ScramError("no SCRAM message") from None
         if not nonce.startswith(self._nonce) or nonce == self._nonce:
             raise ScramError("another's nonce")
-        if not 0 < count <= MOST_ITERATIONS:
+        if not 0 < count <= MAX_ITERATIONS:
             raise ScramError(f"{count} iterations")
         salted = hashlib.pbkdf2_hmac("sha256", octets(self._password), salt, count)
         client_key = _hmac(salted, b"Client Key")
@@ -90,13 +90,13 @@ def _attributes(message: bytes) -> dict[str, str]:
     return {part[0]: part[2:] for part in parts if part[1:2] == "="}
 
 
-MOST_MESSAGE = 1 << 20
+MAX_MESSAGE_SIZE = 1 << 20
 """The longest message in bytes."""
 
 _SSL_REQUEST = struct.pack("!II", 8, 80877103)
 _VERSION = 196608
 _TERMINATE = b"X\0\0\0\x04"
-_OK, _CLEAR, _MD5, _SASL, _SASL_GO_ON, _SASL_END = 0, 3, 5, 10, 11, 12
+_OK, _CLEAR, _MD5, _SASL, _SASL_CONTINUE, _SASL_FINAL = 0, 3, 5, 10, 11, 12
 
 
 @dataclass(frozen=True)
@@ -137,13 +137,13 @@ def message(kind: bytes, content: bytes) -> bytes:
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_check", "_in", "_login", "_nonce", "_rows", "_scram")
+    __slots__ = ("_buffer", "_check", "_logged_in", "_login", "_nonce", "_rows", "_scram")
 
     def __init__(self, check: PgsqlCheck, login: str, nonce: str) -> None:
         self._check, self._login, self._nonce = check, login, nonce
         self._buffer = b""
         self._scram: Scram | None = None
-        self._in = False
+        self._logged_in = False
         self._rows = 0
 
     def opened(self) -> Step:
@@ -158,7 +158,7 @@ class _Session(Conversation):
         reply = b""
         while len(self._buffer) >= 5:
             (size,) = struct.unpack_from("!I", self._buffer, 1)
-            if not 4 <= size <= MOST_MESSAGE:
+            if not 4 <= size <= MAX_MESSAGE_SIZE:
                 return b"", Outcome(False, f"answer is not PostgreSQL's: {self._buffer[:40]!r}")
             if len(self._buffer) < size + 1:
                 break
@@ -179,7 +179,7 @@ class _Session(Conversation):
 
     def _message(self, kind: bytes, content: bytes) -> Step:
         if kind == b"E":
-            return b"", Outcome(False, f"{'query' if self._in else 'login'}: {_error(content)}")
+            return b"", Outcome(False, f"{'query' if self._logged_in else 'login'}: {_error(content)}")
         if kind == b"R":
             return self._authenticate(content), None
         if kind == b"D":
@@ -187,38 +187,38 @@ class _Session(Conversation):
         if kind != b"Z":
             return b"", None
         query = self._check.query
-        if not self._in and query is not None:
-            self._in = True
+        if not self._logged_in and query is not None:
+            self._logged_in = True
             return message(b"Q", octets(query) + b"\0"), None
         if query is not None and not self._rows:
             return _TERMINATE, Outcome(False, "query: no row")
         return _TERMINATE, Outcome(True, "takes the login" if query is None else "the query gives a row")
 
     def _authenticate(self, content: bytes) -> bytes:
-        (how,) = struct.unpack_from("!I", content)
+        (method,) = struct.unpack_from("!I", content)
         rest, passwd = content[4:], self._check.passwd
-        if how == _OK:
+        if method == _OK:
             return b""
-        if how == _CLEAR:
+        if method == _CLEAR:
             return message(b"p", octets(passwd) + b"\0")
-        if how == _MD5:
+        if method == _MD5:
             md5.require("the server's login method")
             inner = hashlib.md5(octets(f"{passwd}{self._login}"), usedforsecurity=False).hexdigest()
             return message(
                 b"p",
                 b"md5" + hashlib.md5(octets(inner) + rest[:4], usedforsecurity=False).hexdigest().encode() + b"\0",
             )
-        if how == _SASL and b"SCRAM-SHA-256" in rest.split(b"\0"):
+        if method == _SASL and b"SCRAM-SHA-256" in rest.split(b"\0"):
             # PostgreSQL takes the user from the start-up message and ignores the name in SCRAM.
             self._scram = Scram("", passwd, self._nonce)
             first = self._scram.first()
             return message(b"p", b"SCRAM-SHA-256\0" + struct.pack("!I", len(first)) + first)
-        if how == _SASL_GO_ON and self._scram is not None:
+        if method == _SASL_CONTINUE and self._scram is not None:
             return message(b"p", self._scram.final(rest))
-        if how == _SASL_END and self._scram is not None:
+        if method == _SASL_FINAL and self._scram is not None:
             self._scram.verify(rest)
             return b""
-        raise ScramError(f"the server wants authentication of kind {how}, which this check has not")
+        raise ScramError(f"the server wants authentication of kind {method}, which this check has not")
 
 
 def _error(content: bytes) -> str:

@@ -25,7 +25,7 @@ _HEADER = struct.Struct("!BBH16s")
 _REQUEST, _ACCEPT = 1, 2
 _CODES = {3: "Access-Reject", 11: "Access-Challenge"}
 _USER_NAME, _USER_PASSWORD, _NAS_IDENTIFIER, _MESSAGE_AUTHENTICATOR = 1, 2, 32, 80
-_NOTHING = bytes(16)
+_EMPTY_AUTHENTICATOR = bytes(16)
 
 
 @dataclass(frozen=True)
@@ -42,23 +42,23 @@ class RadiusCheck:
 
     def exchange(self, token: int) -> Exchange:
         """Start one request."""
-        return _Asked(self, token & 0xFF, secrets.token_bytes(16))
+        return _AccessRequest(self, token & 0xFF, secrets.token_bytes(16))
 
 
 def request(check: RadiusCheck, number: int, authenticator: bytes) -> bytes:
     """Encode the Access-Request."""
     secret = octets(check.secret)
     attributes = (
-        _attribute(_MESSAGE_AUTHENTICATOR, _NOTHING)
+        _attribute(_MESSAGE_AUTHENTICATOR, _EMPTY_AUTHENTICATOR)
         + _attribute(_USER_NAME, octets(check.login)[:253])
-        + _attribute(_USER_PASSWORD, hidden(octets(check.passwd)[:128], secret, authenticator))
+        + _attribute(_USER_PASSWORD, encrypt_password(octets(check.passwd)[:128], secret, authenticator))
         + _attribute(_NAS_IDENTIFIER, b"lvs-agent")
     )
     data = _HEADER.pack(_REQUEST, number, _HEADER.size + len(attributes), authenticator) + attributes
-    return _signed(data, _HEADER.size + 2, secret)
+    return _sign(data, _HEADER.size + 2, secret)
 
 
-def hidden(passwd: bytes, secret: bytes, authenticator: bytes) -> bytes:
+def encrypt_password(passwd: bytes, secret: bytes, authenticator: bytes) -> bytes:
     """Encrypt the password for User-Password (RFC 2865, 5.2)."""
     passwd = passwd.ljust(max(16, -(-len(passwd) // 16) * 16), b"\0")
     ciphertext, before = b"", authenticator
@@ -69,7 +69,7 @@ def hidden(passwd: bytes, secret: bytes, authenticator: bytes) -> bytes:
     return ciphertext
 
 
-class _Asked(Exchange):
+class _AccessRequest(Exchange):
     __slots__ = ("_authenticator", "_check", "_number")
 
     def __init__(self, check: RadiusCheck, number: int, authenticator: bytes) -> None:
@@ -87,13 +87,13 @@ class _Asked(Exchange):
         if number != self._number or not _HEADER.size <= size <= len(data):
             return None
         data, secret = data[:size], octets(self._check.secret)
-        ours = data[:4] + self._authenticator + data[_HEADER.size :]
-        if not hmac.compare_digest(hashlib.md5(ours + secret, usedforsecurity=False).digest(), authenticator):
+        signed_data = data[:4] + self._authenticator + data[_HEADER.size :]
+        if not hmac.compare_digest(hashlib.md5(signed_data + secret, usedforsecurity=False).digest(), authenticator):
             return Outcome(False, "the answer is not signed with our secret")
-        place = _find(data, _MESSAGE_AUTHENTICATOR)
-        if place:
-            bare = ours[:place] + _NOTHING + ours[place + 16 :]
-            if not hmac.compare_digest(_signed(bare, place, secret), ours):
+        offset = _find(data, _MESSAGE_AUTHENTICATOR)
+        if offset:
+            bare = signed_data[:offset] + _EMPTY_AUTHENTICATOR + signed_data[offset + 16 :]
+            if not hmac.compare_digest(_sign(bare, offset, secret), signed_data):
                 return Outcome(False, "the answer's Message-Authenticator is wrong")
         if code != _ACCEPT:
             return Outcome(False, _CODES.get(code, f"answer of code {code}"))
@@ -108,16 +108,16 @@ def _attribute(kind: int, value: bytes) -> bytes:
     return bytes([kind, len(value) + 2]) + value
 
 
-def _signed(data: bytes, place: int, secret: bytes) -> bytes:
+def _sign(data: bytes, offset: int, secret: bytes) -> bytes:
     """Replace the 16 zeros at this offset by the packet's Message-Authenticator."""
-    return data[:place] + md5.hmac(secret, data) + data[place + 16 :]
+    return data[:offset] + md5.hmac(secret, data) + data[offset + 16 :]
 
 
 def _find(data: bytes, kind: int) -> int:
     """The offset of an attribute's 16 bytes; 0 if it is missing."""
-    place = _HEADER.size
-    while place + 2 <= len(data) and data[place + 1] >= 2:
-        if data[place] == kind and data[place + 1] == 18 and place + 18 <= len(data):
-            return place + 2
-        place += data[place + 1]
+    offset = _HEADER.size
+    while offset + 2 <= len(data) and data[offset + 1] >= 2:
+        if data[offset] == kind and data[offset + 1] == 18 and offset + 18 <= len(data):
+            return offset + 2
+        offset += data[offset + 1]
     return 0

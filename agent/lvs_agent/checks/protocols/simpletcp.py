@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from ..tls_settings import Tls
     from .match import Expression
 
-MOST_ANSWER = 65536
+MAX_ANSWER_SIZE = 65536
 """The longest answer in bytes."""
 
 
@@ -35,10 +35,10 @@ class SimpletcpCheck(Secured):
 
     def converse(self, _step: int) -> Conversation:
         """Start one request."""
-        return _Asked(self.request, self.receive)
+        return _Session(self.request, self.receive)
 
 
-class _Asked(Conversation):
+class _Session(Conversation):
     __slots__ = ("_answer", "_receive", "_request")
 
     def __init__(self, request: bytes, receive: Expression) -> None:
@@ -57,11 +57,11 @@ class _Asked(Conversation):
                 return b"", Outcome(True, "the answer matches")
         except ValueError as error:
             return b"", Outcome(False, f"the search for a match is given up: {error}")
-        if len(self._answer) > MOST_ANSWER:
-            return b"", Outcome(False, f"no match in {MOST_ANSWER} bytes")
+        if len(self._answer) > MAX_ANSWER_SIZE:
+            return b"", Outcome(False, f"no match in {MAX_ANSWER_SIZE} bytes")
         return b"", None
 
     def ended(self) -> Outcome:
         """The answer is complete and does not match."""
-        shown = self._answer[:60].decode("ascii", "backslashreplace")
-        return Outcome(False, f"the answer does not match: {shown!r}" if self._answer else "closed without an answer")
+        excerpt = self._answer[:60].decode("ascii", "backslashreplace")
+        return Outcome(False, f"the answer does not match: {excerpt!r}" if self._answer else "closed without an answer")

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from ..endpoint import Endpoint
     from ..tls_settings import Tls
 
-MOST_HEADER = 65536
+MAX_HEADER_SIZE = 65536
 """The longest header of an answer in bytes, including provisional answers before it."""
 
 _STATUS = re.compile(rb"SIP/2\.0 ([1-6][0-9][0-9])[ \r]")
@@ -37,7 +37,7 @@ class SipCheck:
 
     def exchange(self, token: int) -> Exchange:
         """One OPTIONS."""
-        return _Asked(self.endpoint, self.user, f"{token:08x}{secrets.token_hex(8)}")
+        return _DatagramRequest(self.endpoint, self.user, f"{token:08x}{secrets.token_hex(8)}")
 
 
 @dataclass(frozen=True)
@@ -55,32 +55,32 @@ class SipStreamCheck(Secured):
         return _StreamRequest(self.endpoint, self.user, "TLS" if self.tls else "TCP", secrets.token_hex(12))
 
 
-def options(end: Endpoint, user: str | None, transport: str, call: str) -> bytes:
+def encode_options(end: Endpoint, user: str | None, transport: str, call: str) -> bytes:
     """The request. call: unique for every request. With rport the answer goes to the request's source (RFC 3581)."""
-    host, ours = format_host(end.address), "[::1]" if ":" in end.address else "127.0.0.1"
-    who = f"sip:{user}@{host}:{end.port}" if user else f"sip:{host}:{end.port}"
+    host, source = format_host(end.address), "[::1]" if ":" in end.address else "127.0.0.1"
+    uri = f"sip:{user}@{host}:{end.port}" if user else f"sip:{host}:{end.port}"
     return octets(
-        f"OPTIONS {who} SIP/2.0\r\n"
-        f"Via: SIP/2.0/{transport} {ours};branch=z9hG4bK{call};rport\r\n"
-        f"Max-Forwards: 70\r\nFrom: <sip:lvs-agent@{ours}>;tag={call}\r\nTo: <{who}>\r\nCall-ID: {call}@lvs-agent\r\n"
-        f"CSeq: 1 OPTIONS\r\nContact: <sip:lvs-agent@{ours}>\r\nUser-Agent: lvs-agent\r\nAccept: application/sdp\r\n"
+        f"OPTIONS {uri} SIP/2.0\r\n"
+        f"Via: SIP/2.0/{transport} {source};branch=z9hG4bK{call};rport\r\n"
+        f"Max-Forwards: 70\r\nFrom: <sip:lvs-agent@{source}>;tag={call}\r\nTo: <{uri}>\r\nCall-ID: {call}@lvs-agent\r\n"
+        f"CSeq: 1 OPTIONS\r\nContact: <sip:lvs-agent@{source}>\r\nUser-Agent: lvs-agent\r\nAccept: application/sdp\r\n"
         "Content-Length: 0\r\n\r\n"
     )
 
 
-def judge(answer: bytes, call: str) -> Outcome | None:
+def evaluate_response(answer: bytes, call: str) -> Outcome | None:
     """Evaluate the header of an answer; None for a provisional one, or one to another request."""
     status = _STATUS.match(answer)
     if status is None:
         return Outcome(False, f"answer is not SIP: {answer[:40]!r}")
-    named = _CALL.search(answer)
-    if named is None or named.group(1) != octets(f"{call}@lvs-agent") or status.group(1)[:1] == b"1":
+    call_id = _CALL.search(answer)
+    if call_id is None or call_id.group(1) != octets(f"{call}@lvs-agent") or status.group(1)[:1] == b"1":
         return None
     line = answer.partition(b"\r\n")[0][:80].decode("utf-8", "replace")
     return Outcome(status.group(1) == b"200", line)
 
 
-class _Asked(Exchange):
+class _DatagramRequest(Exchange):
     __slots__ = ("_call", "_end", "_user")
 
     def __init__(self, end: Endpoint, user: str | None, call: str) -> None:
@@ -88,11 +88,11 @@ class _Asked(Exchange):
 
     def request(self) -> bytes:
         """OPTIONS."""
-        return options(self._end, self._user, "UDP", self._call)
+        return encode_options(self._end, self._user, "UDP", self._call)
 
     def received(self, data: bytes) -> Outcome | None:
         """Evaluate a datagram, which is a complete answer."""
-        return judge(data, self._call)
+        return evaluate_response(data, self._call)
 
     def silence(self) -> Outcome:
         """No answer."""
@@ -100,12 +100,12 @@ class _Asked(Exchange):
 
 
 class _StreamRequest(Conversation):
-    __slots__ = ("_buffer", "_call", "_passed", "_request")
+    __slots__ = ("_buffer", "_call", "_consumed", "_request")
 
     def __init__(self, end: Endpoint, user: str | None, transport: str, call: str) -> None:
-        self._request, self._call = options(end, user, transport, call), call
+        self._request, self._call = encode_options(end, user, transport, call), call
         self._buffer = b""
-        self._passed = 0
+        self._consumed = 0
 
     def opened(self) -> Step:
         """OPTIONS."""
@@ -114,17 +114,17 @@ class _StreamRequest(Conversation):
     def received(self, data: bytes) -> Step:
         """Handle part of an answer. Bodies are not parsed, because provisional answers have none."""
         self._buffer += data
-        while self._passed <= MOST_HEADER:
+        while self._consumed <= MAX_HEADER_SIZE:
             head, end, rest = self._buffer.partition(b"\r\n\r\n")
             if not end:
-                if self._passed + len(self._buffer) > MOST_HEADER:
+                if self._consumed + len(self._buffer) > MAX_HEADER_SIZE:
                     break
                 return b"", None
             self._buffer = rest
-            outcome = judge(head + b"\r\n", self._call)
+            outcome = evaluate_response(head + b"\r\n", self._call)
             if outcome is not None:
                 return b"", outcome
-            self._passed += len(head) + len(end)
+            self._consumed += len(head) + len(end)
         return b"", Outcome(False, "header without an end")
 
     def ended(self) -> Outcome:

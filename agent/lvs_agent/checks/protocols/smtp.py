@@ -16,7 +16,7 @@ from ..outcome import Conversation, Outcome, Step
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
 
-MOST_REPLY = 65536
+MAX_REPLY_SIZE = 65536
 """The longest reply in bytes, all its lines together."""
 
 _SCRIPT: tuple[tuple[str, int], ...] = (("greeting", 220), ("HELO", 250), ("QUIT", 0))
@@ -38,11 +38,11 @@ class SmtpCheck:
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_commands", "_passed", "_place")
+    __slots__ = ("_buffer", "_commands", "_consumed", "_index")
 
     def __init__(self, helo_name: str) -> None:
         self._commands = (octets(f"HELO {helo_name}\r\n"), b"QUIT\r\n")
-        self._place = self._passed = 0
+        self._index = self._consumed = 0
         self._buffer = b""
 
     def opened(self) -> Step:
@@ -52,31 +52,31 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Part of a reply."""
         self._buffer += data
-        if self._passed + len(self._buffer) > MOST_REPLY:
+        if self._consumed + len(self._buffer) > MAX_REPLY_SIZE:
             return b"", Outcome(False, "reply without an end")
         start = 0
         while True:
             end = self._buffer.find(b"\n", start)
             if end < 0:
                 self._buffer = self._buffer[start:]
-                self._passed += start
+                self._consumed += start
                 return b"", None
             line = self._buffer[start:end]
             start = end + 1
             if line[3:4] != b"-":
-                self._buffer, self._passed = self._buffer[start:], 0
+                self._buffer, self._consumed = self._buffer[start:], 0
                 return self._answer(line.rstrip(b"\r"))
 
     def ended(self) -> Outcome:
         """The server closed the connection too early."""
-        return Outcome(False, f"closed instead of answering {_SCRIPT[self._place][0]}")
+        return Outcome(False, f"closed instead of answering {_SCRIPT[self._index][0]}")
 
     def _answer(self, line: bytes) -> Step:
-        what, code = _SCRIPT[self._place]
-        legible = line[:3].isdigit() and line[3:4] in (b"", b" ")
-        if code and not (legible and int(line[:3]) == code):
-            return b"", Outcome(False, f"{what}: {line[:80].decode('ascii', 'replace')}")
-        if self._place == len(self._commands):
+        name, code = _SCRIPT[self._index]
+        has_code = line[:3].isdigit() and line[3:4] in (b"", b" ")
+        if code and not (has_code and int(line[:3]) == code):
+            return b"", Outcome(False, f"{name}: {line[:80].decode('ascii', 'replace')}")
+        if self._index == len(self._commands):
             return b"", Outcome(True, "greets and takes HELO")
-        self._place += 1
-        return self._commands[self._place - 1], None
+        self._index += 1
+        return self._commands[self._index - 1], None

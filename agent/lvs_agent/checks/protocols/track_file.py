@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from ..outcome import Outcome
 
-EVERY = 1.0
+POLL_INTERVAL = 1.0
 """Seconds between two checks of the file."""
 
 FAULT = -(1 << 31)
@@ -32,7 +32,7 @@ class FileCheck:
     name = "FILE_CHECK"
     steps = 1
 
-    def judge(self, text: str) -> Outcome:
+    def evaluate(self, text: str) -> Outcome:
         """The outcome for the file's content."""
         number = parse(text)
         if number is None:

@@ -35,13 +35,13 @@ class UdpCheck:
         """Start one attempt."""
         return _Probe(self)
 
-    def fits(self, data: bytes) -> bool:
+    def matches(self, data: bytes) -> bool:
         """Whether a reply matches."""
         if not self.reply:
             return True
         if not self.min_length <= len(data) <= self.max_length:
             return False
-        return all(want in ("x", have) for want, have in zip(self.reply, data.hex()))
+        return all(expected in ("x", actual) for expected, actual in zip(self.reply, data.hex()))
 
 
 class _Probe(Exchange):
@@ -56,7 +56,7 @@ class _Probe(Exchange):
 
     def received(self, data: bytes) -> Outcome | None:
         """A reply."""
-        if self._check.fits(data):
+        if self._check.matches(data):
             return Outcome(True, f"reply of {len(data)} bytes")
         return Outcome(False, f"reply of {len(data)} bytes does not match: {data[:16].hex()}")
 
