@@ -15,7 +15,7 @@ from ..director_files import file_io, original_state, scripts
 from ..engine import commands, layout, systemd_io
 from ..engine import install_io as package
 from ..host import firewalls, linux_io, settings
-from ..host.module import list_removed_units
+from ..host.module import list_removed_units, needs_reload
 from ..paths import SEARCH_PATH
 from .observer import DirectorState, run
 
@@ -96,14 +96,14 @@ def install(revision: Revision, *, restart: bool = False, check: Callable[[], No
         if not os.path.isdir(layout.version_directory(revision.program)):
             raise package.PackageError(f"version {revision.program} of lvs-agent is no longer on this director")
         package.switch(revision.program)
-    _write_own_files(revision, [path for path in own if path in present])
+    _write_own_files(revision, [one for one in own if one in present], reload=not commands.reloads_before_start(orders))
     if revision.path not in revision.foreign:
         original_state.remember(revision.path, original_state.read_file_state(revision.path))
     _write_files(revision, [path for path in changed if path in present and path == revision.path])
     _run_engine(revision, director, orders)
     # Files are removed only when no engine uses them any more.
     _write_files(revision, [path for path in changed if path not in present])
-    _write_own_files(revision, [path for path in own if path not in present])
+    _write_own_files(revision, [path for path in own if path not in present], reload=True)
     for path in revision.foreign:
         original_state.put_back(path)
     if not revision.engine:
@@ -132,7 +132,8 @@ def _apply_settings(revision: Revision) -> None:
         if missing:
             raise linux_io.HostError("\n".join(missing))
         linux_io.carry_out(run_tool, plan)
-        _reload_units([step.setting.name for step in plan.steps])
+        if needs_reload(plan.steps):
+            linux_io.reload_units(run_tool)
         linux_io.forget_units(run_tool, list_removed_units(plan.steps))
 
 
@@ -146,14 +147,10 @@ def _write_files(revision: Revision, paths: Sequence[str]) -> None:
         original_state.write_file_state(path, revision.files[path])
 
 
-def _write_own_files(revision: Revision, paths: Sequence[str]) -> None:
+def _write_own_files(revision: Revision, paths: Sequence[str], *, reload: bool) -> None:
     for path in paths:
         original_state.write_file_state(path, revision.own_files[path])
-    _reload_units(paths)
-
-
-def _reload_units(paths: Sequence[str]) -> None:
-    if any(path.startswith("/etc/systemd/") for path in paths):
+    if reload and any(path.startswith(settings.UNITS) for path in paths):
         linux_io.reload_units(run_tool)
 
 

@@ -146,7 +146,10 @@ def armed() -> bool:
 
 
 def disarm(*folders: str) -> None:
-    """Remove the script, the old file and the units, after the new files in `folders` have been written to disk."""
+    """Remove the script, the old file and the units, after the new files in `folders` have been written to disk.
+
+    systemd may keep UNIT in memory until its next reload. Without the script it does nothing.
+    """
     for folder in filter(os.path.isdir, folders):
         sync_folder(folder)
     if armed():
@@ -158,9 +161,6 @@ def disarm(*folders: str) -> None:
     for folder in (FOLDER, os.path.dirname(FOLDER)):
         if os.path.isdir(folder) and not os.listdir(folder):
             os.rmdir(folder)
-    # systemd knows the unit only if it has read its files meanwhile, and a reload takes it seconds.
-    if run(["systemctl", "show", "--property=LoadState", "--value", UNIT])[1].strip() != "not-found":
-        run(["systemctl", "daemon-reload"])
 
 
 def left() -> list[str]:

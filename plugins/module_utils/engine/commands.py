@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from . import alias
@@ -68,10 +68,10 @@ def _plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, 
     unit = units[engine]
     if not unit.exists:
         raise UnitError(f"{ENGINES[engine]} is {unit.load}: it cannot be started")
+    if unit.enabled not in ("enabled", "static"):
+        yield ("enable", *(["--no-reload"] if unit.lacks_alias and not unit.runs else []), ENGINES[engine])
     if unit.lacks_alias and not unit.runs:
         yield ADD_ALIAS
-    if unit.enabled not in ("enabled", "static"):
-        yield ("enable", ENGINES[engine])
     if not unit.runs:
         yield ("start", ENGINES[engine])
     elif restart:
@@ -80,6 +80,11 @@ def _plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, 
         yield ("reload", ENGINES[engine])
     if unit.lacks_alias and unit.runs:
         yield ADD_ALIAS  # last, because its new parent continues without a gap only with the file that is loaded
+
+
+def reloads_before_start(orders: Sequence[Command]) -> bool:
+    """Whether the commands make systemd read its unit files before they start the engine. Each reload takes seconds."""
+    return list(orders[-2:]) == [ADD_ALIAS, ("start", ENGINES["agent"])]
 
 
 def switch_back_script(engine: str, previous: str | None) -> list[str]:

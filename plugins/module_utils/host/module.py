@@ -70,8 +70,9 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], *
             raise linux_io.HostError("\n".join([*missing, "nothing was changed"]))
         if differs and not module.check_mode:
             linux_io.carry_out(run, planned)
-            if _touches_units(planned.steps) and linux_io.has_systemd():
-                linux_io.reload_units(run)
+            if linux_io.has_systemd():
+                if needs_reload(planned.steps):
+                    linux_io.reload_units(run)
                 linux_io.forget_units(run, list_removed_units(planned.steps))
     except (linux_io.HostError, RecordError, ConflictError) as error:
         module.fail_json(msg=str(error), **results)
@@ -91,8 +92,11 @@ def list_removed_units(steps: Sequence[settings.Step]) -> list[str]:
     return [name for folder, _slash, name in (one.rpartition("/") for one in files) if folder == settings.UNITS]
 
 
-def _touches_units(steps: Any) -> bool:
-    return any(
-        step.setting.kind in (Kind.FILE, Kind.SYMLINK) and step.setting.name.startswith("/etc/systemd/")
-        for step in steps
-    )
+def needs_reload(steps: Sequence[settings.Step]) -> bool:
+    """Whether the steps leave a unit file that systemd has not read. A step that starts a unit makes it read all."""
+    for setting, _now, value in reversed(steps):
+        if setting.kind is Kind.UNIT and value:
+            return False
+        if setting.kind in (Kind.FILE, Kind.SYMLINK) and setting.name.startswith("/etc/systemd/"):
+            return True
+    return False

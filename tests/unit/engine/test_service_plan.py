@@ -48,7 +48,7 @@ A, K = "lvs-agent.service", "keepalived.service"
             "agent",
             False,
             False,
-            [("disable", "--now", K), ("alias", K), ("enable", A), ("start", A)],
+            [("disable", "--now", K), ("enable", "--no-reload", A), ("alias", K), ("start", A)],
         ),
         (
             NAMED,

@@ -5,12 +5,15 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.host.module import needs_reload
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
+    UNITS,
     ConflictError,
     Kind,
     Record,
     RecordError,
     Setting,
+    Step,
     concerned,
     from_text,
     plan,
@@ -152,3 +155,21 @@ def test_the_record_is_read_as_it_was_written():
 def test_what_is_no_record_is_refused(text):
     with pytest.raises(RecordError):
         from_text(text)
+
+
+UNIT_FILE = Step(Setting(Kind.FILE, f"{UNITS}/a.service"), None, "[Unit]")
+START, STOP = (Step(Setting(Kind.UNIT, "a.service"), *values) for values in ((None, "1"), ("1", None)))
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        ([], False),
+        ([UNIT_FILE], True),
+        ([UNIT_FILE, START], False),
+        ([START, UNIT_FILE], True),
+        ([STOP, UNIT_FILE], True),
+    ],
+)
+def test_systemd_reads_changed_units_once(steps, expected):
+    assert needs_reload(steps) == expected
