@@ -16,13 +16,8 @@
   any_errors_fatal: true
   tags: always
   tasks:
-    - name: Gather the facts that the descriptions use
-      ansible.builtin.import_tasks: tasks/facts.yml
-
-    - name: Check every director's configuration
-      lvs.cluster.cluster_check:
-      register: site_check
-      run_once: true
+    - name: Check the descriptions
+      ansible.builtin.import_tasks: tasks/check.yml
 
 - name: Check the hosts before any of them changes
   ansible.builtin.import_playbook: plays/preflight.yml

@@ -13,13 +13,8 @@
   max_fail_percentage: 0
   vars_files: [vars/health.yml]
   tasks:
-    - name: Gather the facts that the descriptions use
-      ansible.builtin.import_tasks: tasks/facts.yml
-
-    - name: Check every director's configuration
-      lvs.cluster.cluster_check:
-      register: site_check
-      run_once: true
+    - name: Check the descriptions
+      ansible.builtin.import_tasks: tasks/check.yml
 
     - name: Run the preflight
       ansible.builtin.import_tasks: tasks/preflight.yml

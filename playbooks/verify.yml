@@ -9,13 +9,8 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Gather the facts that the descriptions use
-      ansible.builtin.import_tasks: tasks/facts.yml
-
-    - name: Check every director's configuration
-      lvs.cluster.cluster_check:
-      register: site_check
-      run_once: true
+    - name: Check the descriptions
+      ansible.builtin.import_tasks: tasks/check.yml
 
 - name: Report whether the clusters serve
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]

@@ -65,6 +65,14 @@ def test_check_mode_stops_at_an_interface_that_the_host_lacks(director, tmp_path
     assert status == 2
     assert "d1: error[no-such-interface]: this host has no interface ens3" in output, output
     assert "Look at the directors" not in output
+    assert "Gather the facts" not in output
+
+
+def test_facts_are_gathered_for_a_description_that_uses_them(director, tmp_path):
+    interface = "{{ ansible_facts.eth0.device }}9"
+    status, output = play(director, tmp_path, PLAYBOOKS / "site.yml", "--check", interface=interface)
+    assert status == 2
+    assert "this host has no interface eth09" in output, output
 
 
 def test_an_ordinary_user_is_told_that_root_is_needed(director, tmp_path):
