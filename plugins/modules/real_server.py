@@ -315,6 +315,12 @@ kept:
   elements: str
   returned: success
   sample: [address 192.0.2.79/32 lo]
+joined:
+  description: The clusters for which the host had no settings before.
+  type: list
+  elements: str
+  returned: success
+  sample: [default]
 """
 
 import re
@@ -452,6 +458,7 @@ def main() -> None:
     stays = {s for want in both.values() for s in want or ()} - needed if phase == "add" else set()
     extra = {} if module.params["clusters"] is None else {"clusters": module.params["clusters"]}
     extra["kept"] = [f"{one.kind.name.lower()} {one.name}" for one in sorted(stays)]
+    extra["joined"] = sorted(set(real_server.owners(with_owners(record, wanted))) - set(real_server.owners(record)))
     settle_all(module, record, stages, virtual_ipaddress=addresses, **extra)
 
 

@@ -173,13 +173,24 @@ class Progress:
             for host, one in self.directors.items()
         )
 
+    def list_unserved(self) -> list[str]:
+        """The clusters whose first install was rejected: no director had an engine, and none has one now."""
+        return [
+            name
+            for name, directors in self.clusters().items()
+            if not self.is_rollback
+            and self.list_rejections()
+            and all(each and not each.engine for one in directors.values() for each in (one.looked, one.latest))
+        ]
+
     def find_real_servers(self, *, final: bool) -> dict[str, list[Any]] | None:
         """The settings of the real servers that the directors have stored. None if they are not known for all clusters.
 
         final: those of the revisions that the directors run now. Otherwise those that a rollback goes to.
         """
         settings: dict[str, list[Any]] = {}
-        for directors in self.clusters().values():
+        unserved = self.list_unserved() if final else []
+        for directors in (one for name, one in self.clusters().items() if name not in unserved):
             standings = {host: one.latest if final else one.looked for host, one in directors.items()}
             reached = [one for one in standings.values() if one]
             revisions = {one.revision for one in reached}

@@ -156,9 +156,16 @@ class Plan:
 
     def settings(self, host: str, phase: str) -> list[Any]:
         """The variable real_server_clusters of a real server, in the phase `add` or `remove`."""
-        if self._progress.is_rollback or self._progress.list_rejections():
-            return (self._progress.find_real_servers(final=phase == "remove") or {}).get(host, [])
-        return list(self._known.variables(host)["site_check"]["real_servers"].get(host, ()))
+        progress, variables = self._progress, self._known.variables(host)
+        if progress.is_rollback:
+            return (progress.find_real_servers(final=phase == "remove") or {}).get(host, [])
+        described = list(variables["site_check"]["real_servers"].get(host, ()))
+        if not progress.list_rejections():
+            return described
+        # What an earlier play has prepared for a cluster without an engine may serve another tool's directors.
+        earlier = set(progress.list_unserved()) - set((variables.get("real_server_settled") or {}).get("joined", ()))
+        stored = (progress.find_real_servers(final=True) or {}).get(host, [])
+        return [*stored, *(one for one in described if one["name"] in earlier)]
 
     def _is_absent(self, host: str) -> bool:
         return bool(self._known.variables(host).get("real_server_state") == "absent")

@@ -25,16 +25,20 @@ ROUTER_IDS = itertools.count(52)
 
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory):
+def new_site(tmp_path_factory):
     cluster = Cluster.up(tmp_path_factory.mktemp("interrupted") / "lab", DEMO, ttl=1800 * SLOWER)
     try:
         for name in ("r1", "r2"):
             serve(cluster, name)
-        site = Site(cluster)
-        site.change()
-        yield site
+        yield Site(cluster)
     finally:
         cluster.down()
+
+
+@pytest.fixture(scope="module")
+def site(new_site):
+    new_site.change()
+    return new_site
 
 
 def start_change(site, step):
@@ -51,6 +55,13 @@ def rerun(site, change):
     line = f"virtual_router_id {change['instance']['virtual_router_id']}"
     assert all(line in text for text in site.read("/etc/keepalived/keepalived.conf"))
     site.revision()
+
+
+def test_a_rejected_first_install_leaves_the_real_servers_as_they_were(new_site):
+    assert new_site.start("site", "--tags", "real_servers", "--limit", "directors:r1").good
+    play = new_site.start(director_sysctls={"net.ipv4.no_such_setting": 1})
+    assert "d2 rejected the change" in play.output, play.output
+    assert new_site.prepared() == ["r1"], play.output
 
 
 @pytest.mark.parametrize("step", STEPS)
