@@ -153,15 +153,8 @@ def test_disarmed_nothing_is_left_but_what_is_not_ours(place):
     told(place)
     undo.disarm(str(place), "/none")
     assert files(place) == ["lib/lvs-cluster/host.json"]
-    assert told(place) == [f"stop {undo.WAITER}", f"show --property=LoadState --value {undo.UNIT}", "daemon-reload"]
+    assert told(place) == [f"stop {undo.WAITER}"]
     undo.disarm()
-
-
-def test_systemd_is_not_reloaded_for_a_unit_that_it_never_loaded(place):
-    with (place / "bin" / "systemctl").open("a") as program:
-        program.write("echo not-found\n")
-    undo.disarm()
-    assert "daemon-reload" not in told(place)
 
 
 def test_a_change_is_not_begun_when_nothing_would_wait_for_its_guard(place, monkeypatch):
