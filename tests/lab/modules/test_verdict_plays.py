@@ -69,10 +69,10 @@ def test_check_mode_stops_at_an_interface_that_the_host_lacks(director, tmp_path
 
 
 def test_facts_are_gathered_for_a_description_that_uses_them(director, tmp_path):
-    interface = "{{ ansible_facts.eth0.device }}9"
+    interface = "{{ ansible_facts.system }}9"
     status, output = play(director, tmp_path, PLAYBOOKS / "site.yml", "--check", interface=interface)
     assert status == 2
-    assert "this host has no interface eth09" in output, output
+    assert "this host has no interface Linux9" in output, output
 
 
 def test_an_ordinary_user_is_told_that_root_is_needed(director, tmp_path):
