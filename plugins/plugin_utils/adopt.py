@@ -249,10 +249,11 @@ def _from_other_tools(views: Mapping[str, View], directors: list[str], findings:
     services = {one["address"] for one in servers if "address" in one}
     if services and not converted.description.get("vrrp_instances"):
         findings.append(f"nothing moves {', '.join(sorted(services))} to another director: vrrp_instances would")
-    findings += _proof(converted.description, converted.first.document, directors)
+    document = converted.file().document
+    findings += _proof(converted.description, document, directors)
     text = converted.yaml()
     findings += [f"{name} has to be set, in a vault" for name in re.findall(r"\{\{ (lvs_check_secret_\d+) \}\}", text)]
-    documents = dict.fromkeys(directors, converted.first.document)
+    documents = dict.fromkeys(directors, document)
     addresses = {each["address"] for one in servers for each in one["real_servers"]}
     routers = converted.description.get("vrrp_instances", ())
     peers = frozenset(address for router in routers for address in getattr(router.get("unicast_peer"), "nodes", ()))

@@ -100,9 +100,9 @@ def check(arguments: list[str], complaint: int = OK) -> int:
 
 def _print_other_format(path: str, config: Config) -> None:
     """Say what reads the file, if it has another known format."""
-    from ..convert.conversion import format_of  # noqa: PLC0415 - only a mistake needs it
+    from ..convert.conversion import detect_format  # noqa: PLC0415 - only a mistake needs it
 
-    name = format_of("\n".join(finding.source_line for finding in config.findings))
+    name = detect_format("\n".join(finding.source_line for finding in config.findings))
     if name in ("description", "ldirectord", "piranha", "ipvsadm"):  # the others can be lines of a broken file
         remedy = "the playbook lvs.cluster.site checks it" if name == "description" else "lvs-agent convert reads it"
         print(f"lvs-agent: {path} is no keepalived.conf: {remedy}", file=sys.stderr)

@@ -10,8 +10,8 @@ import sys
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, fold
 
-from ..convert.conversion import REFUSED, WHOLE, Conversion, convert
-from ..convert.names_io import HERE
+from ..convert.conversion import EXIT_COMPLETE, EXIT_REFUSED, Conversion, convert
+from ..convert.names_io import LOCAL_RESOLVER
 from .output import data
 from .parser import parser
 
@@ -59,19 +59,24 @@ def main(arguments: list[str]) -> int:
         return UNREADABLE
     describe = options.to == "yaml" and not options.prove
     converted = convert(
-        files, HERE, keepalived=options.engine == "keepalived", describe=describe, opener=_opener, node=options.node
+        files,
+        LOCAL_RESOLVER,
+        keepalived=options.engine == "keepalived",
+        describe=describe,
+        opener=_opener,
+        node=options.node,
     )
     colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
     for finding in fold(converted.findings):
         print(finding.render(colour), file=sys.stderr)
-    if converted.status == REFUSED:
-        return REFUSED
+    if converted.status == EXIT_REFUSED:
+        return EXIT_REFUSED
     if options.node and options.node not in converted.nodes():
         print(
             f"lvs-agent: no director {options.node}; there are: {', '.join(converted.nodes()) or 'none'}",
             file=sys.stderr,
         )
-        return REFUSED
+        return EXIT_REFUSED
     if options.prove:
         status = _prove(converted, options.node)
         return max(status, _checks(files, keepalived=options.engine == "keepalived")) if options.checks else status
@@ -100,7 +105,7 @@ def _checks(files: list[tuple[str, str]], *, keepalived: bool) -> int:
 
     compared = compare(files, keepalived=keepalived)
     print("\n".join(compared.lines))
-    return 1 if compared.differ else WHOLE
+    return 1 if compared.differ else EXIT_COMPLETE
 
 
 def _prove(converted: Conversion, node: str) -> int:
@@ -124,4 +129,4 @@ def _prove(converted: Conversion, node: str) -> int:
         if key not in named
     ]
     print("\n".join(lines) or "the kernel's table is what the result makes")
-    return 1 if lines else WHOLE
+    return 1 if lines else EXIT_COMPLETE

@@ -10,10 +10,10 @@ from typing import NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..convert import ldirectord
-from ..convert.conversion import convert, format_of
-from ..convert.names_io import HERE
-from ..convert.old_checks import questions
-from ..convert.old_checks_io import ask_all
+from ..convert.conversion import convert, detect_format
+from ..convert.names_io import LOCAL_RESOLVER
+from ..convert.old_checks import list_old_checks
+from ..convert.old_checks_io import run_checks
 from ..convert.source import Source
 from ..plan import checks as plan_checks
 from ..prove.run_once import run_checks_once
@@ -31,11 +31,11 @@ def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Compared:
     lines: list[str] = []
     differ = False
     for file, text in files:
-        if format_of(text) != "ldirectord":
+        if detect_format(text) != "ldirectord":
             continue
-        document = convert([(file, text)], HERE, keepalived=keepalived).first.document
-        asked = questions(ldirectord.read(Source(file, text, []), HERE))
-        answers = iter(ask_all([question for section in asked for question in section]))
+        document = convert([(file, text)], LOCAL_RESOLVER, keepalived=keepalived).file().document
+        asked = list_old_checks(ldirectord.read(Source(file, text, []), LOCAL_RESOLVER))
+        answers = iter(run_checks([question for section in asked for question in section]))
         seen = run_checks_once(document)
         for block in document.virtual_servers:
             service = plan_checks.service_name(block)

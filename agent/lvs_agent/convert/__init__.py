@@ -13,5 +13,5 @@ piranha         lvs.cf
 director_files  keepalived.conf files -> the directors that they belong to; `id_lines` finds the names in @ID lines
 rendered        the directors -> one description, by `merge` or `one_director`, and its proof
 conversion      which format a file has, all files together, the result as keepalived.conf or YAML
-yaml_text       plain values as YAML
+yaml_text       plain values as YAML; `yaml_types` has their types
 """

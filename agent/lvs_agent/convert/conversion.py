@@ -18,20 +18,23 @@ from .peers import PEERS, Peers
 from .source import LOST, OPEN, UNUSED, RefusedError, Source
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
     from .director_files import OpenerOf
     from .names import Names
+    from .yaml_types import Settings, Value
 
-HIGHEST, STEP = 110, 10
+HIGHEST_PRIORITY, PRIORITY_STEP = 110, 10
 """The first director's priority, and the difference to each following one."""
-WHOLE, DIFFERENT, REFUSED = 0, 1, 2
+EXIT_COMPLETE, EXIT_DIFFERENT, EXIT_REFUSED = 0, 1, 2
 """Exit statuses: converted completely, converted with differences, refused."""
-_IDENTITIES = {
+_IDENTITY_KEYS = {
     "virtual_servers": ("address", "port", "protocol", "fwmark", "ip_family", "group"),
     "vrrp_instances": ("name",),
 }
-"""The keys that tell two blocks of a list apart."""
+"""The keys that identify a block in a list."""
 _AUTHKEYS = re.compile(r"^auth\s+\d+\s*\n(?:.*\n)*?^\d+\s+(?:crc|md5|sha1)\b", re.MULTILINE)
-_MARKS: tuple[tuple[str, str], ...] = (
+_FORMAT_PATTERNS: tuple[tuple[str, str], ...] = (
     ("description", r"^(?:lvs_cluster|director_config):"),
     (
         "keepalived",
@@ -55,7 +58,7 @@ class File(NamedTuple):
     """A keepalived.conf and its document."""
 
     text: str
-    document: Any
+    document: model.Document
 
 
 class Conversion(NamedTuple):
@@ -65,14 +68,20 @@ class Conversion(NamedTuple):
 
     description: dict[str, Any] | None
     findings: tuple[Finding, ...]
-    first: File = File("", None)
+    first: File | None = None
     directors: tuple[str, ...] = ()
 
     @property
     def status(self) -> int:
         """The exit status of `lvs-agent convert`."""
         levels = {finding.level for finding in self.findings}
-        return REFUSED if ERROR in levels or self.description is None else DIFFERENT if WARNING in levels else WHOLE
+        return (
+            EXIT_REFUSED
+            if ERROR in levels or self.description is None
+            else EXIT_DIFFERENT
+            if WARNING in levels
+            else EXIT_COMPLETE
+        )
 
     def nodes(self) -> tuple[str, ...]:
         """The directors in the files, beginning with the owner of the first addresses."""
@@ -81,9 +90,9 @@ class Conversion(NamedTuple):
     def file(self, node: str = "") -> File:
         """The keepalived.conf of one director, by default of the first."""
         first = next(iter(self.nodes()), "")
-        if node in ("", first) and self.first.document is not None:
+        if node in ("", first) and self.first is not None:
             return self.first
-        text, findings = _write_conf(_of_node(self.description or {}, node or first))
+        text, findings = _write_conf(_select_node(self.description or {}, node or first))
         if text is None:
             raise ValueError("\n".join(finding.render() for finding in findings))
         return File(text, read(text, "converted").document)
@@ -97,11 +106,11 @@ class Conversion(NamedTuple):
         return yaml_text.write({"lvs_cluster": _without_secrets(self.description, [0])})
 
 
-def format_of(text: str) -> str:
+def detect_format(text: str) -> str:
     """The tool that a file belongs to, by its content; '' if unknown."""
     if _AUTHKEYS.search(text):
         return "authkeys"
-    return next((name for name, mark in _MARKS if re.search(mark, text, re.MULTILINE)), "")
+    return next((name for name, pattern in _FORMAT_PATTERNS if re.search(pattern, text, re.MULTILINE)), "")
 
 
 def convert(
@@ -118,7 +127,7 @@ def convert(
     """
     findings: list[Finding] = []
     files = [(file, text.removeprefix("\ufeff")) for file, text in files]
-    sources = [(format_of(text), Source(file, text, findings)) for file, text in files]
+    sources = [(detect_format(text), Source(file, text, findings)) for file, text in files]
     for name, source in sources:
         if source.text[:40].count("\0") > len(source.text[:40]) // 3 or (not name and "\0" in source.text):
             if is_utf_16(source.text):
@@ -129,26 +138,26 @@ def convert(
         if "\r" in source.text.strip() and "\n" not in source.text.strip():
             source.refuse(1, "the lines end with CR only", "convert the file: tr '\\r' '\\n'")
             return Conversion(None, tuple(findings))
-    found: dict[str, Any] = {}
-    named: list[str] = []
+    description: dict[str, Any] = {}
+    director_names: list[str] = []
     current = [source for name, source in sources if name == "keepalived" and describe]
     try:
         if current:
             from . import rendered  # noqa: PLC0415 - only this format needs it
 
-            found, named = rendered.description(current, opener, node)
+            description, director_names = rendered.convert_files(current, opener, node)
         for name, source in sources:
             if name not in ("ha.cf", "haresources") and source not in current:
-                _merge(found, _without_known(found, _one(name, source, names, keepalived), source))
+                _merge(description, _without_known(description, _convert_file(name, source, names, keepalived), source))
         clusters = [source for name, source in sources if name == "ha.cf"]
         groups = [source for name, source in sources if name == "haresources"]
         if clusters or groups:
-            _merge(found, _heartbeat(clusters, groups, found, names))
+            _merge(description, _convert_heartbeat(clusters, groups, description, names))
         old = [source for _name, source in sources if source not in current]
-        first = _first_file(found, old, next(iter(named or _nodes(found)), "")) if old else File("", None)
+        first = _first_file(description, old, next(iter(director_names or _nodes(description)), "")) if old else None
     except RefusedError:
         return Conversion(None, tuple(dict.fromkeys(findings)))
-    return Conversion(found, tuple(dict.fromkeys(findings)), first, tuple(named))
+    return Conversion(description, tuple(dict.fromkeys(findings)), first, tuple(director_names))
 
 
 def _nodes(description: Mapping[str, Any]) -> tuple[str, ...]:
@@ -156,7 +165,7 @@ def _nodes(description: Mapping[str, Any]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(name for router in routers for name in router.get("directors", ())))
 
 
-def _write_conf(description: Mapping[str, Any]) -> tuple[str | None, tuple[mapping.PathFinding, ...]]:
+def _write_conf(description: Mapping[str, Value]) -> tuple[str | None, tuple[mapping.PathFinding, ...]]:
     """(the file's text, None if there are errors; the findings)."""
     document, findings = mapping.from_mapping(description)
     try:
@@ -165,11 +174,11 @@ def _write_conf(description: Mapping[str, Any]) -> tuple[str | None, tuple[mappi
         return None, mapping.described(description).findings
 
 
-def _first_file(description: Mapping[str, Any], sources: list[Source], node: str) -> File:
+def _first_file(description: Mapping[str, Value], sources: list[Source], node: str) -> File | None:
     """The first director's file. Raises RefusedError, with a finding, for what keepalived.conf cannot express."""
-    text, said = _write_conf(_of_node(description, node))
+    text, findings = _write_conf(_select_node(description, node))
     reading = None if text is None else read(text, "converted")
-    for finding in said if reading is None else strictly(reading.findings):
+    for finding in findings if reading is None else strictly(reading.findings):
         if finding.level != ERROR:
             continue
         quoted = re.search(r"'([^']+)'|(\S+) is no", finding.message)
@@ -180,26 +189,26 @@ def _first_file(description: Mapping[str, Any], sources: list[Source], node: str
         )
         source, at = next(places, (sources[-1], 1))
         raise source.refuse(at, finding.message, finding.help)
-    return File(text or "", reading.document if reading else None)
+    return File(text or "", reading.document) if reading else None
 
 
-def _one(name: str, source: Source, names: Names, keepalived: bool) -> dict[str, Any]:
+def _convert_file(name: str, source: Source, names: Names, keepalived: bool) -> Settings:
     if name == "ldirectord":
         from . import ldirectord, ldirectord_services  # noqa: PLC0415 - only this format needs them
 
-        return ldirectord_services.description(source, ldirectord.read(source, names), keepalived=keepalived)
+        return ldirectord_services.convert_configuration(source, ldirectord.read(source, names), keepalived=keepalived)
     if name == "ipvsadm":
-        return ipvsadm.description(source, names)
+        return ipvsadm.convert_table(source, names)
     if name == "piranha":
         from . import piranha  # noqa: PLC0415 - as above
 
-        return piranha.description(source, piranha.read(source), names, keepalived=keepalived)
+        return piranha.convert_configuration(source, piranha.read(source), names, keepalived=keepalived)
     if name == "authkeys":
         source.note(UNUSED, 1, "the key is not carried", "signed adverts need a new one: auth_hmac")
         return {}
     if not source.text.strip():
         raise source.refuse(1, "the file is empty")
-    mends = {
+    refusals = {
         "keepalived": (
             "this is a keepalived.conf already",
             "lvs-agent check says what it thinks of it, --to yaml makes the roles' description of it",
@@ -207,15 +216,15 @@ def _one(name: str, source: Source, names: Names, keepalived: bool) -> dict[str,
         "description": ("this is a description in YAML already", "put it into the group_vars of the directors"),
         "listing": ("this is a listing, not a saved table", "ipvsadm -S -n writes one"),
     }
-    message, mend = mends.get(
+    message, remedy = refusals.get(
         name, ("no tool is known that has such a file", "ldirectord.cf, ha.cf, haresources, ipvsadm -S, lvs.cf are")
     )
-    raise source.refuse(1, message, mend)
+    raise source.refuse(1, message, remedy)
 
 
-def _heartbeat(
-    clusters: list[Source], resources: list[Source], found: Mapping[str, Any], names: Names
-) -> dict[str, Any]:
+def _convert_heartbeat(
+    clusters: list[Source], resources: list[Source], description: Mapping[str, Value], names: Names
+) -> Settings:
     from . import heartbeat, heartbeat_routers  # noqa: PLC0415 - only this format needs them
 
     cluster = heartbeat.read_cluster(clusters[0]) if clusters else heartbeat.Cluster()
@@ -228,49 +237,49 @@ def _heartbeat(
     groups = resources[0]
     if not clusters:
         groups.warn(OPEN, 1, "without ha.cf nothing is known of times, interfaces and ping nodes", "name it as well")
-    owned = heartbeat.read_groups(groups, cluster.nodes)
-    for group in owned:
-        if any(resource.name == "ldirectord" for resource in group.resources) and "virtual_servers" not in found:
+    resource_groups = heartbeat.read_groups(groups, cluster.nodes)
+    for group in resource_groups:
+        if any(resource.name == "ldirectord" for resource in group.resources) and "virtual_servers" not in description:
             groups.warn(LOST, group.line, "the services of ldirectord stand in its own file", "name it as well")
-    return heartbeat_routers.description(groups, cluster, list(owned), names)
+    return heartbeat_routers.convert_groups(groups, cluster, list(resource_groups), names)
 
 
-def _without_known(known: Mapping[str, Any], more: Mapping[str, Any], source: Source) -> dict[str, Any]:
+def _without_known(known: Mapping[str, Any], addition: Mapping[str, Any], source: Source) -> dict[str, Any]:
     """A file's description without the services and routers of earlier files, as both directors have the same."""
-    found = dict(more)
-    for word, value in more.get("global_defs", {}).items():
+    result = dict(addition)
+    for word, value in addition.get("global_defs", {}).items():
         if known.get("global_defs", {}).get(word, value) != value:
             source.warn(LOST, 1, f"{word} differs from that of an earlier file, and replaces it", "check the value")
-    for key, parts in _IDENTITIES.items():
-        earlier = {_identify(one, parts): one for one in known.get(key, ())}
-        if not earlier or key not in more:
+    for key, parts in _IDENTITY_KEYS.items():
+        earlier = {_identify(block, parts): block for block in known.get(key, ())}
+        if not earlier or key not in addition:
             continue
-        found[key] = [one for one in more[key] if _identify(one, parts) not in earlier]
-        for one in more[key]:
-            if earlier.get(_identify(one, parts), one) != one:
-                message = f"{key[:-1]} {_identify(one, parts)} differs from that of an earlier file, which is kept"
+        result[key] = [block for block in addition[key] if _identify(block, parts) not in earlier]
+        for block in addition[key]:
+            if earlier.get(_identify(block, parts), block) != block:
+                message = f"{key[:-1]} {_identify(block, parts)} differs from that of an earlier file, which is kept"
                 source.warn(LOST, 1, message, "name the file of the director that serves first")
-    return found
+    return result
 
 
-def _identify(block: Mapping[str, Any], parts: Sequence[str]) -> str:
+def _identify(block: Mapping[str, Value], parts: Sequence[str]) -> str:
     return " ".join(str(block[part]) for part in parts if part in block)
 
 
-def _merge(into: dict[str, Any], more: Mapping[str, Any]) -> None:
-    for key, value in more.items():
+def _merge(into: dict[str, Any], addition: Mapping[str, Any]) -> None:
+    for key, value in addition.items():
         if isinstance(value, dict):
             into[key] = {**into.get(key, {}), **value}
         else:
             into[key] = [*into.get(key, []), *value]
 
 
-def _of_node(description: Mapping[str, Any], node: str) -> dict[str, Any]:
+def _select_node(description: Mapping[str, Any], node: str) -> dict[str, Any]:
     """The description for one director, with its priority in place of `directors`."""
-    found = dict(directors.select(description, node)[0] if node else description)
-    if "vrrp_instances" in found:
-        found["vrrp_instances"] = [_with_priority(router, node) for router in found["vrrp_instances"]]
-    return found
+    result = dict(directors.select(description, node)[0] if node else description)
+    if "vrrp_instances" in result:
+        result["vrrp_instances"] = [_with_priority(router, node) for router in result["vrrp_instances"]]
+    return result
 
 
 def _with_priority(router: Mapping[str, Any], node: str) -> dict[str, Any]:
@@ -279,20 +288,20 @@ def _with_priority(router: Mapping[str, Any], node: str) -> dict[str, Any]:
     peers = router.get("unicast_peer")
     if isinstance(peers, Peers):
         rest["unicast_peer"] = peers.of(node)
-    return {**rest, "priority": HIGHEST - STEP * order.index(node)} if node in order else rest
+    return {**rest, "priority": HIGHEST_PRIORITY - PRIORITY_STEP * order.index(node)} if node in order else rest
 
 
-def _without_secrets(value: Any, count: list[int], *, secret: bool = False) -> Any:
+def _without_secrets(value: Value, count: list[int], *, secret: bool = False) -> Value:
     """Replace each secret by a variable. secret: everything within this value is secret."""
     if isinstance(value, dict):
-        hidden = masking.keys()
-        return {key: _without_secrets(item, count, secret=secret or key in hidden) for key, item in value.items()}
+        secret_keys = masking.keys()
+        return {key: _without_secrets(item, count, secret=secret or key in secret_keys) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
         return [_without_secrets(item, count, secret=secret) for item in value]
     if secret and value is not None:
         return _variable(count)
     if isinstance(value, str):  # Ansible would look for variables in it
-        return re.sub(r"\{[{%#]", lambda found: f"{{{{ '{found[0]}' }}}}", value)
+        return re.sub(r"\{[{%#]", lambda match: f"{{{{ '{match[0]}' }}}}", value)
     return value
 
 

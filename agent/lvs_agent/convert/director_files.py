@@ -49,9 +49,9 @@ class _File(NamedTuple):
 
     def open(self, pattern: str, including: str, variant: str) -> list[tuple[str, str | None]]:
         """Like the opener, but it records the texts."""
-        found = list(self.opener(pattern, including, variant)) if self.opener else []
-        self.included.update({name: text for name, text in found if text is not None})
-        return found
+        files = list(self.opener(pattern, including, variant)) if self.opener else []
+        self.included.update({name: text for name, text in files if text is not None})
+        return files
 
     @property
     def whole_text(self) -> str:
@@ -67,18 +67,20 @@ def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str)
     files = [_File(source, opener_of(source.file) if opener_of else None, {}) for source in sources]
     documents = [file.read("").document for file in files]
     included = {text for file in files for text in file.included.values()}
-    kept = [(file, one) for file, one in zip(files, documents) if file.source.text not in included]
-    files, documents = ([file for file, _one in kept], [one for _file, one in kept]) if kept else (files, documents)
+    top_level = [(file, one) for file, one in zip(files, documents) if file.source.text not in included]
+    files, documents = (
+        ([file for file, _one in top_level], [one for _file, one in top_level]) if top_level else (files, documents)
+    )
     for file in files:
         _report_host_variables(file)
-    if len({file.source.text for file in files}) == 1 and id_lines.ids(files[0].whole_text):
-        return _of_id_lines(files[0])
+    if len({file.source.text for file in files}) == 1 and id_lines.find_ids(files[0].whole_text):
+        return _directors_of_id_lines(files[0])
     if len(files) == 1:
-        return [_director(files[0], node or UNNAMED)]
+        return [_read_director(files[0], node or UNNAMED)]
     if _overlap(documents):
-        named = dict(zip(director_names([file.source.file for file in files]), files))
-        directors = [_director(file, name) for name, file in named.items()]
-        _report_shared_includes(named)
+        by_name = dict(zip(director_names([file.source.file for file in files]), files))
+        directors = [_read_director(file, name) for name, file in by_name.items()]
+        _report_shared_includes(by_name)
         return directors
     first = files[0]
     names = [file.source.file for file in files]
@@ -91,13 +93,19 @@ def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str)
             return [(name, parts[name].source.text) for name in names]
         return parts.get(including, first).open(pattern, including, variant)
 
-    whole = _File(Source("the files", "include all", first.source.findings), open_part, {})
-    whole.read("")
-    return _of_id_lines(whole) if id_lines.ids(whole.whole_text) else [_director(whole, node or UNNAMED)]
+    combined = _File(Source("the files", "include all", first.source.findings), open_part, {})
+    combined.read("")
+    return (
+        _directors_of_id_lines(combined)
+        if id_lines.find_ids(combined.whole_text)
+        else [_read_director(combined, node or UNNAMED)]
+    )
 
 
 def director_names(paths: list[str]) -> list[str]:
-    """The names of the directors: what tells their paths apart, such as d1 in d1.conf or in d1/keepalived.conf."""
+    """The names of the directors: the part in which their paths differ, such as d1 in d1.conf or in
+    d1/keepalived.conf.
+    """
     parts = [_PATH_SEPARATOR.split(path) for path in paths]
     for end in (0, -1):
         while all(len(one) > 1 for one in parts) and len({one[end] for one in parts}) == 1:
@@ -123,16 +131,16 @@ def _overlap(documents: list[model.Document]) -> bool:
     return len(set().union(*keys)) < sum(map(len, keys))
 
 
-def _of_id_lines(file: _File) -> list[cluster.Director]:
-    ids = id_lines.ids(file.whole_text)
+def _directors_of_id_lines(file: _File) -> list[cluster.Director]:
+    ids = id_lines.find_ids(file.whole_text)
     for name in ids:  # a condition can stand before an include
         file.read(name)
-    ids = id_lines.ids(file.whole_text)
-    line = next((at for at, text in enumerate(file.source.lines, 1) if id_lines.ids(text)), 1)
+    ids = id_lines.find_ids(file.whole_text)
+    line = next((at for at, text in enumerate(file.source.lines, 1) if id_lines.find_ids(text)), 1)
     message = f"the names in the lines with {', '.join(f'@{name}' for name in ids)} are taken as the directors' names"
     file.source.warn(OPEN, line, message, "if the inventory has other names, change them under by_director")
     others = [OTHERS] if len(ids) == 1 or id_lines.has_negation(file.whole_text) else []
-    return [_director(file, name) for name in (*ids, *others)]
+    return [_read_director(file, name) for name in (*ids, *others)]
 
 
 def _report_shared_includes(files: dict[str, _File]) -> None:
@@ -150,31 +158,31 @@ def _report_shared_includes(files: dict[str, _File]) -> None:
 
 def _report_host_variables(file: _File) -> None:
     for name, text in {file.source.file: file.source.text, **file.included}.items():
-        for found in _HOST_VARIABLE.finditer(text):
-            message = f"{found[1].lstrip('${')} gets its value on the director; the description has a fixed one"
-            line = text.count("\n", 0, found.start(1)) + 1
+        for match in _HOST_VARIABLE.finditer(text):
+            message = f"{match[1].lstrip('${')} gets its value on the director; the description has a fixed one"
+            line = text.count("\n", 0, match.start(1)) + 1
             Source(name, text, file.source.findings).warn(OPEN, line, message, "check the value")
 
 
-def _director(file: _File, name: str) -> cluster.Director:
-    config_id = name.partition(".")[0] if name not in id_lines.ids(file.whole_text) else name
+def _read_director(file: _File, name: str) -> cluster.Director:
+    config_id = name.partition(".")[0] if name not in id_lines.find_ids(file.whole_text) else name
     reading = file.read(config_id)
     findings = file.source.findings
     for finding in reading.findings:
         if finding.level == ERROR:
-            findings.append(_as(finding, ERROR, REFUSED, finding.message))
+            findings.append(_reclassify(finding, ERROR, REFUSED, finding.message))
             raise RefusedError(finding.message)
         if finding.code == "include-not-read":
             message = f"{finding.message}, so the description lacks its content"
-            findings.append(_as(finding, WARNING, LOST, message, _INCLUDE_HELP))
+            findings.append(_reclassify(finding, WARNING, LOST, message, _INCLUDE_HELP))
         elif finding.tolerated:
-            findings.append(_as(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
+            findings.append(_reclassify(finding, WARNING, DIFFERENT, f"a start passes over this: {finding.message}"))
         elif finding.code in _IGNORED:
-            findings.append(_as(finding, NOTE, UNUSED, f"it is left out: {finding.message}"))
+            findings.append(_reclassify(finding, NOTE, UNUSED, f"it is left out: {finding.message}"))
     opener = file.open if file.opener else None
     return cluster.Director(name, reading.served, file.source.file, file.source.text, opener, config_id)
 
 
-def _as(found: Finding, level: str, code: str, message: str, help_text: str = "") -> Finding:
-    help_text = found.help or help_text
-    return Finding(level, code, message, help_text, found.file, found.line, found.column, found.source_line)
+def _reclassify(finding: Finding, level: str, code: str, message: str, help_text: str = "") -> Finding:
+    help_text = finding.help or help_text
+    return Finding(level, code, message, help_text, finding.file, finding.line, finding.column, finding.source_line)

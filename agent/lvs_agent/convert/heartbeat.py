@@ -13,7 +13,7 @@ from .source import LOST, MEANING, UNUSED, Source
 TIMES = {"keepalive", "deadtime", "warntime", "initdead", "deadping"}
 PINGS = {"ping", "ping6", "ping_group"}
 LISTS = PINGS | {"node", "bcast", "mcast", "ucast", "ucast6", "mcast6", "serial", "respawn"}
-KNOWN = TIMES | LISTS | {
+KEYWORDS = TIMES | LISTS | {
     "auto_failback", "nice_failback", "udpport", "baud", "rds", "tipc", "hbaping", "failfast", "apiauth", "logfacility",
     "logfile", "debugfile", "debug", "use_logd", "rtprio", "realtime", "watchdog", "stonith", "stonith_host", "crm",
     "pacemaker", "autojoin", "hopfudge", "msgfmt", "compression", "compression_threshold", "traditional_compression",
@@ -22,7 +22,7 @@ KNOWN = TIMES | LISTS | {
     "syslogmsgfmt", "cluster", "udp", "record_config_changes", "record_pengine_inputs",
 }  # fmt: skip
 TRUE, FALSE = {"true", "on", "yes", "y", "1"}, {"false", "off", "no", "n", "0"}
-NOT_CARRIED = {
+UNSUPPORTED = {
     "serial": "a second path between the directors needs a second network",
     "watchdog": "systemd has RuntimeWatchdogSec",
     "stonith": "Pacemaker has fencing",
@@ -69,107 +69,112 @@ class Group:
 
 def read_cluster(source: Source) -> Cluster:
     """Read ha.cf. Raises RefusedError if heartbeat would not start with it."""
-    found, earlier, legacy = Cluster(), False, True
-    for at, line in enumerate(source.lines, 1):
+    cluster, has_auto_failback, legacy = Cluster(), False, True
+    for line_number, line in enumerate(source.lines, 1):
         words = re.split(r"[ \t,\r]+", line.partition("#")[0].strip())
         word, values = words[0], [value for value in words[1:] if value]
         if not word:
             continue
-        if word not in KNOWN:
-            raise source.refuse(at, f"heartbeat knows no '{word}', and one such line stops it")
+        if word not in KEYWORDS:
+            raise source.refuse(line_number, f"heartbeat knows no '{word}', and one such line stops it")
         if not values:
-            raise source.refuse(at, f"{word} has no value")
-        found.lines.setdefault(word, at)
+            raise source.refuse(line_number, f"{word} has no value")
+        cluster.lines.setdefault(word, line_number)
         if word in ("crm", "pacemaker") and values[0].lower() not in FALSE:
-            mend = "its addresses stand in the CIB: crm configure show"
-            raise source.refuse(at, "this cluster is Pacemaker's, and haresources is not read", mend)
-        if word in NOT_CARRIED:
-            source.warn(LOST, at, f"nothing here does what {word} does", NOT_CARRIED[word])
+            remedy = "its addresses stand in the CIB: crm configure show"
+            raise source.refuse(line_number, "this cluster is Pacemaker's, and haresources is not read", remedy)
+        if word in UNSUPPORTED:
+            source.warn(LOST, line_number, f"nothing here does what {word} does", UNSUPPORTED[word])
         elif word == "respawn" and not values[-1].endswith("ipfail"):
-            source.warn(LOST, at, "nothing here starts this program", "give it a systemd unit")
+            source.warn(LOST, line_number, "nothing here starts this program", "give it a systemd unit")
         elif word == "initdead":
             source.note(
-                UNUSED, at, "a director that starts waits only for the next advert", "vrrp_startup_delay waits longer"
+                UNUSED,
+                line_number,
+                "a director that starts waits only for the next advert",
+                "vrrp_startup_delay waits longer",
             )
         if word in TIMES:
-            found.times[word] = _seconds(source, at, word, values[0])
+            cluster.times[word] = _parse_seconds(source, line_number, word, values[0])
         elif word == "nice_failback":
-            if earlier:
-                found.failback = values[0].lower() in FALSE
-            legacy = found.failback
-            source.warn(
-                MEANING, at, f"heartbeat takes this for auto_failback {'off' if not found.failback else 'legacy'}",
-                "a later auto_failback would win",
-            )  # fmt: skip
+            if has_auto_failback:
+                cluster.failback = values[0].lower() in FALSE
+            legacy = cluster.failback
+            message = f"heartbeat takes this for auto_failback {'off' if not cluster.failback else 'legacy'}"
+            source.warn(MEANING, line_number, message, "a later auto_failback would win")
         elif word == "auto_failback":
-            earlier, found.failback, legacy = True, values[0].lower() not in FALSE, values[0].lower() == "legacy"
+            has_auto_failback, cluster.failback, legacy = (
+                True,
+                values[0].lower() not in FALSE,
+                values[0].lower() == "legacy",
+            )
         else:
-            _take(found, at, word, values)
-    _report_idle_pings(source, found, legacy=legacy)
-    return found
+            _apply_directive(cluster, line_number, word, values)
+    _report_idle_pings(source, cluster, legacy=legacy)
+    return cluster
 
 
-def _report_idle_pings(source: Source, found: Cluster, *, legacy: bool) -> None:
+def _report_idle_pings(source: Source, cluster: Cluster, *, legacy: bool) -> None:
     """Ping nodes move addresses only through ipfail, which ends at once with auto_failback legacy, the default."""
-    mend = "to give up the addresses with the gateway, track a vrrp_script that pings it, or use ping_node"
-    if found.pings and not found.ipfail:
-        at = min(found.lines[word] for word in PINGS if word in found.lines)
-        source.warn(MEANING, at, "without ipfail, a ping node moves no address: it is left out", mend)
-    elif found.ipfail and not found.pings:
-        source.note(UNUSED, found.lines["ipfail"], "without a ping node, ipfail does nothing")
-    elif found.ipfail and legacy:
+    remedy = "to give up the addresses with the gateway, track a vrrp_script that pings it, or use ping_node"
+    if cluster.pings and not cluster.ipfail:
+        line_number = min(cluster.lines[word] for word in PINGS if word in cluster.lines)
+        source.warn(MEANING, line_number, "without ipfail, a ping node moves no address: it is left out", remedy)
+    elif cluster.ipfail and not cluster.pings:
+        source.note(UNUSED, cluster.lines["ipfail"], "without a ping node, ipfail does nothing")
+    elif cluster.ipfail and legacy:
         message = "ipfail ends at once with auto_failback legacy, which is the default: the ping nodes are left out"
-        source.warn(MEANING, found.lines["ipfail"], message, mend)
-    found.ipfail = found.ipfail and bool(found.pings) and not legacy
+        source.warn(MEANING, cluster.lines["ipfail"], message, remedy)
+    cluster.ipfail = cluster.ipfail and bool(cluster.pings) and not legacy
 
 
-def _take(found: Cluster, at: int, word: str, values: list[str]) -> None:
+def _apply_directive(cluster: Cluster, line_number: int, word: str, values: list[str]) -> None:
     if word == "node":
-        found.nodes += [value.lower() for value in values]
+        cluster.nodes += [value.lower() for value in values]
     elif word in ("bcast", "udp"):
-        found.interfaces += values
+        cluster.interfaces += values
     elif word in ("mcast", "mcast6"):
-        found.interfaces.append(values[0])
+        cluster.interfaces.append(values[0])
     elif word in ("ucast", "ucast6"):
-        found.ucasts.append((values[0], values[-1]))
+        cluster.ucasts.append((values[0], values[-1]))
     elif word in ("ping", "ping6"):
-        found.pings += [(value,) for value in values]
+        cluster.pings += [(value,) for value in values]
     elif word == "ping_group":
-        found.pings.append(tuple(values[1:]))
+        cluster.pings.append(tuple(values[1:]))
     elif word == "respawn" and values[-1].rsplit("/", 1)[-1] == "ipfail":
-        found.ipfail, found.lines["ipfail"] = True, at
+        cluster.ipfail, cluster.lines["ipfail"] = True, line_number
 
 
-def _seconds(source: Source, at: int, word: str, value: str) -> float:
-    found = re.fullmatch(r"(\d+(?:\.\d+)?)(ms|us|s)?", value, re.IGNORECASE)
-    if not found:
-        raise source.refuse(at, f"{word}: '{value}' is no time")
-    return float(found[1]) * {"ms": 1e-3, "us": 1e-6}.get((found[2] or "").lower(), 1)
+def _parse_seconds(source: Source, line_number: int, word: str, value: str) -> float:
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)(ms|us|s)?", value, re.IGNORECASE)
+    if not match:
+        raise source.refuse(line_number, f"{word}: '{value}' is no time")
+    return float(match[1]) * {"ms": 1e-3, "us": 1e-6}.get((match[2] or "").lower(), 1)
 
 
 def read_groups(source: Source, nodes: list[str]) -> tuple[Group, ...]:
     """Read haresources. nodes: those in ha.cf, empty if that is missing."""
     groups: list[Group] = []
-    text, begin = "", 0
-    for at, line in enumerate(source.lines, 1):
-        begin = begin or at
-        cut = line.partition("#")[0].rstrip()
-        if cut.endswith("\\"):
-            text += cut[:-1] + " "
+    text, first_line = "", 0
+    for line_number, line in enumerate(source.lines, 1):
+        first_line = first_line or line_number
+        code = line.partition("#")[0].rstrip()
+        if code.endswith("\\"):
+            text += code[:-1] + " "
             continue
-        words = (text + cut).split()
+        words = (text + code).split()
         if words:
             node = words[0].lower()
             if nodes and node not in nodes:
-                raise source.refuse(begin, f"'{words[0]}' is no node of ha.cf", f"one of {', '.join(nodes)}")
+                raise source.refuse(first_line, f"'{words[0]}' is no node of ha.cf", f"one of {', '.join(nodes)}")
             if len(words) == 1:
-                raise source.refuse(begin, f"{words[0]} has no resources")
-            groups.append(Group(begin, node, tuple(_resource(word) for word in words[1:])))
-        text, begin = "", 0
+                raise source.refuse(first_line, f"{words[0]} has no resources")
+            groups.append(Group(first_line, node, tuple(_parse_resource(word) for word in words[1:])))
+        text, first_line = "", 0
     return tuple(groups)
 
 
-def _resource(word: str) -> Resource:
+def _parse_resource(word: str) -> Resource:
     name, *arguments = word.split("::")
     name = name.rpartition("/")[2] if name.rpartition("/")[2] in ADDRESSES else name
     if is_address(name.partition("/")[0]):

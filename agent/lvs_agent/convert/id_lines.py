@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.expand imp
 _CONDITION = re.compile(r"^[ \t]*(?:\$\w+=[ \t]*)?@(\^?)([^\s#!]+)[ \t]", re.MULTILINE)
 
 
-def ids(text: str) -> list[str]:
+def find_ids(text: str) -> list[str]:
     """The names behind @ and @^, in the order of the file."""
     return list(dict.fromkeys(name for _negated, name in _CONDITION.findall(text) if name != AGENT))
 

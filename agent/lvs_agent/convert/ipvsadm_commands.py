@@ -6,19 +6,20 @@ from __future__ import annotations
 
 import getopt
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs.restore import LONG, WITH_VALUE
 from ..ipvs.save import TUNNEL_FLAGS
 from . import shell_run
-from .names import Names, is_address, number
+from .names import Names, is_address, parse_port
 from .shell_words import UNKNOWN, ShellError
 from .source import LOST, MEANING, OPEN, RefusedError, Source
 
 if TYPE_CHECKING:
     from .shell_run import Command, Remark
+    from .yaml_types import Settings
 
-ADDS = r"(?:\bipvsadm|\$\{?\w+\}?\"?)[ \t]+(?:-[Aa](?:[ \t]*-?[tuf]|[ \t]+--)|--add-se)"
+ADD_COMMAND = r"(?:\bipvsadm|\$\{?\w+\}?\"?)[ \t]+(?:-[Aa](?:[ \t]*-?[tuf]|[ \t]+--)|--add-se)"
 """A regular expression for a command that adds a service or a server."""
 _LONG = {
     **LONG, "--edit-service": "-E", "--delete-service": "-D", "--edit-server": "-e", "--delete-server": "-d",
@@ -38,13 +39,13 @@ Options = dict[str, str]
 
 
 class Rule(NamedTuple):
-    """One service or server: the line that made it, and its options in their short form."""
+    """One service or server: the line that adds it, and its options in their short form."""
 
     line: int
     options: Options
 
 
-def rules(source: Source, names: Names) -> tuple[list[Rule], dict[str, Any]]:
+def read_rules(source: Source, names: Names) -> tuple[list[Rule], Settings]:
     """(each service followed by its servers, global_defs). Raises RefusedError if the table cannot be known."""
     table = _Table(source, names)
     try:
@@ -57,16 +58,16 @@ def rules(source: Source, names: Names) -> tuple[list[Rule], dict[str, Any]]:
         raise source.refuse(error.line, error.message, "save the running table instead: ipvsadm -S -n") from None
     for command in commands:
         table.run(command)
-    _report_the_rest(source, commands, table.lines, _report_remarks(source, commands, remarks))
+    _report_unconverted(source, commands, table.lines, _report_remarks(source, commands, remarks))
     if table.incomplete:
         raise RefusedError("only a run can tell the table")
     _report_sourced_files(source, commands)
-    found = [rule for service, servers in table.services.values() for rule in (service, *servers.values())]
-    if not found:
+    table_rules = [rule for service, servers in table.services.values() for rule in (service, *servers.values())]
+    if not table_rules:
         raise source.refuse(
             1, "called with start, this leaves no service in the table", "ipvsadm -S -n saves the table"
         )
-    return found, table.global_defs
+    return table_rules, table.global_defs
 
 
 def _arguments(command: Command) -> list[str] | None:
@@ -77,7 +78,7 @@ def _arguments(command: Command) -> list[str] | None:
     program = words[0].rpartition("/")[2] if words else ""
     if program in ("ipvsadm", "ipvsadm-restore"):
         return words[1:] if program == "ipvsadm" else ["-C", "-R"]
-    if UNKNOWN in program and ("ipvs" in program.lower() or re.match(ADDS, " ".join(["ipvsadm", *words[1:]]))):
+    if UNKNOWN in program and ("ipvs" in program.lower() or re.match(ADD_COMMAND, " ".join(["ipvsadm", *words[1:]]))):
         return words[1:]  # such as $(which ipvsadm)
     return words if words and re.fullmatch(r"-[AaEeDdC][tuf]?|--(?:add|edit|delete|clear|set)\S*", words[0]) else None
 
@@ -107,11 +108,11 @@ def _report_remarks(source: Source, commands: list[Command], remarks: list[Remar
     return skipped
 
 
-def _report_the_rest(source: Source, commands: list[Command], followed: set[int], skipped: set[int]) -> None:
+def _report_unconverted(source: Source, commands: list[Command], converted_lines: set[int], skipped: set[int]) -> None:
     reason = "only code that is not followed may run" if skipped else "a call with start does not run"
     for at, line in enumerate(source.lines, 1):
         code = "" if line.lstrip().startswith("#") else line.partition(" #")[0]
-        if at not in followed and at not in skipped and re.search(ADDS, code):
+        if at not in converted_lines and at not in skipped and re.search(ADD_COMMAND, code):
             source.warn(LOST, at, f"{reason} this command, so it is not converted")
     for command in commands:
         writes_sysctl = _SYSCTL_FILE.search(source.lines[command.line - 1].partition(" #")[0])
@@ -126,7 +127,7 @@ class _Table:
     def __init__(self, source: Source, names: Names) -> None:
         self.source, self.names = source, names
         self.services: dict[tuple[str | None, ...], tuple[Rule, dict[str, Rule]]] = {}
-        self.global_defs: dict[str, Any] = {}
+        self.global_defs: Settings = {}
         self.lines: set[int] = set()
         self.incomplete = False
 
@@ -139,7 +140,7 @@ class _Table:
             self._restore(command, clear="-C" in words)
         elif UNKNOWN in "".join(words):
             if self.services or words[0][:2] not in ("-D", "-d"):
-                self._unknown(at, " ".join(words))
+                self._refuse_unknown(at, " ".join(words))
         elif words[0] == "--set":
             timeouts = [f"{name} {value}" for name, value in zip(("tcp", "tcpfin", "udp"), words[1:]) if value != "0"]
             self.global_defs.update({"lvs_timeouts": " ".join(timeouts)} if timeouts else {})
@@ -148,7 +149,7 @@ class _Table:
         else:
             self._change(command, self._options(at, words))
 
-    def _unknown(self, at: int, text: str) -> None:
+    def _refuse_unknown(self, at: int, text: str) -> None:
         self.incomplete = True
         message = f"only a run of the script can tell {text.split(UNKNOWN)[1]}"
         self.source.refuse(at, message, "write the value here, or save the running table: ipvsadm -S -n", code=OPEN)
@@ -159,7 +160,7 @@ class _Table:
             self.services.clear()
         for at, line in enumerate(text.split("\n"), first):
             if UNKNOWN in line:
-                self._unknown(at, line)
+                self._refuse_unknown(at, line)
             elif not line.lstrip().startswith("#"):
                 self.run(command._replace(line=at, words=line.split(), stdin=None))
 
@@ -184,10 +185,10 @@ class _Table:
         return options
 
     def _endpoint(self, at: int, word: str, protocol: str) -> str:
-        found = re.fullmatch(r"\[?([^\]]*?)\]?(?::([^:\]]+))?", word) if not is_address(word) else None
-        if found is None:
+        match = re.fullmatch(r"\[?([^\]]*?)\]?(?::([^:\]]+))?", word) if not is_address(word) else None
+        if match is None:
             return f"[{word}]" if is_address(word) and ":" in word else word
-        host, port = found[1], found[2]
+        host, port = match[1], match[2]
         remedy = "write the address, or save the table with numbers: ipvsadm -S -n"
         if not is_address(host):
             address = self.names.host(host, 4) or self.names.host(host, 6)
@@ -195,13 +196,13 @@ class _Table:
                 raise self.source.refuse(at, f"the name '{host}' has no address here", remedy)
             self.source.warn(MEANING, at, f"'{host}' is {address} here and now", remedy)
             host = address
-        if port is not None and number(port) is None:
-            known = self.names.port(port, protocol)
-            if known is None:
+        if port is not None and parse_port(port) is None:
+            port_number = self.names.port(port, protocol)
+            if port_number is None:
                 raise self.source.refuse(at, f"'{port}' is no port")
-            port = str(known)
-        shown = f"[{host}]" if ":" in host else host
-        return f"{shown}:{port}" if port is not None else shown
+            port = str(port_number)
+        host_text = f"[{host}]" if ":" in host else host
+        return f"{host_text}:{port}" if port is not None else host_text
 
     def _change(self, command: Command, options: Options) -> None:
         at = command.line
@@ -222,7 +223,9 @@ class _Table:
             self.services.pop(key, None)
         elif (key in self.services) == (action == "-A"):
             if not removes:
-                self._fails(at, "the service is there already" if action == "-A" else "the service is not there")
+                self._report_failure(
+                    at, "the service is there already" if action == "-A" else "the service is not there"
+                )
         elif action in ("-A", "-E"):
             servers = self.services[key][1] if action == "-E" else {}
             self.services[key] = (Rule(at, {"-A": "", **rest}), servers)
@@ -231,25 +234,25 @@ class _Table:
 
     def _change_server(self, at: int, action: str, options: Options, servers: dict[str, Rule]) -> None:
         service = options.get("-t") or options.get("-u") or options.get("--sctp-service") or ""
-        port, written = _port(service), options.get("-r", "")
-        own = _port(written)
-        address = written[: -len(own) - 1] if own else written
-        if own and port and own != port and "-m" not in options and action != "-d":
-            message = f"without -m the port cannot change: ipvsadm takes {port} for {own}"
+        port, server_option = _port(service), options.get("-r", "")
+        server_port = _port(server_option)
+        address = server_option[: -len(server_port) - 1] if server_port else server_option
+        if server_port and port and server_port != port and "-m" not in options and action != "-d":
+            message = f"without -m the port cannot change: ipvsadm takes {port} for {server_port}"
             self.source.warn(MEANING, at, message, "-m (NAT) forwards to another port")
-            own = port
-        name = f"{address}:{own or port}" if own or port else address
+            server_port = port
+        name = f"{address}:{server_port or port}" if server_port or port else address
         if action == "-d":
             servers.pop(name, None)
         elif (name in servers) == (action == "-a"):
-            self._fails(at, "the server is there already" if action == "-a" else "the server is not there")
+            self._report_failure(at, "the server is there already" if action == "-a" else "the server is not there")
         else:
-            servers[name] = Rule(at, {"-a": "", **options, **({"-r": name} if written else {})})
+            servers[name] = Rule(at, {"-a": "", **options, **({"-r": name} if server_option else {})})
 
-    def _fails(self, at: int, reason: str) -> None:
+    def _report_failure(self, at: int, reason: str) -> None:
         self.source.warn(MEANING, at, f"this command fails, as {reason}: it is left out")
 
 
 def _port(endpoint: str) -> str:
-    found = re.search(r":(\d+)$", endpoint)
-    return found[1] if found else ""
+    match = re.search(r":(\d+)$", endpoint)
+    return match[1] if match else ""

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address
 
-from .names import Names, is_address, number
+from .names import Names, is_address, parse_port
 from .source import MEANING, Source, without_secret
 
 GLOBAL_NUMBERS = {"checktimeout", "negotiatetimeout", "checkinterval", "checkcount", "failurecount", "emailalertfreq"}
@@ -37,7 +37,7 @@ SERVICES = {
     3306: "mysql", 5060: "sip", 5432: "pgsql",
 }  # fmt: skip
 FORWARDS = ("gate", "masq", "ipip")
-MOST_SERVERS = 4096
+MAX_RANGE_SIZE = 4096
 """The most servers in one range."""
 
 
@@ -65,7 +65,7 @@ class Section:
     address: str
     port: int
     mark: int = 0
-    six: bool = False
+    is_ipv6: bool = False
     options: dict[str, str] = field(default_factory=dict)
     lines: dict[str, int] = field(default_factory=dict)
     servers: list[Server] = field(default_factory=list)
@@ -88,8 +88,8 @@ class Section:
 
     def check_port(self, server: Server) -> int:
         """The port that ldirectord checks: checkport, the server's own, or the usual one of the service. 0 if none."""
-        usual = next((port for port, service in SERVICES.items() if service == self.service), 0)
-        return int(self.options.get("checkport") or (server.port if server.has_port else usual))
+        default_port = next((port for port, service in SERVICES.items() if service == self.service), 0)
+        return int(self.options.get("checkport") or (server.port if server.has_port else default_port))
 
 
 @dataclass(frozen=True)
@@ -106,8 +106,8 @@ class Configuration:
         """(checktimeout, negotiatetimeout) in seconds; each is the default for the other."""
         own, all_ = section.options.get, self.options.get
         check = own("checktimeout") or own("negotiatetimeout") or all_("checktimeout") or all_("negotiatetimeout")
-        whole = own("negotiatetimeout") or own("checktimeout") or all_("negotiatetimeout") or all_("checktimeout")
-        return int(check or 5), int(whole or 30)
+        negotiate = own("negotiatetimeout") or own("checktimeout") or all_("negotiatetimeout") or all_("checktimeout")
+        return int(check or 5), int(negotiate or 30)
 
     def interval(self, section: Section) -> int:
         """The seconds between two checks. A section's own checkinterval counts only with fork=yes."""
@@ -143,93 +143,97 @@ class _Reader:
             if section is not None and indented:
                 text, comment, _rest = indented[1].partition("#")
                 if text.strip() or not comment:
-                    self._in_section(section, at, text)
+                    self._read_section_line(section, at, text)
                 continue
             section = None
             if not line.strip():
                 continue
             if line[0] in " \t":
-                mend = "indent the section's lines by a tab or four blanks, without an empty line between them"
-                shown = without_secret(line.strip())
-                raise self.source.refuse(at, f"ldirectord takes '{shown}' for no part of a section", mend)
-            section = self._global(at, line)
+                remedy = "indent the section's lines by a tab or four blanks, without an empty line between them"
+                masked_line = without_secret(line.strip())
+                raise self.source.refuse(at, f"ldirectord takes '{masked_line}' for no part of a section", remedy)
+            section = self._read_global_line(at, line)
         self._refuse_repeated()
         return Configuration(self.options, self.lines, self.fallbacks, tuple(self.sections))
 
     def _refuse_repeated(self) -> None:
         first: dict[tuple[object, ...], int] = {}
         for each in self.sections:
-            line = first.setdefault((each.protocol, each.address, each.port, each.mark, each.six), each.line)
+            line = first.setdefault((each.protocol, each.address, each.port, each.mark, each.is_ipv6), each.line)
             if line != each.line:
-                mend = "put the real servers of both into one section"
-                raise self.source.refuse(each.line, f"line {line} has the same virtual service", mend)
+                remedy = "put the real servers of both into one section"
+                raise self.source.refuse(each.line, f"line {line} has the same virtual service", remedy)
 
-    def _global(self, at: int, line: str) -> Section | None:
+    def _read_global_line(self, at: int, line: str) -> Section | None:
         word, equals, value = line.partition("=")
         word, value = word.strip(), value.lstrip(" \t")
         if equals and word in ("virtual", "virtual6"):
-            self.sections.append(self._virtual(at, value.strip(), six=word.endswith("6")))
+            self.sections.append(self._virtual(at, value.strip(), is_ipv6=word.endswith("6")))
             return self.sections[-1]
         if word == "supervised" and not equals:
             self.options[word] = "yes"
         elif equals and word in ("fallback", "fallback6"):
-            six = word.endswith("6")
-            self.fallbacks[6 if six else 4] = self._server(at, value, Section(at, "", 0, six=six), fallback=True)
-        elif not equals or not self._take(at, word, value, self.options, (
+            is_ipv6 = word.endswith("6")
+            self.fallbacks[6 if is_ipv6 else 4] = self._server(
+                at, value, Section(at, "", 0, is_ipv6=is_ipv6), fallback=True
+            )
+        elif not equals or not self._store_directive(at, word, value, self.options, (
             GLOBAL_NUMBERS, GLOBAL_CHOICES, GLOBAL_QUOTED, GLOBAL_TEXTS
         )):  # fmt: skip
-            raise self._unknown(at, word, line, "for all services" if word in SECTION_TEXTS | SECTION_QUOTED else "")
+            raise self._refuse_unknown(
+                at, word, line, "for all services" if word in SECTION_TEXTS | SECTION_QUOTED else ""
+            )
         self.lines[word] = at
         return None
 
-    def _in_section(self, section: Section, at: int, text: str) -> None:
+    def _read_section_line(self, section: Section, at: int, text: str) -> None:
         text = text.lstrip(" \t") if text.strip() else text
         word, equals, value = text.partition("=")
         word, value = word.strip(), value.lstrip(" \t")
-        six = "6" if section.six else ""
-        if equals and word == f"real{six}":
+        suffix = "6" if section.is_ipv6 else ""
+        if equals and word == f"real{suffix}":
             section.servers += self._servers(at, value, section)
-        elif equals and word == f"fallback{six}":
+        elif equals and word == f"fallback{suffix}":
             section.fallback = self._server(at, value, section, fallback=True)
-        elif not equals or not self._take(at, word, value, section.options, (
+        elif not equals or not self._store_directive(at, word, value, section.options, (
             SECTION_NUMBERS, SECTION_CHOICES, SECTION_QUOTED, SECTION_TEXTS
         )):  # fmt: skip
-            known = GLOBAL_TEXTS | GLOBAL_QUOTED | GLOBAL_CHOICES
-            raise self._unknown(at, word, text, "in a section" if word in known else "")
+            global_words = GLOBAL_TEXTS | GLOBAL_QUOTED | GLOBAL_CHOICES
+            raise self._refuse_unknown(at, word, text, "in a section" if word in global_words else "")
         if word == "protocol" and section.options[word] not in (("fwm",) if section.mark else ("tcp", "udp")):
             raise self.source.refuse(
                 at, f"protocol must be {'fwm for a firewall mark' if section.mark else 'tcp or udp'}"
             )
         section.lines[word] = at
 
-    def _unknown(self, at: int, word: str, line: str, where: str) -> Exception:
+    def _refuse_unknown(self, at: int, word: str, line: str, where: str) -> Exception:
         if not line.strip():
             return self.source.refuse(at, "ldirectord refuses a line of blanks in a section", "take the line out")
         if where:
             return self.source.refuse(at, f"ldirectord knows no '{word}' {where}")
-        mend = "quotes are needed" if word in GLOBAL_QUOTED | SECTION_QUOTED else ""
+        remedy = "quotes are needed" if word in GLOBAL_QUOTED | SECTION_QUOTED else ""
         if line.count('"') % 2 and "#" in self.source.lines[at - 1]:
-            mend = "# begins a comment for ldirectord, also between quotes: use a value without it"
-        return self.source.refuse(at, f"ldirectord knows no '{without_secret(line.strip())[:60]}'", mend)
+            remedy = "# begins a comment for ldirectord, also between quotes: use a value without it"
+        return self.source.refuse(at, f"ldirectord knows no '{without_secret(line.strip())[:60]}'", remedy)
 
-    def _take(self, at: int, word: str, value: str, into: dict[str, str], kinds: tuple[object, ...]) -> bool:
+    def _store_directive(self, at: int, word: str, value: str, into: dict[str, str], kinds: tuple[object, ...]) -> bool:
         """Store a directive's value if it has a valid form; return whether it has."""
         numbers, choices, quoted, texts = (kind if isinstance(kind, set) else set() for kind in kinds)
         if word in numbers:
-            found = re.search(r"(\d{1,9})", value)
-            if not found or not (int(found[1]) or word in MAY_BE_ZERO):
+            match = re.search(r"(\d{1,9})", value)
+            if not match or not (int(match[1]) or word in MAY_BE_ZERO):
                 raise self.source.refuse(at, f"{word} must be a number greater than 0")
-            into[word] = str(int(found[1]))
+            into[word] = str(int(match[1]))
         elif word in choices:
             if value not in ("yes", "no"):
-                odd = " (a carriage return stands behind it)" if value.endswith("\r") else ""
-                raise self.source.refuse(at, f"{word} must be 'yes' or 'no' to the end of the line{odd}")
+                hint = " (a carriage return stands behind it)" if value.endswith("\r") else ""
+                raise self.source.refuse(at, f"{word} must be 'yes' or 'no' to the end of the line{hint}")
             into[word] = value
         elif word in quoted:
-            found = re.match(r'"(.+)"', value)
-            if not found:
+            match = re.match(r'"(.+)"', value)
+            if not match:
                 return False
-            into[word] = found[1]
+            into[word] = match[1]
         elif word in texts:
             into[word] = self._text(word, value.rstrip("\r"))
             if word == "service" and into[word] not in {*SERVICES.values(), "simpletcp", "none"}:
@@ -243,15 +247,15 @@ class _Reader:
     @staticmethod
     def _text(word: str, value: str) -> str:
         if word == "scheduler":
-            found = re.search(r"[a-z]+", value)
-            return found[0] if found else ""
+            match = re.search(r"[a-z]+", value)
+            return match[0] if match else ""
         if word in ("checktype", "service", "protocol", "httpmethod"):
-            found = (word == "checktype" and re.search(r"\d+", value)) or re.search(r"[\w-]+", value)
-            return found[0] if found else ""
+            match = (word == "checktype" and re.search(r"\d+", value)) or re.search(r"[\w-]+", value)
+            return match[0] if match else ""
         text = value.rstrip()
         return text[1:-1] if len(text) > 1 and text[0] == text[-1] == '"' else text
 
-    def _virtual(self, at: int, value: str, *, six: bool) -> Section:
+    def _virtual(self, at: int, value: str, *, is_ipv6: bool) -> Section:
         host, port = _split(value)
         if port is None or not host:
             mark = re.match(r"\d+", value)
@@ -262,52 +266,55 @@ class _Reader:
                     MEANING, at, f"without a port '{value}' is the firewall mark {mark[0]} to ldirectord",
                     f"write {value}:PORT where the address was meant",
                 )  # fmt: skip
-            return Section(at, "", 0, mark=int(mark[0]), six=six)
-        section = Section(at, self._host(at, host, six=six), 0, six=six)
+            return Section(at, "", 0, mark=int(mark[0]), is_ipv6=is_ipv6)
+        section = Section(at, self._host(at, host, is_ipv6=is_ipv6), 0, is_ipv6=is_ipv6)
         section.port = self._port(at, port, "tcp")
         for other in self.sections:
             if (other.address, other.port, other.protocol) == (section.address, section.port, "tcp") and not other.mark:
                 section.options.setdefault("protocol", "")  # the other protocol follows in the section
         return section
 
-    def _host(self, at: int, host: str, *, six: bool) -> str:
+    def _host(self, at: int, host: str, *, is_ipv6: bool) -> str:
         if is_address(host):
-            if (":" in host) != six:
+            if (":" in host) != is_ipv6:
                 raise self.source.refuse(at, f"{host} is of the other family")
             return host
-        found = self.names.host(host, 6 if six else 4)
-        if found is None:
-            mend = "convert on the director, or write the address"
-            raise self.source.refuse(at, f"the name '{host}' has no address here, and ldirectord looks it up", mend)
-        self.source.note(MEANING, at, f"'{host}' is {found} here and now, and stays that")
-        return found
+        address = self.names.host(host, 6 if is_ipv6 else 4)
+        if address is None:
+            remedy = "convert on the director, or write the address"
+            raise self.source.refuse(at, f"the name '{host}' has no address here, and ldirectord looks it up", remedy)
+        self.source.note(MEANING, at, f"'{host}' is {address} here and now, and stays that")
+        return address
 
     def _port(self, at: int, port: str, protocol: str) -> int:
-        found = number(port)
-        if found is None:
-            found = self.names.port(port, protocol)
-        if found is None:
+        port_number = parse_port(port)
+        if port_number is None:
+            port_number = self.names.port(port, protocol)
+        if port_number is None:
             raise self.source.refuse(at, f"'{port}' is no port")
-        return found
+        return port_number
 
     def _servers(self, at: int, value: str, section: Section) -> list[Server]:
         first, arrow, rest = value.partition("->")
-        if not arrow or section.six:
+        if not arrow or section.is_ipv6:
             return [self._server(at, value, section)]
         last = re.match(r"[^\s:]+", rest)
-        start, end = self._host(at, first.strip(), six=False), self._host(at, last[0] if last else "", six=False)
-        one = self._server(at, start + rest[len(last[0]) if last else 0 :], section)
+        start, end = (
+            self._host(at, first.strip(), is_ipv6=False),
+            self._host(at, last[0] if last else "", is_ipv6=False),
+        )
+        template = self._server(at, start + rest[len(last[0]) if last else 0 :], section)
         count = int(IPv4Address(end)) - int(IPv4Address(start)) + 1
-        if not 0 < count <= MOST_SERVERS:
-            raise self.source.refuse(at, f"{start}->{end} is no range of 1 to {MOST_SERVERS} servers")
-        return [Server(**{**vars(one), "address": str(IPv4Address(start) + step)}) for step in range(count)]
+        if not 0 < count <= MAX_RANGE_SIZE:
+            raise self.source.refuse(at, f"{start}->{end} is no range of 1 to {MAX_RANGE_SIZE} servers")
+        return [Server(**{**vars(template), "address": str(IPv4Address(start) + step)}) for step in range(count)]
 
     def _server(self, at: int, value: str, section: Section, *, fallback: bool = False) -> Server:
-        found = re.match(r"(\[[^\]]*\]|[^\s:]+)(?::(\S*))?(?:\s+(.*))?$", value.rstrip(), re.DOTALL)
-        if not found:
+        match = re.match(r"(\[[^\]]*\]|[^\s:]+)(?::(\S*))?(?:\s+(.*))?$", value.rstrip(), re.DOTALL)
+        if not match:
             raise self.source.refuse(at, f"'{value.strip()}' is no server")
-        host, port, rest = found[1].strip("[]"), found[2], (found[3] or "").strip()
-        forward = next((way for way in FORWARDS if re.match(rf"{way}\b", rest)), "")
+        host, port, rest = match[1].strip("[]"), match[2], (match[3] or "").strip()
+        forward = next((method for method in FORWARDS if re.match(rf"{method}\b", rest)), "")
         if not forward and (rest or not fallback):
             raise self.source.refuse(at, "how packets are sent is missing: gate, masq or ipip")
         if port is not None and port.startswith(":"):
@@ -318,7 +325,7 @@ class _Reader:
             host, port = port.strip(":"), "0"
             if host.isdigit():
                 host = str(IPv4Address(int(host)))
-        address = self._host(at, host, six=section.six)
+        address = self._host(at, host, is_ipv6=section.is_ipv6)
         if port:
             number_ = self._port(at, port, "tcp")
         else:
@@ -331,47 +338,47 @@ class _Reader:
                     f"write {host}:{section.port}",
                 )
                 number_ = section.port
-        own = self._own(at, rest[len(forward) :].strip()) if not fallback else {}
-        return Server(at, address, number_, forward or "gate", has_port=bool(port and number_), **own)  # type: ignore[arg-type]
+        options = self._server_options(at, rest[len(forward) :].strip()) if not fallback else {}
+        return Server(at, address, number_, forward or "gate", has_port=bool(port and number_), **options)  # type: ignore[arg-type]
 
-    def _own(self, at: int, rest: str) -> dict[str, object]:
+    def _server_options(self, at: int, rest: str) -> dict[str, object]:
         """The weight, request and thresholds of one server."""
         outside = re.sub(r'"[^"]*"', " ", rest)
         weight = re.match(r"(?:-w\s*)?(\d+)", outside)
         texts = re.findall(r'"([^"]*)"', rest)
         if not weight and any(re.search(r"\s\d", text) for text in texts):
             raise self.source.refuse(at, "ldirectord takes a number in the quotes for the weight", "write the weight")
-        own: dict[str, object] = {"weight": int(weight[1]) if weight else 1}
+        options: dict[str, object] = {"weight": int(weight[1]) if weight else 1}
         if texts and texts[0].startswith("/"):
             self.source.warn(
                 MEANING, at, "ldirectord drops a server's own request that begins with '/', and what stands behind it",
                 "its section's request is asked; write the request without the slash to have it asked",
             )  # fmt: skip
-            return own
-        left = _unread(f" {rest}")
-        if left:
-            mend = 'after the method come: weight "request", "receive" l:NUMBER u:NUMBER; each may be left out'
-            raise self.source.refuse(at, f"ldirectord does not understand '{left[:60]}' here", mend)
-        own.update(zip(("request", "receive"), texts))
+            return options
+        unparsed = _unparsed_rest(f" {rest}")
+        if unparsed:
+            remedy = 'after the method come: weight "request", "receive" l:NUMBER u:NUMBER; each may be left out'
+            raise self.source.refuse(at, f"ldirectord does not understand '{unparsed[:60]}' here", remedy)
+        options.update(zip(("request", "receive"), texts))
         lower, upper = re.search(r"\bl:(\d+)", outside), re.search(r"\bu:(\d+)", outside)
         if lower:
-            own["lower"] = int(lower[1])
+            options["lower"] = int(lower[1])
         if upper and lower and upper.start() < lower.start():
             self.source.warn(MEANING, at, f"ldirectord drops u:{upper[1]}, as it stands before l:", "write l: first")
         elif upper:
-            own["upper"] = int(upper[1])
-        return own
+            options["upper"] = int(upper[1])
+        return options
 
 
-def _unread(words: str) -> str:
+def _unparsed_rest(words: str) -> str:
     """What is left of the words after a server's method. ldirectord looks for each part behind the one before."""
     for part in (r"\s\d+", r'\s"[^"]*"[, ]\s*"[^"]*"', r"\sl:\d+", r"\su:\d+"):
-        found = re.search(part, words)
-        words = words[found.end() :] if found else words
+        match = re.search(part, words)
+        words = words[match.end() :] if match else words
     return words.strip()
 
 
 def _split(value: str) -> tuple[str, str | None]:
     """Split HOST:PORT or [HOST]:PORT; the port is None if missing. ldirectord ignores what follows."""
-    found = re.match(r"(?:\[([^\]]+)\]|([\w.+-]+)):([\w-]+)", value)
-    return (found[1] or found[2], found[3]) if found else (value, None)
+    match = re.match(r"(?:\[([^\]]+)\]|([\w.+-]+)):([\w-]+)", value)
+    return (match[1] or match[2], match[3]) if match else (value, None)

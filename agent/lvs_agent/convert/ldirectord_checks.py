@@ -6,25 +6,26 @@ from __future__ import annotations
 
 import re
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..text import octets
 from .names import is_address
 from .source import DIFFERENT, LOST, MEANING, OPEN, Source
+from .yaml_types import Settings
 
 if TYPE_CHECKING:
     from .ldirectord import Configuration, Section, Server
 
-Check = dict[str, dict[str, Any]]
+Check = dict[str, Settings]
 
 DNS_ID = "4c56"
-OWN = {
+AGENT_CHECKS = {
     "ftp": "FTP_CHECK", "pop": "POP_CHECK", "pops": "POP_CHECK", "imap": "IMAP_CHECK", "imaps": "IMAP_CHECK",
     "ldap": "LDAP_CHECK", "ldaps": "LDAP_CHECK", "nntp": "NNTP_CHECK", "mysql": "MYSQL_CHECK", "pgsql": "PGSQL_CHECK",
     "radius": "RADIUS_CHECK", "sip": "SIP_CHECK", "simpletcp": "SIMPLETCP_CHECK",
 }  # fmt: skip
 """Services whose check only the agent has."""
-TAKES = {
+CHECK_OPTIONS = {
     "FTP_CHECK": ("login", "passwd", "request"),
     "POP_CHECK": ("login", "passwd"),
     "IMAP_CHECK": ("login", "passwd"),
@@ -51,18 +52,18 @@ class Checks:
 
     def __init__(self, source: Source, configuration: Configuration, section: Section, *, keepalived: bool) -> None:
         self.source, self.configuration, self.section, self.keepalived = source, configuration, section, keepalived
-        self.check_time, self.whole_time = configuration.timeouts(section)
-        self._said: list[str] = []
+        self.check_timeout, self.negotiate_timeout = configuration.timeouts(section)
+        self._reported: list[str] = []
         self.port: dict[str, int] = {}
 
-    def of(self, server: Server) -> list[Check]:
+    def convert(self, server: Server) -> list[Check]:
         """The checks of one server; none if ldirectord always counts it as up."""
         kind = self.section.checktype
         connects = re.match(r"\d+", kind)
         if kind in ("on", "off"):
             return []
         if kind == "ping":
-            times = self._times(self.check_time)
+            times = self._times(self.check_timeout)
             tries = int(self.configuration.option(self.section, "checkcount", "1"))
             return [{"PING_CHECK": {**times, "retry": (times["retry"] + 1) * tries - 1}}]
         if kind in ("external", "external-perl"):
@@ -73,16 +74,16 @@ class Checks:
             return []
         if kind == "connect" or (connects and self.section.service == "none"):
             if self.section.protocol == "udp":
-                return [{"PING_CHECK": self._times(self.check_time)}]
-            return [{"TCP_CHECK": {**self.port, **self._times(self.check_time)}}]
-        return self._negotiated(server, int(connects[0]) if connects else 0)
+                return [{"PING_CHECK": {**self._times(self.check_timeout)}}]
+            return [{"TCP_CHECK": {**self.port, **self._times(self.check_timeout)}}]
+        return self._negotiate_checks(server, int(connects[0]) if connects else 0)
 
-    def _say(self, code: str, directive: str, message: str, mend: str = "") -> None:
-        if message not in self._said:
-            self._said.append(message)
-            self.source.warn(code, self.section.lines.get(directive, self.section.line), message, mend)
+    def _warn_once(self, code: str, directive: str, message: str, remedy: str = "") -> None:
+        if message not in self._reported:
+            self._reported.append(message)
+            self.source.warn(code, self.section.lines.get(directive, self.section.line), message, remedy)
 
-    def _times(self, timeout: int) -> dict[str, Any]:
+    def _times(self, timeout: int) -> dict[str, int]:
         failures = int(self.configuration.option(self.section, "failurecount", "1"))
         interval = self.configuration.interval(self.section)
         return {"connect_timeout": timeout, "retry": failures - 1, "delay_before_retry": interval}
@@ -94,10 +95,10 @@ class Checks:
         self.port = {"connect_port": port} if port and (explicit or port != implied) else {}
         if port and implied and port != implied and not explicit:
             message = f"ldirectord checks a server without a port at port {port}, the usual one of its service"
-            self._say(MEANING, "real", message, f"write the servers with :{implied} if that was meant")
+            self._warn_once(MEANING, "real", message, f"write the servers with :{implied} if that was meant")
         elif not port:
             result = f"port {implied} is checked" if implied else "the server gets no check"
-            self._say(
+            self._warn_once(
                 OPEN,
                 "real",
                 f"ldirectord has no port to check, so the server was always down: {result}",
@@ -105,27 +106,30 @@ class Checks:
             )
         return bool(port or implied)
 
-    def _dns(self, options: dict[str, str], base: dict[str, Any]) -> Check:
+    def _dns(self, options: dict[str, str], base: Settings) -> Check:
         name = options.get("request", "").strip("/")
-        self._say(DIFFERENT, "receive", "the address or name that the answer has is not compared")
+        self._warn_once(DIFFERENT, "receive", "the address or name that the answer has is not compared")
         if self.section.protocol == "tcp":
-            self._say(DIFFERENT, "service", "the query goes by UDP, not by TCP")
+            self._warn_once(DIFFERENT, "service", "the query goes by UDP, not by TCP")
         if not is_address(name):
             return {"DNS_CHECK": {"type": "A", "name": name, **base} if name else base}
-        self._say(
+        self._warn_once(
             DIFFERENT, "request", "DNS_CHECK has no type PTR: a UDP_CHECK sends the query and wants no error back"
         )
         labels = ip_address(name).reverse_pointer.split(".")
         question = "".join(f"{len(label):02x}{label.encode().hex()}" for label in labels)
-        reply = {"require_reply": f"{DNS_ID}8xx0", "max_reply_length": 512}  # RFC 1035 4.1.1: a response, RCODE 0
+        reply: Settings = {
+            "require_reply": f"{DNS_ID}8xx0",
+            "max_reply_length": 512,
+        }  # RFC 1035 4.1.1: a response, RCODE 0
         return {"UDP_CHECK": {"payload": f"{DNS_ID}01000001000000000000{question}00000c0001", **reply, **base}}
 
     def _script(self, server: Server) -> Check:
-        times = self._times(self.check_time)
+        times = self._times(self.check_timeout)
         timeout = times.pop("connect_timeout")
         return {"MISC_CHECK": {"misc_path": command_of(self.section, server), "misc_timeout": timeout, **times}}
 
-    def _negotiated(self, server: Server, connects: int) -> list[Check]:
+    def _negotiate_checks(self, server: Server, connects: int) -> list[Check]:
         service = self.section.service
         options = {**self.section.options}
         if server.request or server.receive:
@@ -133,85 +137,87 @@ class Checks:
             options.update(receive=server.receive or options.get("receive", ""))
         if service == "none":
             if "service" not in options:
-                mend = "name the service, or check that a connection is taken: TCP_CHECK"
-                self._say(
-                    MEANING, "checktype", "ldirectord checks nothing here: it knows no service by this port", mend
+                remedy = "name the service, or check that a connection is taken: TCP_CHECK"
+                self._warn_once(
+                    MEANING, "checktype", "ldirectord checks nothing here: it knows no service by this port", remedy
                 )
             return []
-        base = {**self.port, **self._times(self.whole_time)}
+        base: Settings = {**self.port, **self._times(self.negotiate_timeout)}
         if service in ("http", "https", "http_proxy"):
-            found = self._page(service, options, base)
+            check = self._http_check(service, options, base)
         elif service in ("smtp", "submission"):
             if (server.port or self.section.port) == 465:
-                self._say(
+                self._warn_once(
                     MEANING, "service", "ldirectord speaks plain text to port 465, so this server was always down"
                 )
-            found = {"SMTP_CHECK": base}
+            check = {"SMTP_CHECK": base}
         elif service == "dns":
-            found = self._dns(options, base)
+            check = self._dns(options, base)
         elif service == "simpletcp" and self.section.protocol == "udp":
             payload = octets(options.get("request", "").removeprefix("/").replace("\\n", "\n")).hex()
             if options.get("receive"):
-                self._say(
+                self._warn_once(
                     DIFFERENT, "receive", "any answer counts: it is not compared", "require_reply takes its first bytes"
                 )
-            found = {"UDP_CHECK": {**({"payload": payload} if payload else {}), "require_reply": "", **base}}
-        elif service == "oracle" or (self.keepalived and service in OWN):
-            mend = "a script in a MISC_CHECK can ask more"
-            self._say(LOST, "service", f"only a connection is tried, where ldirectord asked by {service}", mend)
-            found = (
-                {"PING_CHECK": self._times(self.check_time)} if self.section.protocol == "udp" else {"TCP_CHECK": base}
+            check = {"UDP_CHECK": {**({"payload": payload} if payload else {}), "require_reply": "", **base}}
+        elif service == "oracle" or (self.keepalived and service in AGENT_CHECKS):
+            remedy = "a script in a MISC_CHECK can ask more"
+            self._warn_once(LOST, "service", f"only a connection is tried, where ldirectord asked by {service}", remedy)
+            check = (
+                {"PING_CHECK": {**self._times(self.check_timeout)}}
+                if self.section.protocol == "udp"
+                else {"TCP_CHECK": base}
             )
         else:
-            return [self._own(service, options, base, connects)]
+            return [self._agent_check(service, options, base, connects)]
         if not connects:
-            return [found]
-        return self._in_turn(found, connects)
+            return [check]
+        return self._alternate(check, connects)
 
-    def _in_turn(self, whole: Check, connects: int) -> list[Check]:
+    def _alternate(self, full_check: Check, connects: int) -> list[Check]:
         """For N connects followed by one full check: two checks, the full one at every N+1st interval."""
         interval = self.configuration.interval(self.section)
-        for words in whole.values():
+        for words in full_check.values():
             words["delay_loop"] = interval * (connects + 1)
-        return [{"TCP_CHECK": {**self.port, **self._times(self.check_time)}}, whole]
+        return [{"TCP_CHECK": {**self.port, **self._times(self.check_timeout)}}, full_check]
 
-    def _page(self, service: str, options: dict[str, str], base: dict[str, Any]) -> Check:
+    def _http_check(self, service: str, options: dict[str, str], base: Settings) -> Check:
         request = options.get("request", "")
-        url: dict[str, Any] = {"path": request if service == "http_proxy" else "/" + request.lstrip("/")}
+        url: Settings = {"path": request if service == "http_proxy" else "/" + request.lstrip("/")}
         url["status_code"] = "200-299"
         if options.get("receive"):
             url["regex"] = options["receive"]
         host = options.get("virtualhost", "")
         if service == "http_proxy":
-            found = re.match(r"\w+://([^/:]+)", request)
-            host = host or (found[1] if found else "")
+            match = re.match(r"\w+://([^/:]+)", request)
+            host = host or (match[1] if match else "")
         if host:
             url["virtualhost"] = host
         if options.get("httpmethod", "GET").upper() == "HEAD":
-            self._say(DIFFERENT, "httpmethod", "the page is asked for by GET, not by HEAD")
-        self._say(
+            self._warn_once(DIFFERENT, "httpmethod", "the page is asked for by GET, not by HEAD")
+        self._warn_once(
             DIFFERENT, "service", "ldirectord follows redirects, this check does not: 301 is a failure",
             "ask for the page that is answered with 200, or add its status_code",
         )  # fmt: skip
         return {"SSL_GET" if service == "https" else "HTTP_GET": {**base, "urls": [url]}}
 
-    def _own(self, service: str, options: dict[str, str], base: dict[str, Any], connects: int) -> Check:
-        name = OWN[service]
-        words = {word: options[word] for word in TAKES[name] if options.get(word)}
+    def _agent_check(self, service: str, options: dict[str, str], base: Settings, connects: int) -> Check:
+        name = AGENT_CHECKS[service]
+        words = {word: options[word] for word in CHECK_OPTIONS[name] if options.get(word)}
         if "request" in words and name != "FTP_CHECK":
             words["request"] = words["request"].removeprefix("/")
         if options.get("receive") and name == "FTP_CHECK":
-            self._say(DIFFERENT, "receive", "the file must exist, but its content is not compared")
+            self._warn_once(DIFFERENT, "receive", "the file must exist, but its content is not compared")
         if service in ("pops", "imaps", "ldaps"):
             words["tls"] = "true"
         if name == "SIMPLETCP_CHECK":
             words.setdefault("receive", ".")
-        extra: dict[str, Any] = {**words, **base}
+        extra: Settings = {**words, **base}
         if "tls" in extra:
             extra["tls"] = True
         if connects and name != "RADIUS_CHECK":
             extra["connects"] = connects
         if name == "RADIUS_CHECK" and not {"login", "passwd", "secret"} <= set(words):
-            self._say(LOST, "service", "RADIUS needs login, passwd and secret; without them only a ping is tried")
-            return {"PING_CHECK": self._times(self.check_time)}
+            self._warn_once(LOST, "service", "RADIUS needs login, passwd and secret; without them only a ping is tried")
+            return {"PING_CHECK": {**self._times(self.check_timeout)}}
         return {name: extra}

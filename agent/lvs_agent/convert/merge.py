@@ -4,14 +4,18 @@
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import BY_DIRECTOR
+
+if TYPE_CHECKING:
+    from .yaml_types import Settings, Value
 
 _IDENTITY = ("name", "address", "port", "fwmark", "group", "protocol")
 
 
-def merge(values: dict[str, Any]) -> Any:
+def merge(values: Mapping[str, Any]) -> Any:
     """One value from which each director gets its own. values: by director, None where a director has none."""
     first, *others = values.values()
     if all(other == first for other in others):
@@ -28,14 +32,14 @@ def _is_list_of_blocks(value: object) -> bool:
     return isinstance(value, list) and bool(value) and all(isinstance(item, dict) for item in value)
 
 
-def _identity(block: dict[str, Any]) -> tuple[str, ...]:
-    """What tells a block from the others in its list. A check is told by its kind, which is its only key."""
+def _identity(block: Settings) -> tuple[str, ...]:
+    """The key that identifies a block in its list. For a check it is its kind, which is its only key."""
     return tuple(str(block[key]) for key in _IDENTITY if key in block) or tuple(block)[:1]
 
 
-def _merge_blocks(lists: dict[str, list[dict[str, Any]]]) -> list[Any]:
+def _merge_blocks(lists: dict[str, list[Settings]]) -> list[Value]:
     """One list in which the blocks of each director keep their order. Blocks with the same identity are merged."""
-    rows: list[tuple[tuple[str, ...], dict[str, Any]]] = []
+    rows: list[tuple[tuple[str, ...], Settings]] = []
     for name, blocks in lists.items():
         position = 0
         for block in blocks:

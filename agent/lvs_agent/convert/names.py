@@ -18,7 +18,7 @@ class Names(NamedTuple):
     link: Callable[[str], tuple[str, int] | None] | None = None
 
 
-NOWHERE = Names(lambda _name, _family: None, lambda _name, _protocol: None)
+NO_RESOLVER = Names(lambda _name, _family: None, lambda _name, _protocol: None)
 """Resolves no names."""
 
 
@@ -31,6 +31,6 @@ def is_address(text: str) -> bool:
     return True
 
 
-def number(text: str) -> int | None:
+def parse_port(text: str) -> int | None:
     """Parse a numeric port from 0 to 65535, else None."""
     return int(text) if text.isascii() and text.isdigit() and int(text) <= 0xFFFF else None

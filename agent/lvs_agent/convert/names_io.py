@@ -11,10 +11,12 @@ from .names import Names
 
 def _host(name: str, family: int) -> str | None:
     try:
-        found = socket.getaddrinfo(name, None, socket.AF_INET6 if family == 6 else socket.AF_INET, socket.SOCK_STREAM)
+        addresses = socket.getaddrinfo(
+            name, None, socket.AF_INET6 if family == 6 else socket.AF_INET, socket.SOCK_STREAM
+        )
     except (OSError, UnicodeError):
         return None
-    return str(found[0][4][0]) if found else None
+    return str(addresses[0][4][0]) if addresses else None
 
 
 def _port(name: str, protocol: str) -> int | None:
@@ -24,4 +26,4 @@ def _port(name: str, protocol: str) -> int | None:
         return None
 
 
-HERE = Names(_host, _port)
+LOCAL_RESOLVER = Names(_host, _port)

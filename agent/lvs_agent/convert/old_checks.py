@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from .ldirectord import Configuration, Section, Server
 
 
-class Question(NamedTuple):
+class OldCheck(NamedTuple):
     """One check of ldirectord. kind: connect, ping, command, none (always up), or the name of a service."""
 
     kind: str
@@ -28,27 +28,28 @@ class Question(NamedTuple):
     command: tuple[str, ...] = ()
 
 
-def questions(configuration: Configuration) -> list[list[Question]]:
+def list_old_checks(configuration: Configuration) -> list[list[OldCheck]]:
     """For every section the checks of its servers, in the file's order."""
     return [
-        [_question(configuration, section, server) for server in section.servers] for section in configuration.sections
+        [_describe_check(configuration, section, server) for server in section.servers]
+        for section in configuration.sections
     ]
 
 
-def _question(configuration: Configuration, section: Section, server: Server) -> Question:
+def _describe_check(configuration: Configuration, section: Section, server: Server) -> OldCheck:
     options, kind = section.options, section.checktype
-    check_time, whole_time = configuration.timeouts(section)
+    check_timeout, negotiate_timeout = configuration.timeouts(section)
     port = section.check_port(server) or server.port or section.port
     if kind in ("external", "external-perl"):
-        return Question("command", server.address, port, check_time, command=tuple(command_of(section, server)))
+        return OldCheck("command", server.address, port, check_timeout, command=tuple(command_of(section, server)))
     if kind in ("on", "off"):
-        return Question("none", server.address, port, check_time)
+        return OldCheck("none", server.address, port, check_timeout)
     if kind == "ping" or (kind == "connect" and section.protocol == "udp"):
-        return Question("ping", server.address, port, check_time)
+        return OldCheck("ping", server.address, port, check_timeout)
     if kind == "connect":
-        return Question("connect", server.address, port, check_time)
-    return Question(
-        section.service, server.address, port, whole_time,
+        return OldCheck("connect", server.address, port, check_timeout)
+    return OldCheck(
+        section.service, server.address, port, negotiate_timeout,
         server.request or options.get("request", ""), server.receive or options.get("receive", ""),
         options.get("login", ""), options.get("passwd", ""), options.get("virtualhost", ""),
         options.get("httpmethod", "GET").upper(),

@@ -22,29 +22,29 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 from urllib.parse import urljoin, urlsplit
 
 if TYPE_CHECKING:
-    from .old_checks import Question
+    from .old_checks import OldCheck
 
-REDIRECTS, AT_ONCE = 7, 32
+MAX_REDIRECTS, MAX_CONCURRENT = 7, 32
 
 
-class Answer(NamedTuple):
+class Result(NamedTuple):
     """The result. ok: None if the check was not run; text: why, or the server's answer."""
 
     ok: bool | None
     text: str
 
 
-def ask(question: Question) -> Answer:
+def run_check(check: OldCheck) -> Result:
     """Run the check and return ldirectord's verdict."""
-    run = _KINDS.get(question.kind)
+    run = _KINDS.get(check.kind)
     if run is None:
-        return Answer(None, f"ldirectord's check of {question.kind} needs Perl's client for it")
+        return Result(None, f"ldirectord's check of {check.kind} needs Perl's client for it")
     try:
-        return run(question)
+        return run(check)
     except (OSError, EOFError, ValueError, http.client.HTTPException, ftplib.Error, poplib.error_proto) as error:
-        return Answer(False, str(error) or type(error).__name__)
+        return Result(False, str(error) or type(error).__name__)
     except (imaplib.IMAP4.error, subprocess.TimeoutExpired, re.error) as error:
-        return Answer(False, str(error) or type(error).__name__)
+        return Result(False, str(error) or type(error).__name__)
 
 
 def _unverified_context() -> ssl.SSLContext:
@@ -53,124 +53,124 @@ def _unverified_context() -> ssl.SSLContext:
     return context
 
 
-def _matched(question: Question, text: str, good: str) -> Answer:
-    if not question.receive or re.search(question.receive, text):
-        return Answer(True, good)
-    return Answer(False, f"{good}, without '{question.receive}'")
+def _match_response(check: OldCheck, text: str, summary: str) -> Result:
+    if not check.receive or re.search(check.receive, text):
+        return Result(True, summary)
+    return Result(False, f"{summary}, without '{check.receive}'")
 
 
-def _connect(question: Question) -> Answer:
-    socket.create_connection((question.address, question.port), question.timeout).close()
-    return Answer(True, "connected")
+def _connect(check: OldCheck) -> Result:
+    socket.create_connection((check.address, check.port), check.timeout).close()
+    return Result(True, "connected")
 
 
-def _ping(question: Question) -> Answer:
-    words = ["ping", "-c", "1", "-W", str(question.timeout), "-q", question.address]
+def _ping(check: OldCheck) -> Result:
+    words = ["ping", "-c", "1", "-W", str(check.timeout), "-q", check.address]
     good = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, check=False).returncode == 0
-    return Answer(good, "answers pings" if good else "answers no ping")
+    return Result(good, "answers pings" if good else "answers no ping")
 
 
-def _command(question: Question) -> Answer:
-    done = subprocess.run(
-        question.command, stdin=subprocess.DEVNULL, capture_output=True, check=False, timeout=question.timeout
+def _command(check: OldCheck) -> Result:
+    process = subprocess.run(
+        check.command, stdin=subprocess.DEVNULL, capture_output=True, check=False, timeout=check.timeout
     )
-    return Answer(done.returncode == 0, f"exit status {done.returncode}")
+    return Result(process.returncode == 0, f"exit status {process.returncode}")
 
 
-def _page(question: Question) -> Answer:
-    proxy = question.kind == "http_proxy"
-    host = question.host or question.address
-    path = question.request if proxy else "/" + question.request.lstrip("/")
-    for _turn in range(REDIRECTS + 1):
-        if question.kind == "https":
+def _http(check: OldCheck) -> Result:
+    proxy = check.kind == "http_proxy"
+    host = check.host or check.address
+    path = check.request if proxy else "/" + check.request.lstrip("/")
+    for _turn in range(MAX_REDIRECTS + 1):
+        if check.kind == "https":
             connection: http.client.HTTPConnection = http.client.HTTPSConnection(
-                question.address, question.port, timeout=question.timeout, context=_unverified_context()
+                check.address, check.port, timeout=check.timeout, context=_unverified_context()
             )
         else:
-            connection = http.client.HTTPConnection(question.address, question.port, timeout=question.timeout)
-        connection.request(question.method, path, headers={} if proxy else {"Host": host})
+            connection = http.client.HTTPConnection(check.address, check.port, timeout=check.timeout)
+        connection.request(check.method, path, headers={} if proxy else {"Host": host})
         reply = connection.getresponse()
         text = reply.read().decode(errors="replace")
         connection.close()
-        where = reply.getheader("Location", "")
-        if reply.status not in (301, 302, 303, 307, 308) or not where:
-            said = f"status {reply.status}"
-            return _matched(question, text, said) if reply.status // 100 == 2 else Answer(False, said)
-        following = urlsplit(urljoin(f"{'https' if question.kind == 'https' else 'http'}://{host}{path}", where))
-        same_port = following.port in (None, question.port)
-        if proxy or following.hostname not in (host, question.address) or not same_port:
-            return Answer(None, f"status {reply.status}: ldirectord follows to {where}, where nobody is asked here")
-        path = following._replace(scheme="", netloc="").geturl() or "/"
-    return Answer(False, f"more than {REDIRECTS} redirects")
+        location = reply.getheader("Location", "")
+        if reply.status not in (301, 302, 303, 307, 308) or not location:
+            status_text = f"status {reply.status}"
+            return _match_response(check, text, status_text) if reply.status // 100 == 2 else Result(False, status_text)
+        target = urlsplit(urljoin(f"{'https' if check.kind == 'https' else 'http'}://{host}{path}", location))
+        same_port = target.port in (None, check.port)
+        if proxy or target.hostname not in (host, check.address) or not same_port:
+            return Result(None, f"status {reply.status}: ldirectord follows to {location}, where nobody is asked here")
+        path = target._replace(scheme="", netloc="").geturl() or "/"
+    return Result(False, f"more than {MAX_REDIRECTS} redirects")
 
 
-def _smtp(question: Question) -> Answer:
-    with smtplib.SMTP(question.address, question.port, timeout=question.timeout) as client:
+def _smtp(check: OldCheck) -> Result:
+    with smtplib.SMTP(check.address, check.port, timeout=check.timeout) as client:
         client.ehlo_or_helo_if_needed()
-    return Answer(True, "greets")
+    return Result(True, "greets")
 
 
-def _ftp(question: Question) -> Answer:
-    found = bytearray()
-    with ftplib.FTP(timeout=question.timeout) as client:  # noqa: S321 - the old check uses FTP
-        client.connect(question.address, question.port)
-        client.login(question.login, question.passwd)
+def _ftp(check: OldCheck) -> Result:
+    content = bytearray()
+    with ftplib.FTP(timeout=check.timeout) as client:  # noqa: S321 - the old check uses FTP
+        client.connect(check.address, check.port)
+        client.login(check.login, check.passwd)
         client.cwd("/")
-        client.retrbinary(f"RETR {question.request}", found.extend)
-    return _matched(question, found.decode(errors="replace"), f"{len(found)} bytes")
+        client.retrbinary(f"RETR {check.request}", content.extend)
+    return _match_response(check, content.decode(errors="replace"), f"{len(content)} bytes")
 
 
-def _pop(question: Question) -> Answer:
-    where = (question.address, question.port)
+def _pop(check: OldCheck) -> Result:
+    endpoint = (check.address, check.port)
     client = (
-        poplib.POP3_SSL(*where, timeout=question.timeout, context=_unverified_context())
-        if question.kind == "pops"
-        else poplib.POP3(*where, timeout=question.timeout)
+        poplib.POP3_SSL(*endpoint, timeout=check.timeout, context=_unverified_context())
+        if check.kind == "pops"
+        else poplib.POP3(*endpoint, timeout=check.timeout)
     )
-    if question.login:
-        client.user(question.login)
-        client.pass_(question.passwd)
+    if check.login:
+        client.user(check.login)
+        client.pass_(check.passwd)
     client.quit()
-    return Answer(True, "logged in" if question.login else "greets")
+    return Result(True, "logged in" if check.login else "greets")
 
 
-def _imap(question: Question) -> Answer:
-    where = (question.address, question.port)
+def _imap(check: OldCheck) -> Result:
+    endpoint = (check.address, check.port)
     client = (
-        imaplib.IMAP4_SSL(*where, ssl_context=_unverified_context(), timeout=question.timeout)
-        if question.kind == "imaps"
-        else imaplib.IMAP4(*where, timeout=question.timeout)
+        imaplib.IMAP4_SSL(*endpoint, ssl_context=_unverified_context(), timeout=check.timeout)
+        if check.kind == "imaps"
+        else imaplib.IMAP4(*endpoint, timeout=check.timeout)
     )
-    if question.login:
-        client.login(question.login, question.passwd)
+    if check.login:
+        client.login(check.login, check.passwd)
     client.logout()
-    return Answer(True, "logged in" if question.login else "greets")
+    return Result(True, "logged in" if check.login else "greets")
 
 
-def _simpletcp(question: Question) -> Answer:
-    with socket.create_connection((question.address, question.port), question.timeout) as connection:
-        connection.sendall(question.request[1:].replace("\\n", "\n").encode())
+def _simpletcp(check: OldCheck) -> Result:
+    with socket.create_connection((check.address, check.port), check.timeout) as connection:
+        connection.sendall(check.request[1:].replace("\\n", "\n").encode())
         connection.shutdown(socket.SHUT_WR)
         with connection.makefile("rb") as answer:
-            good = any(re.search(question.receive, line.decode(errors="replace")) for line in answer)
-    return Answer(good, f"{'a' if good else 'no'} line has '{question.receive}'")
+            good = any(re.search(check.receive, line.decode(errors="replace")) for line in answer)
+    return Result(good, f"{'a' if good else 'no'} line has '{check.receive}'")
 
 
-_KINDS: dict[str, Callable[[Question], Answer]] = {
-    "none": lambda _question: Answer(True, "not checked"),
+_KINDS: dict[str, Callable[[OldCheck], Result]] = {
+    "none": lambda _check: Result(True, "not checked"),
     "connect": _connect,
     "ping": _ping,
     "command": _command,
     "simpletcp": _simpletcp,
     "ftp": _ftp,
-    **dict.fromkeys(("http", "https", "http_proxy"), _page),
+    **dict.fromkeys(("http", "https", "http_proxy"), _http),
     **dict.fromkeys(("smtp", "submission"), _smtp),
     **dict.fromkeys(("pop", "pops"), _pop),
     **dict.fromkeys(("imap", "imaps"), _imap),
 }
 
 
-def ask_all(questions: Sequence[Question]) -> list[Answer]:
+def run_checks(checks: Sequence[OldCheck]) -> list[Result]:
     """Run all checks, many at the same time; return their results in order."""
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        return list(pool.map(ask, questions))
+    with ThreadPoolExecutor(MAX_CONCURRENT) as pool:
+        return list(pool.map(run_check, checks))

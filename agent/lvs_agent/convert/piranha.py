@@ -10,20 +10,23 @@ from __future__ import annotations
 import re
 import shlex
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING
 
 from .names import Names, is_address
 from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 
+if TYPE_CHECKING:
+    from .yaml_types import Settings
+
 METHODS = {"nat": "NAT", "direct": "DR", "tunnel": "TUN"}
 ROUTER_ID = 51
-REENTRY = 180
+DEFAULT_REENTRY = 180
 """piranha's default, in seconds."""
 NUMBERS = {
     "port", "fwmark", "timeout", "reentry", "weight", "persistent", "active", "use_regex", "quiesce_server", "deadtime",
     "backup_active", "syncdaemon", "tcp_timeout", "tcpfin_timeout", "udp_timeout",
 }  # fmt: skip
-KNOWN = NUMBERS | {
+KEYWORDS = NUMBERS | {
     "serial_no", "primary", "backup", "primary_private", "backup_private", "primary_shared", "backup_shared", "service",
     "heartbeat", "heartbeat_port", "keepalive", "network", "nat_router", "nat_nmask", "syncd_iface", "syncd_id", "sync",
     "monitor_links", "active_cmd", "inactive_cmd", "rsh_command", "reservation_conflict_action", "hard_shutdown",
@@ -54,40 +57,40 @@ class Block:
             return default
         return int(text, 16 if text.startswith("0x") else 8 if re.fullmatch(r"0[0-7]+", text) else 10)
 
-    def of(self, kind: str) -> list[Block]:
+    def active_blocks(self, kind: str) -> list[Block]:
         """The active blocks of this kind."""
         return [block for block in self.blocks if block.kind == kind and block.has("active")]
 
 
 def read(source: Source) -> Block:
     """Parse the file to blocks. Raises RefusedError at the first invalid line."""
-    whole = Block("", "", 1)
-    open_blocks = [whole]
+    root = Block("", "", 1)
+    open_blocks = [root]
     if any(line.endswith("\r") for line in source.lines):
-        mend = "look which file piranha really ran by: cut the carriage returns, then convert it"
-        raise source.refuse(1, "piranha reads the first line only of a file with Windows' line ends", mend)
+        remedy = "look which file piranha really ran by: cut the carriage returns, then convert it"
+        raise source.refuse(1, "piranha reads the first line only of a file with Windows' line ends", remedy)
     for at, line in enumerate(source.lines, 1):
         text = line.strip()
         if not text or text.startswith("#"):
             continue
         block = open_blocks[-1]
-        found = re.fullmatch(r"(virtual|failover|server)\s+(\S+)\s+\{", text)
-        if found:
-            open_blocks.append(Block(found[1], found[2], at))
+        match = re.fullmatch(r"(virtual|failover|server)\s+(\S+)\s+\{", text)
+        if match:
+            open_blocks.append(Block(match[1], match[2], at))
             block.blocks.append(open_blocks[-1])
         elif text == "}" and len(open_blocks) > 1:
             open_blocks.pop()
         else:
-            _take(source, at, text, block)
-    return whole
+            _read_setting(source, at, text, block)
+    return root
 
 
-def _take(source: Source, at: int, text: str, block: Block) -> None:
-    found = re.fullmatch(r"(\w+)\s+=\s+(.*)", text)
-    if not found:
-        mend = "blanks are needed around =" if "=" in text else ""
-        raise source.refuse(at, f"piranha knows no '{text[:60]}'", mend)
-    word, value = found[1], found[2]
+def _read_setting(source: Source, at: int, text: str, block: Block) -> None:
+    match = re.fullmatch(r"(\w+)\s+=\s+(.*)", text)
+    if not match:
+        remedy = "blanks are needed around =" if "=" in text else ""
+        raise source.refuse(at, f"piranha knows no '{text[:60]}'", remedy)
+    word, value = match[1], match[2]
     if value[:1] in ("'", '"'):
         value = value[1:].partition(value[0])[0]
     elif "#" in value:
@@ -97,64 +100,68 @@ def _take(source: Source, at: int, text: str, block: Block) -> None:
     block.words[word], block.lines[word] = value, at
 
 
-def description(source: Source, whole: Block, names: Names, *, keepalived: bool) -> dict[str, Any]:
+def convert_configuration(source: Source, root: Block, names: Names, *, keepalived: bool) -> Settings:
     """The document as a mapping, with `directors` if there are two. keepalived: use only keywords that it knows."""
-    _resolve(source, whole, names)
-    words = whole.words
+    _resolve(source, root, names)
+    words = root.words
     method = METHODS.get(words.get("network", "nat"), "NAT")
-    for block in (*whole.blocks, *(server for service in whole.blocks for server in service.blocks)):
+    for block in (*root.blocks, *(server for service in root.blocks for server in service.blocks)):
         if not block.has("active"):
             source.warn(MEANING, block.line, f"{block.kind} {block.name} is off: it has no active = 1")
         if block.kind == "failover":
             source.warn(LOST, block.line, "a failover service is no matter of LVS", "notify_master can start it")
-    services = whole.of("virtual")
-    for service in (each for each in services if not each.of("server")):
+    services = root.active_blocks("virtual")
+    for service in (each for each in services if not each.active_blocks("server")):
         source.warn(LOST, service.line, f"virtual {service.name} has no active server, so it is left out")
     if words.get("service", "lvs") != "lvs":
-        source.warn(MEANING, whole.lines["service"], "piranha ran the virtual services only with service = lvs")
-    served = [_service(source, each, method, keepalived=keepalived) for each in services if each.of("server")]
-    found: dict[str, Any] = {"virtual_servers": served}
+        source.warn(MEANING, root.lines["service"], "piranha ran the virtual services only with service = lvs")
+    virtual_servers = [
+        _convert_service(source, each, method, keepalived=keepalived)
+        for each in services
+        if each.active_blocks("server")
+    ]
+    result: Settings = {"virtual_servers": virtual_servers}
     timeouts = [
         f"{name} {words[word]}"
         for name, word in (("tcp", "tcp_timeout"), ("tcpfin", "tcpfin_timeout"), ("udp", "udp_timeout"))
-        if whole.has(word)
+        if root.has(word)
     ]
-    defs: dict[str, Any] = {"lvs_timeouts": " ".join(timeouts)} if timeouts else {}
-    addresses = _addresses(whole, services)
+    defs: Settings = {"lvs_timeouts": " ".join(timeouts)} if timeouts else {}
+    addresses = _addresses(root, services)
     if addresses:
-        found["vrrp_instances"] = [_router(source, whole, addresses)]
-        if whole.has("syncdaemon"):
+        result["vrrp_instances"] = [_convert_router(source, root, addresses)]
+        if root.has("syncdaemon"):
             defs["lvs_sync_daemon"] = f"{words.get('syncd_iface', 'eth0')} VI_1 id {words.get('syncd_id', '0')}"
     if defs:
-        found["global_defs"] = defs
-    return found
+        result["global_defs"] = defs
+    return result
 
 
-def _addresses(whole: Block, services: list[Block]) -> list[str]:
+def _addresses(root: Block, services: list[Block]) -> list[str]:
     """The lines of virtual_ipaddress: the services' addresses and the servers' gateway."""
-    found: list[str] = []
+    lines: list[str] = []
     for text, mask in (
         *((each.words.get("address", ""), each.words.get("vip_nmask", "")) for each in services),
-        (whole.words.get("nat_router", ""), whole.words.get("nat_nmask", "")),
+        (root.words.get("nat_router", ""), root.words.get("nat_nmask", "")),
     ):
         address, _blank, label = text.partition(" ")
         if not address:
             continue
-        line = address + (f"/{_length(mask)}" if mask else "")
+        line = address + (f"/{_prefix_length(mask)}" if mask else "")
         if label:
             line += f" dev {label.strip().partition(':')[0]} label {label.strip()}"
-        if address not in (re.split("[/ ]", other)[0] for other in found):
-            found.append(line)
-    return found
+        if address not in (re.split("[/ ]", other)[0] for other in lines):
+            lines.append(line)
+    return lines
 
 
-def _length(mask: str) -> int:
+def _prefix_length(mask: str) -> int:
     return sum(bin(int(byte)).count("1") for byte in mask.split(".") if byte.isdigit())
 
 
-def _router(source: Source, whole: Block, addresses: list[str]) -> dict[str, Any]:
-    words = whole.words
-    devices = [found[1] for found in (re.search(r" dev (\S+)", line) for line in addresses) if found]
+def _convert_router(source: Source, root: Block, addresses: list[str]) -> Settings:
+    words = root.words
+    devices = [match[1] for match in (re.search(r" dev (\S+)", line) for line in addresses) if match]
     source.warn(
         OPEN, 1, f"virtual_router_id {ROUTER_ID} is taken, as piranha has none",
         "no other virtual router of the segment may have it: lvs-agent segment shows them",
@@ -162,44 +169,44 @@ def _router(source: Source, whole: Block, addresses: list[str]) -> dict[str, Any
     if not devices:
         source.warn(OPEN, 1, "no address names its interface: eth0 is taken", "set interface")
     if words.get("primary_private"):
-        source.warn(DIFFERENT, whole.lines["primary_private"], "the adverts use one network, that of the first address")
-    found: dict[str, Any] = {"name": "VI_1", "interface": (devices or ["eth0"])[0], "virtual_router_id": ROUTER_ID}
-    found["advert_int"] = max(1, int(whole.number("deadtime", 5) / 3.5))
+        source.warn(DIFFERENT, root.lines["primary_private"], "the adverts use one network, that of the first address")
+    router: Settings = {"name": "VI_1", "interface": (devices or ["eth0"])[0], "virtual_router_id": ROUTER_ID}
+    router["advert_int"] = max(1, int(root.number("deadtime", 5) / 3.5))
     directors = [words[word] for word in ("primary", "backup") if words.get(word) not in (None, "", "0.0.0.0")]
-    if whole.has("backup_active") and len(directors) > 1:
+    if root.has("backup_active") and len(directors) > 1:
         # A primary that returns leaves an active backup alone.
-        found.update(directors=directors, nopreempt=True, state="BACKUP")
-    found["virtual_ipaddress"] = addresses
+        router.update(directors=directors, nopreempt=True, state="BACKUP")
+    router["virtual_ipaddress"] = addresses
     for word, name in (("active_cmd", "notify_master"), ("inactive_cmd", "notify_backup")):
         if words.get(word):
-            found[name] = shlex.split(words[word])
-    return found
+            router[name] = shlex.split(words[word])
+    return router
 
 
-def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> dict[str, Any]:
+def _convert_service(source: Source, block: Block, method: str, *, keepalived: bool) -> Settings:
     words = block.words
-    found: dict[str, Any] = {}
+    service: Settings = {}
     if block.has("fwmark"):
-        found["fwmark"] = block.number("fwmark", 0)
+        service["fwmark"] = block.number("fwmark", 0)
         source.warn(OPEN, block.lines["fwmark"], "the rules that set the mark stay with the packet filter")
     else:
-        found["address"] = words.get("address", "").partition(" ")[0]
-        found["port"] = block.number("port", 80)
-        found["protocol"] = words.get("protocol", "tcp").upper()
-    found["lvs_sched"], found["lvs_method"] = words.get("scheduler", "wlc"), method
+        service["address"] = words.get("address", "").partition(" ")[0]
+        service["port"] = block.number("port", 80)
+        service["protocol"] = words.get("protocol", "tcp").upper()
+    service["lvs_sched"], service["lvs_method"] = words.get("scheduler", "wlc"), method
     timeout = block.number("timeout", 10)
-    found["delay_loop"] = timeout
+    service["delay_loop"] = timeout
     if block.has("persistent"):
-        found["persistence_timeout"] = block.number("persistent", 360)
+        service["persistence_timeout"] = block.number("persistent", 360)
         if words.get("pmask") not in (None, "255.255.255.255"):
-            found["persistence_granularity"] = words["pmask"]
+            service["persistence_granularity"] = words["pmask"]
     if block.has("quiesce_server"):
-        found["inhibit_on_failure"] = True
+        service["inhibit_on_failure"] = True
     if words.get("sorry_server"):
-        found["sorry_server"] = f"{words['sorry_server'].split()[0]} {found.get('port', 0)}"
+        service["sorry_server"] = f"{words['sorry_server'].split()[0]} {service.get('port', 0)}"
     if words.get("load_monitor", "none") != "none":
         source.warn(LOST, block.lines["load_monitor"], "nothing here does what load_monitor does")
-    reentry = block.number("reentry", REENTRY)
+    reentry = block.number("reentry", DEFAULT_REENTRY)
     if reentry > timeout:
         message = f"a server returns at its first good check, not after {reentry} s of good checks (reentry)"
         source.warn(LOST, block.lines.get("reentry", block.line), message)
@@ -207,22 +214,24 @@ def _service(source: Source, block: Block, method: str, *, keepalived: bool) -> 
         message = "piranha compares what the program prints; here its exit status counts"
         source.warn(DIFFERENT, block.lines["send_program"], message, "wrap it in a script that compares")
     servers = []
-    for server in block.of("server"):
-        port = server.number("port", found.get("port", 0))
-        if method != "NAT" and port != found.get("port", port):
+    service_port = None if block.has("fwmark") else block.number("port", 80)
+    for server in block.active_blocks("server"):
+        port = server.number("port", service_port or 0)
+        if method != "NAT" and service_port not in (None, port):
             raise source.refuse(server.line, f"{method} keeps the service's port, and this server has another one")
-        made: dict[str, Any] = {"address": server.words.get("address", ""), "weight": server.number("weight", 1)}
+        address = server.words.get("address", "")
+        real_server: Settings = {"address": address, "weight": server.number("weight", 1)}
         if port:
-            made["port"] = port
-        check = _check(source, block, (made["address"], port or block.number("port", 80)), keepalived=keepalived)
+            real_server["port"] = port
+        check = _convert_check(source, block, (address, port or block.number("port", 80)), keepalived=keepalived)
         if check is not None:
-            made["checks"] = [check]
-        servers.append(made)
-    found["real_servers"] = servers
-    return found
+            real_server["checks"] = [check]
+        servers.append(real_server)
+    service["real_servers"] = servers
+    return service
 
 
-def _check(source: Source, block: Block, server: tuple[str, int], *, keepalived: bool) -> dict[str, Any] | None:
+def _convert_check(source: Source, block: Block, server: tuple[str, int], *, keepalived: bool) -> Settings | None:
     """The check of the server at this address and port."""
     words, (address, port), timeout = block.words, server, block.number("timeout", 10)
     times = {"connect_timeout": timeout, "retry": 0, **({"connect_port": port} if block.has("fwmark") else {})}
@@ -273,7 +282,7 @@ def _resolve(source: Source, block: Block, names: Names) -> None:
     for word, value in block.words.items():
         at = block.lines[word]
         host, _blank, rest = value.partition(" ")
-        if word not in KNOWN:
+        if word not in KEYWORDS:
             source.warn(LOST, at, f"'{word}' is not known, and is left out")
         elif word in NUMBERS and block.number(word, -1) < 0:
             port = names.port(value, block.words.get("protocol", "tcp")) if word == "port" else None

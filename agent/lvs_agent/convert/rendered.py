@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from .director_files import OpenerOf
 
 
-def description(sources: list[Source], opener_of: OpenerOf | None, node: str) -> tuple[dict[str, Any], list[str]]:
+def convert_files(sources: list[Source], opener_of: OpenerOf | None, node: str) -> tuple[dict[str, Any], list[str]]:
     """(the description, the names of its directors). Raises RefusedError at a mistake that a start refuses."""
     findings = sources[0].findings
     cluster = read_directors(sources, opener_of, node)
@@ -39,7 +39,7 @@ def description(sources: list[Source], opener_of: OpenerOf | None, node: str) ->
         if all(one["global_defs"].get("router_id", name) == name for name, one in meanings.items()):
             for one in meanings.values():
                 one["global_defs"].pop("router_id", None)
-        found = merge(meanings)
+        description = merge(meanings)
         if len({one.file for one in cluster}) > 1:
             message = f"the directors are named after their files: {', '.join(meanings)}"
             help_text = "if the inventory has other names, change them under by_director"
@@ -49,24 +49,24 @@ def description(sources: list[Source], opener_of: OpenerOf | None, node: str) ->
         if router_id:
             message = f"router_id {router_id} is left out: each director gets its name in the inventory"
             _report(findings, first, ("global_defs", "router_id"), (NOTE, DIFFERENT, message, ""))
-        found = one_director.describe(
+        description = one_director.describe(
             first.document,
             meanings[first.name],
             first.name,
             lambda steps, message, help_text: _report(findings, first, steps, (WARNING, OPEN, message, help_text)),
         )
-    if not found["global_defs"]:
-        del found["global_defs"]
+    if not description["global_defs"]:
+        del description["global_defs"]
     for position, director in enumerate(cluster):
-        _prove(found, director, position, findings)
-    _compare(cluster, findings)
-    return found, list(meanings)
+        _prove(description, director, position, findings)
+    _report_cluster_findings(cluster, findings)
+    return description, list(meanings)
 
 
-def _compare(cluster: list[Director], findings: list[Finding]) -> None:
+def _report_cluster_findings(cluster: list[Director], findings: list[Finding]) -> None:
     """Report what `check --cluster` finds between the directors. The description keeps these differences."""
-    named = [one for one in cluster if one.name != directors.OTHERS]  # there may be no others
-    for one in check_cluster(named if len(named) > 1 else cluster) if len(cluster) > 1 else ():
+    named_directors = [one for one in cluster if one.name != directors.OTHERS]  # there may be no others
+    for one in check_cluster(named_directors if len(named_directors) > 1 else cluster) if len(cluster) > 1 else ():
         if one.level == ERROR:
             message = f"the roles will refuse this ({one.code}): {one.message}"
             findings.append(replace(one, level=WARNING, code=OPEN, message=message))
@@ -74,12 +74,12 @@ def _compare(cluster: list[Director], findings: list[Finding]) -> None:
             findings.append(replace(one, level=NOTE))
 
 
-def _prove(found: dict[str, Any], director: Director, position: int, findings: list[Finding]) -> None:
+def _prove(description: dict[str, Any], director: Director, position: int, findings: list[Finding]) -> None:
     """Write the director's file from the description, and report what differs or what the roles would refuse."""
-    own, errors, _places = directors.select(found, director.name)
-    had = compare.meaning(director.document)
+    own, errors, _places = directors.select(description, director.name)
+    original = compare.meaning(director.document)
     for number, router in enumerate(own.get("vrrp_instances", ())):
-        before = had["vrrp_instances"][number]
+        before = original["vrrp_instances"][number]
         for word in directors.router_defaults(router, position):  # one_director has reported these
             router.setdefault(word, before[word])
         if router.get("unicast_peer") == PEERS:
@@ -87,11 +87,11 @@ def _prove(found: dict[str, Any], director: Director, position: int, findings: l
     if "peer_key" in own.get("global_defs", ()) and "peers" not in own["global_defs"]:
         message = "with a peer_key, the roles add the other directors as peers"
         _report(findings, director, ("global_defs", "peer_key"), (WARNING, DIFFERENT, message, ""))
-    written = mapping.described(own)
-    errors += [one for one in written.findings if one.level == ERROR]
-    if written.text is not None:
-        reading = read(written.text, director.file)
-        errors += [written.origins.moved(one) for one in strictly(reading.findings) if one.level == ERROR]
+    rendered = mapping.described(own)
+    errors += [one for one in rendered.findings if one.level == ERROR]
+    if rendered.text is not None:
+        reading = read(rendered.text, director.file)
+        errors += [rendered.origins.moved(one) for one in strictly(reading.findings) if one.level == ERROR]
         for difference in compare.differences(director.document, reading.document, ignore=("router_id",)):
             _report(findings, director, difference.steps, (WARNING, DIFFERENT, difference.render(), ""))
     for error in errors:

@@ -1,8 +1,8 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells whether shell code that is not followed could matter to the table. Pure.
+"""Decides whether shell code that is not followed could matter to the table. Pure.
 
-It looks at the text of the code and of each function and variable named in it, so it errs towards yes.
+It searches the text of the code and of each function and variable named in it, so it errs towards yes.
 """
 
 from __future__ import annotations
@@ -29,10 +29,10 @@ _CHANGES = re.compile(
     re.MULTILINE,
 )
 _VARIABLE = re.compile(r"\$\{?([A-Za-z_]\w*)(?:\[[^\]]*\])?\}?")
-_SETS = re.compile(
+_ASSIGNS = re.compile(
     r"(?<![\w$-])([A-Za-z_]\w*)(?:\[[^\]]*\])?[+:]?=|(?:\b(?:read|unset|let|mapfile|getopts|for|printf -v)\b|\(\()(.*)"
 )
-_STEERS = re.compile(r"\b(?:exit|return|break|continue|exec|shift|set|source|function)\b|\w\s*\(\)|^\. ")
+_CONTROL_FLOW = re.compile(r"\b(?:exit|return|break|continue|exec|shift|set|source|function)\b|\w\s*\(\)|^\. ")
 _NAME = re.compile(r"[\w:.-]+")
 
 
@@ -53,7 +53,7 @@ def _line(node: Node) -> str:
 
 
 class Reach:
-    """What pieces of one script can lead to."""
+    """The possible effects of pieces of one script."""
 
     def __init__(self, script: Node) -> None:
         self.bodies: dict[str, str] = {}
@@ -63,28 +63,30 @@ class Reach:
                 self.bodies[node.words[0]] = f"{self.bodies.get(node.words[0], '')}\n{text_of(node.parts[0])}"
         self.used = {"IFS", *_VARIABLE.findall(text_of(script))}
 
-    def widen(self, code: str, variables: Variables, *, calls: bool = True) -> str:
+    def expand_code(self, code: str, variables: Variables, *, calls: bool = True) -> str:
         """The code with the values of its variables, and with the functions that it names."""
         texts, seen = [code], set[str]()
         for text in texts:
-            valued = _VARIABLE.sub(lambda found: " ".join(variables.get(found[1], [found[0]])), text)
-            names = sorted(self.bodies.keys() & set(_NAME.findall(f"{text} {valued}")) - seen) if calls else []
+            expanded = _VARIABLE.sub(lambda match: " ".join(variables.get(match[1], [match[0]])), text)
+            names = sorted(self.bodies.keys() & set(_NAME.findall(f"{text} {expanded}")) - seen) if calls else []
             seen.update(names)
             texts += [self.bodies[name] for name in names]
-            code += f"\n{text}\n{valued}"
+            code += f"\n{text}\n{expanded}"
         return code
 
     def changes_table(self, code: str, variables: Variables) -> bool:
         """Whether the code can get to an ipvsadm command that changes something."""
-        return bool(_CHANGES.search(self.widen(code, variables)))
+        return bool(_CHANGES.search(self.expand_code(code, variables)))
 
-    def list_set(self, code: str, variables: Variables) -> set[str]:
+    def list_assigned(self, code: str, variables: Variables) -> set[str]:
         """The variables that the code can set and that the script uses."""
-        found = _SETS.findall(self.widen(code, variables))
-        return self.used & {name for names in found for name in re.findall(r"\w+", " ".join(names))}
+        matches = _ASSIGNS.findall(self.expand_code(code, variables))
+        return self.used & {name for names in matches for name in re.findall(r"\w+", " ".join(names))}
 
-    def doubt(self, words: list[str], stdin: str, variables: Variables) -> str:
-        """What a command that is no function of the script may do unseen, as the subject of a message; or ''."""
+    def find_hidden_effect(self, words: list[str], stdin: str, variables: Variables) -> str:
+        """The possible hidden effect of a command that is no function of the script, as the subject of a message; or
+        ''.
+        """
         name, code = words[0], " ".join(words[1:])
         program = next((word for word in words[:2] if word.rpartition("/")[2] in RUNS_COMMANDS), "")
         if name in PRINTS or name.rpartition("/")[2] == "ipvsadm" or name.startswith("-"):
@@ -98,20 +100,20 @@ class Reach:
         if name == f"{UNKNOWN}$0{UNKNOWN}":
             return "this call of the script itself"
         if UNKNOWN in name and not _OTHER_PROGRAM.search(name):
-            anything = " ".join([f"ipvsadm {code}\n" * bool(code), *self.bodies])
-            return f"the command {name.replace(UNKNOWN, '')}" * self.changes_table(anything, variables)
-        if name in _RUNS_IN_THIS_SHELL and not re.match(r"-[vV] ", code) and self._steers(name, code, variables):
+            any_code = " ".join([f"ipvsadm {code}\n" * bool(code), *self.bodies])
+            return f"the command {name.replace(UNKNOWN, '')}" * self.changes_table(any_code, variables)
+        if name in _RUNS_IN_THIS_SHELL and not re.match(r"-[vV] ", code) and self._affects_flow(name, code, variables):
             return f"the argument of {name}"
         calls = bool(program) or not ("/" in name or name in _TAKES_NO_FUNCTION)
-        more = f" $arguments\n{stdin}" if program == "xargs" else f"\n{stdin}" if program else ""
-        if _CHANGES.search(self.widen(code + more, variables, calls=calls)):
+        input_text = f" $arguments\n{stdin}" if program == "xargs" else f"\n{stdin}" if program else ""
+        if _CHANGES.search(self.expand_code(code + input_text, variables, calls=calls)):
             return f"what is an argument of {(program or name).replace(UNKNOWN, '')}"
         return ""
 
-    def _steers(self, name: str, code: str, variables: Variables) -> bool:
+    def _affects_flow(self, name: str, code: str, variables: Variables) -> bool:
         """Whether code that runs in the script's own shell can change what the following commands do."""
         if name != "trap" or re.search(r"\b(?:DEBUG|ERR|RETURN)\b", code):
             return UNKNOWN in code or bool(
-                _STEERS.search(self.widen(code, variables)) or self.list_set(code, variables)
+                _CONTROL_FLOW.search(self.expand_code(code, variables)) or self.list_assigned(code, variables)
             )
-        return code.startswith(UNKNOWN) or bool(self.list_set(code, variables))
+        return code.startswith(UNKNOWN) or bool(self.list_assigned(code, variables))

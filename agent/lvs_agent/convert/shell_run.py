@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Follows a shell script as if it was called with `start`, and lists its commands. Pure: nothing is executed.
 
-A condition that only a run can decide is followed both ways. The commands inside are marked as conditional, and a
-variable that the ways set differently is unknown afterwards. Code that is not followed and could matter gets a remark.
+A condition that only a run can decide is followed on both branches. The commands inside are marked as conditional, and
+a variable that the branches set differently is unknown afterwards. Code that is not followed and could matter gets a
+remark.
 """
 
 from __future__ import annotations
@@ -15,8 +16,8 @@ from typing import NamedTuple
 
 from .shell_reach import Reach, text_of
 from .shell_tree import MAX_DEPTH, Node, parse
-from .shell_variables import ASSIGNMENT, Variables, assigned, positional, set_by, set_by_expansion
-from .shell_words import UNKNOWN, ShellError, expand, expand_pattern, list_substitutions, tokens, unknown
+from .shell_variables import ASSIGNMENT, Variables, apply_assignment, positional, set_by, set_by_expansion
+from .shell_words import UNKNOWN, ShellError, expand, expand_pattern, list_substitutions, tokenize, unknown
 
 MAX_STEPS = 200_000
 _ARGUMENT = unknown("$1")
@@ -59,11 +60,11 @@ def read_script(text: str) -> tuple[list[Command], list[Remark]]:
     if any(prompt and "ipvsadm" in line for prompt, line in zip(prompts, lines)):
         continued = [False, *(line.endswith("\\") for line in lines)]
         lines = [
-            line[prompt.end() :] if prompt else line if goes_on else ""
-            for prompt, line, goes_on in zip(prompts, lines, continued)
+            line[prompt.end() :] if prompt else line if is_continued else ""
+            for prompt, line, is_continued in zip(prompts, lines, continued)
         ]
     try:
-        script = parse(tokens("\n".join(lines)))
+        script = parse(tokenize("\n".join(lines)))
         run = _Run(Reach(script))
         run.follow(script, 0)
     except RecursionError:
@@ -89,14 +90,14 @@ class _Run:
         self.constants: set[str] = set()
         """The read-only variables. What an assignment to one of them does depends on the shell."""
         self.commands: list[Command] = []
-        self.leaving = ""
+        self.jump = ""
         """exit, return, break or continue, while the commands that it skips are passed."""
         self.levels = 0
         """The number of loops that a break or continue still applies to."""
         self.steps = self.loops = 0
 
     def words(self, words: tuple[str, ...]) -> list[str]:
-        return [made for word in words for made in expand(word, self.variables)]
+        return [field for word in words for field in expand(word, self.variables)]
 
     def remark(self, line: int, kind: str, subject: str) -> None:
         self.remarks.append(Remark(line, len(self.commands), kind, subject))
@@ -118,7 +119,7 @@ class _Run:
         self.steps += 1
         if self.steps > MAX_STEPS or len(self.scopes) > MAX_DEPTH:
             raise ShellError(node.line, "the script is too long to be followed")
-        if self.leaving:
+        if self.jump:
             return None
         if node.kind == "command":
             return self.command(node, condition, None)
@@ -145,28 +146,28 @@ class _Run:
         else:
             name = node.words[0]
             if condition and (
-                self.reach.list_set(name, self.variables) or self.reach.changes_table(name, self.variables)
+                self.reach.list_assigned(name, self.variables) or self.reach.changes_table(name, self.variables)
             ):
                 self.remark(node.line, "code", f"the condition for this definition of {name}")
             self.functions[name] = node.parts[0]
         return None
 
-    def either(self, ways: list[Node | None], line: int) -> None:
-        """Follow each way, as only a run can tell which one is taken."""
-        before, results, left, ends = self.variables, [], [], []
-        for way in ways:
+    def follow_branches(self, branches: list[Node | None], line: int) -> None:
+        """Follow each branch, because only a run can tell which one is taken."""
+        before, results, exits, ends = self.variables, [], [], []
+        for branch in branches:
             self.variables = dict(before)
-            if way is not None:
-                self.follow(way, line)
-            if self.leaving != "exit":
+            if branch is not None:
+                self.follow(branch, line)
+            if self.jump != "exit":
                 results.append(self.variables)
-            left.append(self.leaving)
-            ends += [self.end] if self.leaving in ("exit", "return") else []
-            self.leaving = ""
-        if {"break", "continue"} & set(left):
+            exits.append(self.jump)
+            ends += [self.end] if self.jump in ("exit", "return") else []
+            self.jump = ""
+        if {"break", "continue"} & set(exits):
             raise ShellError(line, "only a run can tell how far this loop goes")
-        self.leaving = "" if "" in left else "return" if "return" in left else "exit"
-        if len(set(left)) > 1:
+        self.jump = "" if "" in exits else "return" if "return" in exits else "exit"
+        if len(set(exits)) > 1:
             self.remarks += [end._replace(position=len(self.commands)) for end in ends]
         self.variables = {
             name: values if all(other.get(name) == values for other in results) else [unknown(f"${name}")]
@@ -178,7 +179,7 @@ class _Run:
         first, second = node.parts
         result = self.follow(first, condition)
         if result is None:
-            self.either([second, None], node.line)
+            self.follow_branches([second, None], node.line)
             return None
         return self.follow(second, condition) if result == (node.kind == "&&") else result
 
@@ -186,7 +187,7 @@ class _Run:
         test, then, otherwise = node.parts
         result = self.follow(test, condition)
         if result is None:
-            self.either([then, otherwise], node.line)
+            self.follow_branches([then, otherwise], node.line)
         else:
             self.follow(then if result else otherwise, condition)
 
@@ -199,12 +200,12 @@ class _Run:
             del self.commands[count:], self.remarks[remarks:]
             before = self.variables
             try:
-                self.either([body, None], node.line)
+                self.follow_branches([body, None], node.line)
             except ShellError:
                 if any("ipvsadm" in " ".join(one.words) for one in self.commands[count:]) or self.steps > MAX_STEPS:
                     raise
                 self.skip(node.line, text_of(node), "the rest of this loop")
-                changed = self.reach.list_set(text_of(node), before)
+                changed = self.reach.list_assigned(text_of(node), before)
                 changed.update(name for name, items in self.variables.items() if before.get(name) != items)
                 self.variables = {**before, **{name: [unknown(f"${name}")] for name in changed}}
 
@@ -219,23 +220,23 @@ class _Run:
             self.loops += 1
             self.follow(node.parts[0], condition)
             self.loops -= 1
-            leaving, self.levels = self.leaving, self.levels - 1
-            if leaving in ("break", "continue") and self.levels <= 0:
-                self.leaving = ""
-            if self.leaving or leaving == "break":
+            jump, self.levels = self.jump, self.levels - 1
+            if jump in ("break", "continue") and self.levels <= 0:
+                self.jump = ""
+            if self.jump or jump == "break":
                 break
 
     def case(self, node: Node, condition: int) -> None:
         subject = expand(node.words[0], self.variables, split=False)[0].replace(_ARGUMENT, "start")
-        falls = False
+        falls_through = False
         for at, arm in enumerate(node.parts):
             patterns = [expand_pattern(word, self.variables) for word in arm.words]
-            if not falls and UNKNOWN in subject + "".join(patterns):
+            if not falls_through and UNKNOWN in subject + "".join(patterns):
                 self.any_arm(node.parts[at:], node.line)
                 return
-            if falls or any(fnmatchcase(subject, pattern) for pattern in patterns):
+            if falls_through or any(fnmatchcase(subject, pattern) for pattern in patterns):
                 self.follow(arm.parts[0], condition)
-                falls = arm.kind == ";&"
+                falls_through = arm.kind == ";&"
                 if arm.kind == ";;":
                     return
 
@@ -244,10 +245,10 @@ class _Run:
         for arm in arms:
             self.skip_substitutions(arm)
         if all(arm.kind == ";;" for arm in arms):
-            self.either([*(arm.parts[0] for arm in arms), None], line)
+            self.follow_branches([*(arm.parts[0] for arm in arms), None], line)
         else:
             for arm in arms:
-                self.either([arm.parts[0], None], line)
+                self.follow_branches([arm.parts[0], None], line)
 
     def pipe(self, node: Node, condition: int) -> None:
         text = None
@@ -258,7 +259,7 @@ class _Run:
                 continue
             outer, self.variables = self.variables, dict(self.variables)  # each part is a subshell
             self.command(part, condition, text)
-            self.variables, self.leaving = outer, ""
+            self.variables, self.jump = outer, ""
             words = self.words(part.words)
             if words[:1] == ["echo"]:
                 text = (part.line, " ".join(word for word in words[1:] if word != "-e").replace("\\n", "\n"))
@@ -284,14 +285,14 @@ class _Run:
         assignments = list(takewhile(bool, map(ASSIGNMENT.fullmatch, node.words)))
         words = self.words(node.words[len(assignments) :])
         values: Variables = {}
-        for found in filter(None, assignments):
-            values.update(self.assign(found, {**self.variables, **values}))
+        for match in filter(None, assignments):
+            values.update(self.assign(match, {**self.variables, **values}))
         self.variables.update(set_by_expansion(node.words, self.variables))
         name = words[0].replace(_ARGUMENT, "start") if words else ""
         if not words:
             self.variables.update(values)
         elif words[0] in ("exit", "return", "break", "continue"):
-            self.leaving = words[0]
+            self.jump = words[0]
             fails = re.fullmatch(r"[1-9][0-9]*", "".join(words[1:]))
             self.end = Remark(node.line, 0, "guard" if fails else "end", f"this {words[0]}")
             self.levels = min(self.loops, int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1)
@@ -306,52 +307,52 @@ class _Run:
     def record(self, command: Command) -> None:
         """List a command that is no function of the script."""
         line, words, _condition, stdin = command
-        doubt = self.reach.doubt(words, stdin[1] if stdin else "", self.variables)
-        if doubt:
-            self.remark(line, "command", doubt)
+        effect = self.reach.find_hidden_effect(words, stdin[1] if stdin else "", self.variables)
+        if effect:
+            self.remark(line, "command", effect)
         if words[0] == "set" and re.match(r"-[a-z]*[eu]|-o (?:errexit|nounset)", " ".join(words[1:])):
             self.remark(line, "guard", f"an exit by {' '.join(words)}")
         if words[0] == "kill" and unknown("$$") in words:
             self.remark(line, "guard", "this exit")
         if words[0] == "exec" and words[1:]:
-            self.leaving, self.end = "exit", Remark(line, 0, "guard", "this exec")
+            self.jump, self.end = "exit", Remark(line, 0, "guard", "this exec")
         self.commands.append(command)
 
-    def assign(self, found: re.Match[str], variables: Variables) -> Variables:
-        values, name = assigned(found, variables), found[1]
+    def assign(self, match: re.Match[str], variables: Variables) -> Variables:
+        values, name = apply_assignment(match, variables), match[1]
         if name in self.constants and values[name] != variables.get(name):
             return {name: [unknown(f"${name}")]}
-        if name in self.integers and (found[3] or not re.fullmatch(r"0|[1-9][0-9]*", "".join(values[name]))):
+        if name in self.integers and (match[3] or not re.fullmatch(r"0|[1-9][0-9]*", "".join(values[name]))):
             return {name: [unknown(f"${name}")]}
         return values
 
     def declare(self, command: str, words: tuple[str, ...]) -> None:
         local = self.scopes and command not in ("export", "readonly") and "-g" not in words
         for word in words:
-            found = ASSIGNMENT.fullmatch(word)
-            name = found[1] if found else word
+            match = ASSIGNMENT.fullmatch(word)
+            name = match[1] if match else word
             if any(re.fullmatch(r"-\w*i\w*", option) for option in words):
                 self.integers.add(name)
             if local and name.isidentifier():
                 self.scopes[-1].setdefault(name, self.variables.get(name))
-                self.variables.update({} if found else {name: []})
-            if found:
-                self.variables.update(self.assign(found, self.variables))
+                self.variables.update({} if match else {name: []})
+            if match:
+                self.variables.update(self.assign(match, self.variables))
             if command == "readonly" or (not local and "-r" in words):
                 self.constants.add(name)
         self.variables.update(set_by_expansion(words, self.variables))
 
-    def call(self, body: Node, own: Variables, condition: int) -> None:
-        """Follow a function. own: its arguments, and the variables that are set for this call only."""
-        self.scopes.append({name: self.variables.get(name) for name in own})
-        self.variables.update(own)
+    def call(self, body: Node, call_variables: Variables, condition: int) -> None:
+        """Follow a function. call_variables: its arguments, and the variables that are set for this call only."""
+        self.scopes.append({name: self.variables.get(name) for name in call_variables})
+        self.variables.update(call_variables)
         count = len(self.remarks)
         try:
             self.follow(body, condition)
         finally:
             restored = {**self.variables, **self.scopes.pop()}
             self.variables = {name: items for name, items in restored.items() if items is not None}
-        self.leaving = "" if self.leaving == "return" else self.leaving
+        self.jump = "" if self.jump == "return" else self.jump
         returns = [at for at in range(count, len(self.remarks)) if self.remarks[at].subject == "this return"]
         harmless = returns and not self.reach.changes_table(text_of(body), self.variables)
         for at in returns:
@@ -363,20 +364,22 @@ class _Run:
         functions = dict(self.functions)
         outer, self.variables = self.variables, dict(self.variables)
         result = self.follow(node, condition)
-        self.variables, self.functions, self.leaving = outer, functions, ""
+        self.variables, self.functions, self.jump = outer, functions, ""
         return result
 
 
-def _result(words: list[str], written: tuple[str, ...]) -> bool | None:
-    """The result of a comparison of known texts. ipvsadm is taken to succeed. written: the words with their quotes."""
+def _result(words: list[str], raw_words: tuple[str, ...]) -> bool | None:
+    """The result of a comparison of known texts. ipvsadm is taken to succeed. raw_words: the words with
+    their quotes.
+    """
     if any(word.rpartition("/")[2] == "ipvsadm" for word in words[:2]) and not re.search(r" -[Ll]", " ".join(words)):
         return True
     if words[0] in ("[", "[[", "test") and len(words) == (4 if words[0] == "test" else 5):
         left, operator, right = words[1:4]
         if operator in ("=", "==", "!=") and UNKNOWN not in left + right:
-            unquoted = re.sub(r"""'[^']*'|"[^"]*"|\\.""", "", written[-2]) if words[0] == "[[" else ""
+            unquoted = re.sub(r"""'[^']*'|"[^"]*"|\\.""", "", raw_words[-2]) if words[0] == "[[" else ""
             if not unquoted or not re.search(r"[*?\[]", right):
                 return (left == right) != (operator == "!=")
-            if unquoted == written[-2]:  # in [[ ]] it is a pattern
+            if unquoted == raw_words[-2]:  # in [[ ]] it is a pattern
                 return fnmatchcase(left, right) != (operator == "!=")
     return None

@@ -72,10 +72,10 @@ class _Parser:
             raise ShellError(line, f"'{text}' is missing for the command that begins here")
 
     def words(self) -> tuple[str, ...]:
-        found = []
+        words = []
         while self.token.kind == "word":
-            found.append(self.take().text)
-        return tuple(found)
+            words.append(self.take().text)
+        return tuple(words)
 
     def commands(self, ends: tuple[str, ...]) -> Node:
         line, parts = self.token.line, []

@@ -34,9 +34,9 @@ def set_by_expansion(words: tuple[str, ...], variables: Variables) -> Variables:
     return {name: [unknown(f"${name}")] for name in names}
 
 
-def assigned(found: re.Match[str], variables: Variables) -> Variables:
+def apply_assignment(match: re.Match[str], variables: Variables) -> Variables:
     """The variable that a match of ASSIGNMENT sets, with its new items."""
-    name, index, plus, word = found.groups()
+    name, index, plus, word = match.groups()
     if word.startswith("$'"):
         word = word[1:].replace("\\n", "\n").replace("\\t", "\t")
     items, at = list(variables.get(name, ())), int(index or 0)
@@ -57,16 +57,19 @@ def set_by(words: list[str], variables: Variables) -> Variables:
     if element:  # its index is no plain number
         return {element[1]: [unknown(f"${element[1]}")]}
     if name in _SETS:
-        return {one: [unknown(f"${one} after {name}")] for one in re.findall(_SETS[name], " ".join(arguments))}
+        return {
+            variable: [unknown(f"${variable} after {name}")]
+            for variable in re.findall(_SETS[name], " ".join(arguments))
+        }
     if name == "shift":
         count = arguments[0] if arguments else "1"
-        known, arguments = variables["@"], [UNKNOWN]
-        if re.fullmatch(r"[0-9]{1,3}", count) and UNKNOWN not in "".join(known):
-            arguments = known[int(count) :] if int(count) <= len(known) else known
+        positionals, arguments = variables["@"], [UNKNOWN]
+        if re.fullmatch(r"[0-9]{1,3}", count) and UNKNOWN not in "".join(positionals):
+            arguments = positionals[int(count) :] if int(count) <= len(positionals) else positionals
     elif name == "set" and arguments[:1] == ["--"]:
         arguments = arguments[1:]
     elif name != "set" or not arguments or arguments[0].startswith(("-", "+")):
         return {}
     if UNKNOWN in "".join(arguments):
-        return {one: [unknown(f"${one} after {name}")] for one in POSITIONS}
+        return {variable: [unknown(f"${variable} after {name}")] for variable in POSITIONS}
     return positional(arguments)

@@ -46,10 +46,10 @@ class ShellError(ValueError):
         self.line, self.message = line, message
 
 
-def tokens(text: str) -> list[Token]:
+def tokenize(text: str) -> list[Token]:
     """The tokens of a script, without comments. Raises ShellError."""
-    found: list[Token] = []
-    waiting: list[tuple[int, str, str]] = []
+    tokens: list[Token] = []
+    pending_heredocs: list[tuple[int, str, str]] = []
     position, line = 0, 1
     while position < len(text):
         match = _TOKEN.match(text, position)
@@ -57,17 +57,17 @@ def tokens(text: str) -> list[Token]:
             raise ShellError(line, "a quote is not closed")
         kind = next(name for name in ("blank", "here", "redirect", "operator", "word") if match[name])
         if kind == "here":
-            waiting.append((len(found), match["end"], match["quote"]))
+            pending_heredocs.append((len(tokens), match["end"], match["quote"]))
         if kind != "blank":
-            found.append(Token(kind, match[0], line))
+            tokens.append(Token(kind, match[0], line))
         position, line = match.end(), line + match[0].count("\n")
-        while waiting and match[0] == "\n":
-            index, end, quote = waiting.pop(0)
+        while pending_heredocs and match[0] == "\n":
+            index, end, quote = pending_heredocs.pop(0)
             last = re.compile(rf"^\t*{re.escape(end)}[ \t]*$", re.MULTILINE).search(text, position)
             body = text[position : last.start() if last else len(text)].replace("'" if quote else '"', "")
-            found[index] = Token("here", f"'{body}'" if quote else f'"{body}"', line)
+            tokens[index] = Token("here", f"'{body}'" if quote else f'"{body}"', line)
             position, line = last.end() if last else len(text), line + body.count("\n")
-    return found
+    return tokens
 
 
 def expand(word: str, variables: Mapping[str, list[str]], *, split: bool = True) -> list[str]:
@@ -81,7 +81,7 @@ def expand(word: str, variables: Mapping[str, list[str]], *, split: bool = True)
         before, after = word[: braces.start()], word[braces.end() :]
         if not items or len(items) > MAX_WORDS or _BRACES.search(after):
             return [unknown(word)]
-        return [made for item in items for made in expand(before + item + after, variables)]
+        return [field for item in items for field in expand(before + item + after, variables)]
     array = re.fullmatch(r'"\$(?:\{(\w+)\[@\]\}|@)"', word)
     if array and split and (array[1] or "@") in variables:
         return list(variables[array[1] or "@"])
@@ -112,12 +112,16 @@ def expand_pattern(word: str, variables: Mapping[str, list[str]]) -> str:
 def list_substitutions(word: str) -> list[str]:
     """The command substitutions in a word."""
     active = "".join(part for part in _PART.findall(word) if part[0] not in "'\\")
-    return [found for found in _IN_QUOTES.findall(active) if "$(" in found or found.count("`") > 1]
+    return [
+        substitution
+        for substitution in _IN_QUOTES.findall(active)
+        if "$(" in substitution or substitution.count("`") > 1
+    ]
 
 
-def unknown(what: str) -> str:
-    """The text for a value that only a run can tell. what: its name in messages."""
-    return f"{UNKNOWN}{' '.join(what.split())[:60]}{UNKNOWN}"
+def unknown(name: str) -> str:
+    """The text for a value that only a run can tell. name: its name in messages."""
+    return f"{UNKNOWN}{' '.join(name.split())[:60]}{UNKNOWN}"
 
 
 def _fields(value: str, variables: Mapping[str, list[str]]) -> list[str]:
@@ -140,7 +144,7 @@ def _value(part: str, variables: Mapping[str, list[str]]) -> str:
     items = variables.get("@" if name == "*" else name)
     if items is None:  # a default applies unless the environment sets the variable, which an init script's does not
         return default.strip("'\"") if default is not None and not name.isdigit() else unknown(f"${name}")
-    chosen = items if index in ("@", "*") or name in ("@", "*") else items[int(index or 0) :][:1]
-    value = ("".join(variables.get("IFS", ())).partition(UNKNOWN)[0][:1] or " ").join(chosen)
-    keeps_empty = default is None or (chosen and not part.removesuffix(f"{default}}}").endswith((":-", ":=")))
+    selected = items if index in ("@", "*") or name in ("@", "*") else items[int(index or 0) :][:1]
+    value = ("".join(variables.get("IFS", ())).partition(UNKNOWN)[0][:1] or " ").join(selected)
+    keeps_empty = default is None or (selected and not part.removesuffix(f"{default}}}").endswith((":-", ":=")))
     return value if len(value) < MAX_WORDS * 64 and (value or keeps_empty) else default or unknown(part)

@@ -24,7 +24,7 @@ _SECRET = re.compile(r"^(\s*(?:passwd|secret)\s*=\s*).*|^(\s*\d+\s+(?:md5|sha1)\
 
 def without_secret(line: str) -> str:
     """The line with its password or key masked."""
-    return _SECRET.sub(lambda found: (found[1] or found[2]) + "********", line)
+    return _SECRET.sub(lambda match: (match[1] or match[2]) + "********", line)
 
 
 class RefusedError(Exception):
@@ -41,21 +41,21 @@ class Source:
         self.lines = text.split("\n")
         self.findings = findings
 
-    def _tell(self, level: str, code: str, line: int, message: str, mend: str) -> None:
-        shown = self.lines[line - 1].rstrip("\r") if 0 < line <= len(self.lines) else ""
-        shown = without_secret(shown)
-        column = len(shown) - len(shown.lstrip()) + 1
-        self.findings.append(Finding(level, code, message, mend, self.file, line, column, shown))
+    def _add_finding(self, level: str, code: str, line: int, message: str, remedy: str) -> None:
+        source_line = self.lines[line - 1].rstrip("\r") if 0 < line <= len(self.lines) else ""
+        source_line = without_secret(source_line)
+        column = len(source_line) - len(source_line.lstrip()) + 1
+        self.findings.append(Finding(level, code, message, remedy, self.file, line, column, source_line))
 
-    def refuse(self, line: int, message: str, mend: str = "", *, code: str = REFUSED) -> RefusedError:
+    def refuse(self, line: int, message: str, remedy: str = "", *, code: str = REFUSED) -> RefusedError:
         """Add an error: the old tool would refuse the file at this line. Returns the exception to raise."""
-        self._tell(ERROR, code, line, message, mend)
+        self._add_finding(ERROR, code, line, message, remedy)
         return RefusedError(message)
 
-    def warn(self, code: str, line: int, message: str, mend: str = "") -> None:
+    def warn(self, code: str, line: int, message: str, remedy: str = "") -> None:
         """Add a warning: the result differs from the old tool, or from what the line seems to mean."""
-        self._tell(WARNING, code, line, message, mend)
+        self._add_finding(WARNING, code, line, message, remedy)
 
-    def note(self, code: str, line: int, message: str, mend: str = "") -> None:
+    def note(self, code: str, line: int, message: str, remedy: str = "") -> None:
         """Add a note: nothing is lost."""
-        self._tell(NOTE, code, line, message, mend)
+        self._add_finding(NOTE, code, line, message, remedy)

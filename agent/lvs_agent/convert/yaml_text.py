@@ -7,21 +7,24 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
-from typing import Any
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from .yaml_types import Value
 
 _PLAIN = re.compile(r"[A-Za-z_/][\w./-]*(?: [\w./][\w./-]*)*|\d+(?:\.\d+){3}(?:/\d+)?(?: dev [\w.]+)?", re.ASCII)
-_WORDS = {"true", "false", "yes", "no", "on", "off", "null", "y", "n", "none"}
-LONGEST = 100
+_RESERVED_WORDS = {"true", "false", "yes", "no", "on", "off", "null", "y", "n", "none"}
+MAX_FLOW_LENGTH = 100
 
 
-def write(value: Any) -> str:
+def write(value: Value) -> str:
     """Write a value in block style; texts are quoted if YAML would otherwise read another value."""
     return "\n".join(_lines(value, "")) + "\n"
 
 
-def _scalar(value: Any) -> str:
+def _scalar(value: Value) -> str:
     if isinstance(value, str):
-        return value if _PLAIN.fullmatch(value) and value.lower() not in _WORDS else _quoted(value)
+        return value if _PLAIN.fullmatch(value) and value.lower() not in _RESERVED_WORDS else _quoted(value)
     text = json.dumps(value)
     return f"{value:.6f}" if isinstance(value, float) and "e" in text else text
 
@@ -31,7 +34,7 @@ def _quoted(text: str) -> str:
     return '"' + "".join(f"\\U{ord(char):08x}" if ord(char) > 0xFFFF else json.dumps(char)[1:-1] for char in text) + '"'
 
 
-def _flow(value: Any) -> str:
+def _flow(value: Value) -> str:
     """The value in flow style on one line, or '' if that would be hard to read."""
     if isinstance(value, list) and all(not isinstance(item, (dict, list)) for item in value):
         text = f"[{', '.join(map(_scalar, value))}]"
@@ -44,10 +47,10 @@ def _flow(value: Any) -> str:
         return _scalar(value)
     else:
         text = "{}" if value == {} else ""
-    return text if len(text) <= LONGEST else ""
+    return text if len(text) <= MAX_FLOW_LENGTH else ""
 
 
-def _lines(value: Any, indent: str) -> Iterator[str]:
+def _lines(value: Value, indent: str) -> Iterator[str]:
     if isinstance(value, dict):
         for key, item in value.items():
             flow = _flow(item) if not isinstance(item, dict) or not item or indent else ""

@@ -21,7 +21,7 @@ import conftest  # noqa: F401 - makes the collection importable
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
 from lvs_agent.convert import conversion
-from lvs_agent.convert.names import NOWHERE
+from lvs_agent.convert.names import NO_RESOLVER
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
@@ -84,9 +84,9 @@ def main(count: int, seed: int) -> int:
         texts = [change(text, chance) for text in chance.choice(BASES)]
         begin = time.process_time()
         try:
-            found = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NOWHERE)
+            found = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NO_RESOLVER)
             results[found.status] += 1
-            if found.status != conversion.REFUSED:
+            if found.status != conversion.EXIT_REFUSED:
                 found.yaml()
                 # convert() has read what it made; every tenth is read again, as the file that a user gets
                 made = read(found.conf(), "made").findings if number % 10 == 0 else ()

@@ -10,7 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 
 from lvs_agent.cli import main as cli
 from lvs_agent.convert import conversion, heartbeat, yaml_text
-from lvs_agent.convert.names import NOWHERE
+from lvs_agent.convert.names import NO_RESOLVER
 from lvs_agent.convert.source import RefusedError, Source
 
 HA_CF = """keepalive 1
@@ -56,7 +56,7 @@ virtual web {
 
 
 def made(*texts: str, node: str = ""):
-    found = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NOWHERE)
+    found = conversion.convert([(f"file{at}", text) for at, text in enumerate(texts)], NO_RESOLVER)
     assert found.description is not None, [finding.render() for finding in found.findings]
     reading = read(found.conf(node), "made.conf")
     assert not reading.errors, found.conf(node)
@@ -109,8 +109,8 @@ def test_what_heartbeat_makes_of_nice_failback(text: str, failback: bool) -> Non
     ],
 )
 def test_what_is_refused(files: list, says: str) -> None:
-    found = conversion.convert([("x", text) for text in files], NOWHERE)
-    assert found.status == conversion.REFUSED
+    found = conversion.convert([("x", text) for text in files], NO_RESOLVER)
+    assert found.status == conversion.EXIT_REFUSED
     assert says in found.findings[-1].message
 
 

@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import convert
 
 from lvs_agent.convert import conversion, source
-from lvs_agent.convert.names import NOWHERE
+from lvs_agent.convert.names import NO_RESOLVER
 
 CODES = re.findall(r"^@ (\S+)$", convert.CATALOGUE, re.MULTILINE)
 
@@ -32,7 +32,7 @@ def test_the_examples(code: str) -> None:
             if re.search("^(virtual|-A)", example, re.MULTILINE)
             else example + "\nvirtual=10.0.0.1:80\n\treal=10.0.0.2:80 gate\n\tchecktype=connect\n"
         )
-        return {finding.code for finding in conversion.convert([("x", text)], NOWHERE).findings}
+        return {finding.code for finding in conversion.convert([("x", text)], NO_RESOLVER).findings}
 
     assert code in codes(explanation.bad)
     assert code not in codes(explanation.good)

@@ -135,7 +135,7 @@ def test_keepalived_is_given_only_its_own_words(service: str) -> None:
     found, servers = converted(WEB + f"\tservice={service}\n", keepalived=True)
     assert "@lvs_agent" not in found.conf()
     assert [type(check).__name__ for check in servers[0].real_servers[0].checks] == ["TcpCheck"]
-    assert found.status == conversion.DIFFERENT
+    assert found.status == conversion.EXIT_DIFFERENT
     assert any("only a connection is tried" in finding.message for finding in found.findings)
 
 

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import fold, read
 
 from lvs_agent.convert import conversion
-from lvs_agent.convert.names import NOWHERE
+from lvs_agent.convert.names import NO_RESOLVER
 
 HEAD = (
     "I=/sbin/ipvsadm; $I -A -t 192.0.2.80:80; add() { $I -a -t 192.0.2.80:80 -r 192.0.2.$1; }; add 9\n"
@@ -19,7 +19,7 @@ HEAD = (
 
 
 def convert(script: str) -> conversion.Conversion:
-    return conversion.convert([("lvs.sh", f"{HEAD}{script}\n")], NOWHERE)
+    return conversion.convert([("lvs.sh", f"{HEAD}{script}\n")], NO_RESOLVER)
 
 
 def levels(found: conversion.Conversion) -> list[str]:
@@ -103,7 +103,7 @@ def test_a_pattern_that_is_not_read_is_a_condition(pattern: str) -> None:
 
 def test_guards_are_one_note() -> None:
     guards = "[ $UID = 0 ] || exit 1\n[ -x /sbin/ipvsadm ] || exit 0\n"
-    found = conversion.convert([("lvs.sh", f"{guards}{HEAD}ping x || exit 3\nadd 1\n")], NOWHERE)
+    found = conversion.convert([("lvs.sh", f"{guards}{HEAD}ping x || exit 3\nadd 1\n")], NO_RESOLVER)
     (note,) = [one for one in fold(found.findings) if "assumed not" in one.message]
     assert (note.level, note.line, note.also) == ("note", 1, (2, 5))
 
@@ -127,10 +127,10 @@ def test_other_ways_to_end_early_get_a_note(script: str) -> None:
 @pytest.mark.parametrize("content", [b"\x7fELF\2\1\1" + bytes(9) + b"\3\0>\0\1" + bytes(99), bytes(512)])
 def test_a_binary_file_is_not_called_utf_16(content: bytes) -> None:
     text = content.decode(errors="surrogateescape")
-    for findings in (conversion.convert([("x", text)], NOWHERE).findings, read(text, "x").findings):
+    for findings in (conversion.convert([("x", text)], NO_RESOLVER).findings, read(text, "x").findings):
         assert [one.message for one in findings] == ["the file is binary, not text"]
 
 
 def test_a_compressed_file_is_binary() -> None:
     text = gzip.compress(bytes(range(256)), mtime=1 << 30).decode(errors="surrogateescape")
-    assert "binary" in conversion.convert([("x", text)], NOWHERE).findings[0].message
+    assert "binary" in conversion.convert([("x", text)], NO_RESOLVER).findings[0].message

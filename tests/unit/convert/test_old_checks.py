@@ -12,7 +12,7 @@ import pytest
 
 from lvs_agent.cli.convert_checks import compare
 from lvs_agent.convert import old_checks_io
-from lvs_agent.convert.old_checks import Question
+from lvs_agent.convert.old_checks import OldCheck
 
 PAGES = {
     "/good": (200, "a Test Page", ""),
@@ -99,7 +99,7 @@ def test_other_checks(ports, words: str, verdicts: str) -> None:
 
 
 def test_what_is_not_asked() -> None:
-    answer = old_checks_io.ask(Question("ldap", "127.0.0.1", 1, 1))
+    answer = old_checks_io.run_check(OldCheck("ldap", "127.0.0.1", 1, 1))
     assert answer.ok is None
     assert compare([("saved", "-A -t 10.0.0.1:80 -s rr\n")], keepalived=False).lines == [
         "no file has checks that can be made"

@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 
 from lvs_agent.cli import main as cli
 from lvs_agent.convert import conversion, director_files
-from lvs_agent.convert.names import NOWHERE
+from lvs_agent.convert.names import NO_RESOLVER
 
 SERVICE = "virtual_server 192.0.2.80 80 {{\nlvs_sched wrr\nlvs_method DR\nprotocol TCP\n{}\n}}\n"
 SERVER = "real_server 192.0.2.11 80 {{\n{}\nTCP_CHECK {{\n}}\n}}"
@@ -68,7 +68,7 @@ def test_each_director_keeps_its_meaning_or_the_difference_is_reported(texts: tu
     readings = {host: read(text, host) for host, text in files.items()}
     assume(not any(one.level == "error" for each in readings.values() for one in strictly(each.findings)))
     named = [(f"{host}.conf", text) for host, text in files.items()]
-    found = conversion.convert(named, NOWHERE, describe=True, node="d1")
+    found = conversion.convert(named, NO_RESOLVER, describe=True, node="d1")
     reported = " ".join(one.message for one in found.findings)
     for host, reading in readings.items():
         made = written(found, host, list(files))
@@ -95,7 +95,7 @@ def test_each_director_keeps_its_meaning_or_the_difference_is_reported(texts: tu
 )
 def test_one_file_does_not_make_up_the_values_of_another_director(text: str, named: str) -> None:
     text = text.replace("HOST", "1")
-    found = conversion.convert([("keepalived.conf", text)], NOWHERE, describe=True, node="d1")
+    found = conversion.convert([("keepalived.conf", text)], NO_RESOLVER, describe=True, node="d1")
     assert found.status == 1
     assert any(named in one.message for one in found.findings)
     own = read(written(found, "d1", ["d1", "d2"]).text, "d1").document
@@ -105,7 +105,7 @@ def test_one_file_does_not_make_up_the_values_of_another_director(text: str, nam
 
 @pytest.mark.parametrize("lines", ["@lb1 weight 2\n@lb2 weight 5", "@lb1 weight 2\n@^lb1 weight 5"])
 def test_id_lines_become_values_of_directors(lines: str) -> None:
-    found = conversion.convert([("x", SERVICE.format(SERVER.format(lines)))], NOWHERE, describe=True)
+    found = conversion.convert([("x", SERVICE.format(SERVER.format(lines)))], NO_RESOLVER, describe=True)
     assert "@lb1" in found.findings[0].message
     for host, weight in (("lb1", 2), ("lb2", 5)):
         assert f"weight {weight}" in written(found, host, ["lb1", "lb2"]).text
@@ -125,7 +125,7 @@ def test_includes_are_followed_and_a_missing_one_is_named(tmp_path, capfd) -> No
 
 
 def test_files_with_nothing_in_common_are_parts_of_one() -> None:
-    found = conversion.convert([("vrrp.conf", router(1, "")), ("lvs.conf", PLAIN)], NOWHERE, describe=True)
+    found = conversion.convert([("vrrp.conf", router(1, "")), ("lvs.conf", PLAIN)], NO_RESOLVER, describe=True)
     assert "by_director" not in found.yaml()
     assert set(found.description) == {"vrrp_instances", "virtual_servers"}
 
@@ -177,7 +177,7 @@ def test_a_missing_include_says_where_to_put_the_file(tmp_path, capfd) -> None:
 )
 def test_an_error_between_the_directors_is_named(old: str, new: str, code: str) -> None:
     first, second = (router(1, f"priority {priority}\n{IN_ROUTER[-1]}") for priority in (100, 90))
-    found = conversion.convert([("d1.conf", first), ("d2.conf", second.replace(old, new))], NOWHERE, describe=True)
+    found = conversion.convert([("d1.conf", first), ("d2.conf", second.replace(old, new))], NO_RESOLVER, describe=True)
     shown = "\n".join(one.render() for one in found.findings if one.level == "warning")
     assert found.status == 1
     assert f"the roles will refuse this ({code})" in shown
@@ -187,18 +187,18 @@ def test_an_error_between_the_directors_is_named(old: str, new: str, code: str) 
 def test_the_other_directors_of_id_lines_are_not_compared_with_the_named_ones() -> None:
     text = router(1, "@lb1 priority 100\n@^lb1 priority 90\n@lb2 nopreempt")
     assert not any(
-        "refuse" in one.message for one in conversion.convert([("x", text)], NOWHERE, describe=True).findings
+        "refuse" in one.message for one in conversion.convert([("x", text)], NO_RESOLVER, describe=True).findings
     )
 
 
 def test_a_global_setting_that_two_old_files_give_differently_is_named() -> None:
     script = "ipvsadm -A -t 192.0.2.80:80\nipvsadm -a -t 192.0.2.80:80 -r 192.0.2.11\nipvsadm --set {} 0 0\n"
-    found = conversion.convert([("a", script.format(900)), ("b", script.format(60))], NOWHERE)
+    found = conversion.convert([("a", script.format(900)), ("b", script.format(60))], NO_RESOLVER)
     assert [one.file for one in found.findings if "lvs_timeouts differs" in one.message] == ["b"]
 
 
 def test_routers_with_the_same_address_belong_to_different_directors() -> None:
     files = [("d1.conf", router(1, "")), ("d2.conf", router(2, "").replace(".82", ".81"))]
-    found = conversion.convert(files, NOWHERE, describe=True)
+    found = conversion.convert(files, NO_RESOLVER, describe=True)
     assert found.directors == ("d1", "d2")
     assert "router-alone" in {one.code for one in found.findings}

@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory impo
 
 from lvs_agent.cli import main as cli
 from lvs_agent.convert import conversion
-from lvs_agent.convert.names import NOWHERE
+from lvs_agent.convert.names import NO_RESOLVER
 
 # Laid out as evrardjp.keepalived does: inline comments, numbers of checks in quotes, ip_family in every service.
 EVRARDJP = """
@@ -139,9 +139,9 @@ DIRECTORS = {
 
 
 def described(text: str):
-    found = conversion.convert([("keepalived.conf", text)], NOWHERE, describe=True)
+    found = conversion.convert([("keepalived.conf", text)], NO_RESOLVER, describe=True)
     assert found.description is not None, [finding.render() for finding in found.findings]
-    assert found.status == conversion.DIFFERENT
+    assert found.status == conversion.EXIT_DIFFERENT
     return yaml.safe_load(found.yaml())["lvs_cluster"]
 
 
@@ -184,7 +184,7 @@ def test_the_command(tmp_path, capfd) -> None:
 
 
 def describe(text: str) -> conversion.Conversion:
-    return conversion.convert([("d1.conf", text)], NOWHERE, describe=True)
+    return conversion.convert([("d1.conf", text)], NO_RESOLVER, describe=True)
 
 
 @pytest.mark.parametrize(("source", "own"), [("192.0.2.80", False), ("2001:db8:0::80", False), ("192.0.2.1", True)])
