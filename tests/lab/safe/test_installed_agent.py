@@ -1,0 +1,46 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent's files outlast a power cut right after the play, and a play repairs them: `make safe`."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from cluster import Cluster
+from netns import SLOWER
+from topology import HostSpec, Topology
+from transactions import Site
+
+pytestmark = pytest.mark.hosts
+
+HOSTS = Topology(hosts=(HostSpec("d1", (("lan", "10.8.0.1/24"),)),), client=(("lan", "10.8.0.10/24"),))
+INSTANCE = {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["10.8.0.80/24"]}
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("installed")
+    hosts = {"d1": {"lvs_cluster": {"vrrp_instances": [INSTANCE]}}}
+    (folder / "inventory.json").write_text(json.dumps({"directors": {"hosts": hosts}}))
+    cluster = Cluster.up(folder / "lab", HOSTS, ttl=600 * SLOWER)
+    try:
+        # Only what a program syncs is on the disk, as in the first half minute on any host.
+        cluster.ssh("d1", "systemctl enable --now web; sync; sysctl vm.dirty_writeback_centisecs=0")
+        site = Site(cluster, folder / "inventory.json", "10.8.0.80")
+        site.change()
+        yield site
+    finally:
+        cluster.down()
+
+
+def test_the_agent_starts_after_a_power_cut(site):
+    site.cluster.kill("d1")
+    site.cluster.boot("d1")
+    site.wait_for_holder("d1")
+
+
+def test_a_play_replaces_an_agent_that_cannot_start(site):
+    site.cluster.ssh("d1", "systemctl stop lvs-agent; rm -r /usr/local/lib/lvs-agent/current/lvs_agent/parent")
+    site.change()
+    site.wait_for_holder("d1")
