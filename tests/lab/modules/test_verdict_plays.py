@@ -98,8 +98,8 @@ def test_verify_passes_for_a_served_port_though_a_director_is_unreachable(direct
 def test_an_unchanged_play_examines_once_and_fails_only_if_serving_is_required(
     director, tmp_path, is_required, expected
 ):
-    check = {**yaml.safe_load((PLAYBOOKS / "site.yml").read_text())[0]}
-    check["tasks"] = check["tasks"][-1:]
+    check = yaml.safe_load((PLAYBOOKS / "site.yml").read_text())[0]
+    (tmp_path / "tasks").symlink_to(PLAYBOOKS / "tasks")
     steps = [{"import_playbook": str(PLAYBOOKS / "plays" / name)} for name in ("preflight.yml", "verdict.yml")]
     (tmp_path / "play.yml").write_text(json.dumps([check, *steps]))
     variables = json.dumps({"lvs_verify_ports": [5432], "lvs_require_serving": is_required})
