@@ -295,6 +295,7 @@ def look_step(module: AnsibleModule) -> None:
     files, diffs = install_io.list_differing(wanted.files), request_io.list_diffs(change)
     orders = install_io.plan_commands(change.wanted, director, files, restart=options["restart"])
     is_recorded = not install_io.list_differing(change.wanted.own_files) and bool(history_io.read_history())
+    is_running = director.engine == "agent"  # if not, its files may be damaged
     module.exit_json(
         changed=bool(orders or files or diffs or change.hold or install_io.plan_settings(wanted)[1]) or not is_recorded,
         orders=[" ".join(order) for order in orders],
@@ -306,7 +307,7 @@ def look_step(module: AnsibleModule) -> None:
         _differ=director.differs(digest),
         _diffs=diffs,
         _anew=any(order[0] in ("start", "restart") for order in orders),
-        _wants_archive=bool(options["_version"]) and options["_version"] != package.installed(),
+        _wants_archive=bool(options["_version"]) and (options["_version"] != package.installed() or not is_running),
         _table=observer.saved_table() if orders else "",
         _connections=observer.connections(),
     )

@@ -131,7 +131,7 @@ def differing(files: dict[str, str]) -> list[dict[str, str]]:
 def unpack(archive: str, digest: str) -> None:
     """Unpack and compile a version next to the others. Raises PackageError if the archive has another digest.
 
-    The directory gets its final name only when it is complete.
+    The directory gets its final name only when it is complete and on the disk.
     """
     with open(archive, "rb") as file:
         actual = hashlib.sha256(file.read()).hexdigest()
@@ -148,11 +148,21 @@ def unpack(archive: str, digest: str) -> None:
             os.chmod(folder, 0o755)  # noqa: S103
             for name in files:
                 os.chmod(os.path.join(folder, name), 0o644)
+        _sync_file_system(place)
         shutil.rmtree(layout.version_directory(digest), ignore_errors=True)
         os.rename(place, layout.version_directory(digest))
     except BaseException:
         shutil.rmtree(place, ignore_errors=True)
         raise
+
+
+def _sync_file_system(folder: str) -> None:
+    """Write the file system of a folder to disk. An fsync for each of 1,500 files would take a slow disk a minute."""
+    done = subprocess.run(  # pylint: disable=ansible-bad-function
+        ["sync", "-f", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False
+    )
+    if done.returncode:
+        raise PackageError(f"the agent could not be written to disk: {done.stdout.decode(errors='replace').strip()}")
 
 
 def _compile(place: str, later: str) -> None:
