@@ -27,6 +27,7 @@ def site(tmp_path_factory):
     try:
         # Only what a program syncs is on the disk, as in the first half minute on any host.
         cluster.ssh("d1", "systemctl enable --now web; sync; sysctl vm.dirty_writeback_centisecs=0")
+        cluster.ssh("d1", "sysctl vm.dirty_ratio=90 vm.dirty_background_ratio=80")
         site = Site(cluster, folder / "inventory.json", "10.8.0.80")
         site.change()
         yield site
