@@ -39,7 +39,7 @@ class ActionModule(KeepalivedConfig):
         result: Values = super(KeepalivedConfig, self).run(tmp, task_vars)
         self._play = os.getppid()
         self._variables = task_vars or {}
-        self._warned: list[str] = []
+        self._warnings: list[str] = []
         args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
         change = args["change"] = dict(args.get("change") or {})
         state = args.get("state", "present")
@@ -57,22 +57,22 @@ class ActionModule(KeepalivedConfig):
             answer = {"failed": state != "settled", "lost": True, "msg": f"the connection was lost: {error}"}
             answer["rejection"] = answer["msg"] if change.get("release") else ""
         result.update({key: one for key, one in answer.items() if key[0] != "_" or key.startswith("_ansible")})
-        result["warnings"] = self._warned
+        result["warnings"] = self._warnings
         if "token" in change:
             result["token"] = change["token"]
         return result
 
     def _install(self, args: Values) -> Values:
         """Check the description, and add to the options what follows from it."""
-        made, engine = self._described(args, self._variables), str(args.get("engine", "agent"))
-        if made.text is None:
-            return {"failed": True, "msg": "\n".join([*made.errors, *made.notes])}
-        known, passed = self._check(made, str(args.get("path") or PATH), engine, self._variables)
+        rendered, engine = self._described(args, self._variables), str(args.get("engine", "agent"))
+        if rendered.text is None:
+            return {"failed": True, "msg": "\n".join([*rendered.errors, *rendered.notes])}
+        known, passed = self._check(rendered, str(args.get("path") or PATH), engine, self._variables)
         if not passed:
             return known
         if not args["change"].get("revision"):  # otherwise the play has checked this description and warned
-            self._warned += known["warnings"]
-        args = {**without_texts(args), "_digest": digest(octets(made.text))}
+            self._warnings += known["warnings"]
+        args = {**without_texts(args), "_digest": digest(octets(rendered.text))}
         if args.get("host") is not None:
             try:
                 scripts = with_content(self, args["host"].get("scripts"), self._variables)
@@ -80,8 +80,8 @@ class ActionModule(KeepalivedConfig):
             except (AnsibleError, OSError, archive.ArchiveError) as error:
                 return {"failed": True, "msg": str(error)}
             args.update(host={**args["host"], "scripts": scripts}, _needs=known["needs"])
-            args["change"]["revision"] = args["change"].get("revision") or self._name_revision(made.text)
-        return {"findings": [*made.notes, *known["findings"]], **self._commit(args, made.text)}
+            args["change"]["revision"] = args["change"].get("revision") or self._name_revision(rendered.text)
+        return {"findings": [*rendered.notes, *known["findings"]], **self._commit(args, rendered.text)}
 
     def _name_revision(self, text: str) -> str:
         """The id that the playbook `site` would give the revision. '' if the inventory describes another one."""
@@ -96,46 +96,46 @@ class ActionModule(KeepalivedConfig):
 
     def _commit(self, args: Values, text: str | None) -> Values:
         """Show and make the change. text: the new file, or None for a revision that the director has stored."""
-        found = self._step("look", args)
-        if found.get("failed") or not found.get("changed"):
-            return {**found, "engine": found.get("_engine")}
+        preview = self._step("look", args)
+        if preview.get("failed") or not preview.get("changed"):
+            return {**preview, "engine": preview.get("_engine")}
         path = str(args.get("path") or PATH)
         config_id = str(self._variables.get("inventory_hostname", "")).split(".", 1)[0]
-        before, stored = (from_octets(bytes.fromhex(found[name])) for name in ("_before", "_wanted"))
+        before, stored = (from_octets(bytes.fromhex(preview[name])) for name in ("_before", "_wanted"))
         after = stored if text is None else text
         # Both are masked, so that the secrets do not count as a difference.
         old, wanted = (guard.document(one, path, config_id) for one in (before, output.masked(after, output.READS)))
         wanted = wanted or guard.document(after, path, config_id)  # a mask may stand where it is no valid value
         if wanted is None and text is not None:
             return {"failed": True, "msg": f"{path} is empty: there is nothing to serve"}
-        found["engine"] = found["_engine"]
-        found["diff"] = [*self._texts(path, (before, after), (old, wanted), found), *found["_diffs"]]
-        found["diff"].append({"prepared": "".join(f"systemctl {order}\n" for order in found["orders"])})
-        found["diff"] += self._kernel(old, wanted, found) if wanted and found["orders"] else []
-        if found["orders"] or found["_diffs"] or args["change"].get("hold"):
-            args = {**args, **self._plan_watch(args, old, wanted, found)}
-            found["watched"] = float(args["watch"])
-        answer = {} if self._task.check_mode else self._apply(args, text, found)
-        return {**found, **answer, **({"revision": ""} if answer.get("failed") else {})}
+        preview["engine"] = preview["_engine"]
+        preview["diff"] = [*self._texts(path, (before, after), (old, wanted), preview), *preview["_diffs"]]
+        preview["diff"].append({"prepared": "".join(f"systemctl {order}\n" for order in preview["orders"])})
+        preview["diff"] += self._kernel(old, wanted, preview) if wanted and preview["orders"] else []
+        if preview["orders"] or preview["_diffs"] or args["change"].get("hold"):
+            args = {**args, **self._plan_watch(args, old, wanted, preview)}
+            preview["watched"] = float(args["watch"])
+        answer = {} if self._task.check_mode else self._apply(args, text, preview)
+        return {**preview, **answer, **({"revision": ""} if answer.get("failed") else {})}
 
-    def _plan_watch(self, args: Values, old: Any, wanted: Any, found: Values) -> Values:
+    def _plan_watch(self, args: Values, old: Any, wanted: Any, preview: Values) -> Values:
         """The options that say what to watch, and for how long."""
-        engine, limit = found["_engine"] or "", int(args.get("watch", 20))
+        engine, limit = preview["_engine"] or "", int(args.get("watch", 20))
         if wanted is None:
             return {"watch": 1, "_expected": {**Expected(engine).as_json(), "listen": []}}
-        others = bool(found["_diffs"]) or old == wanted
-        seconds, warning = guard.watch_time(old, wanted, anew=bool(found["_anew"]), limit=limit, others=others)
-        self._warned += [warning] if warning else []
+        others = bool(preview["_diffs"]) or old == wanted
+        seconds, warning = guard.watch_time(old, wanted, restarts=bool(preview["_anew"]), limit=limit, others=others)
+        self._warnings += [warning] if warning else []
         expected = guard.expected(wanted, engine)
-        if not found["_anew"] and not others and guard.changes_only_services(old, wanted):
+        if not preview["_anew"] and not others and guard.changes_only_services(old, wanted):
             expected = replace(expected, routers=())
         listen = guard.expected(old, engine).interfaces if old else ()
         return {"watch": int(seconds + 0.999), "_expected": {**expected.as_json(), "listen": list(listen)}}
 
-    def _apply(self, args: Values, text: str | None, found: Values) -> Values:
+    def _apply(self, args: Values, text: str | None, preview: Values) -> Values:
         """Send what the director lacks, start the change, and confirm it unless the director is held."""
-        args = {**args, "_token": secrets.token_hex(8), "_digest": found["_wanted_digest"]}
-        if found["_wants_archive"]:
+        args = {**args, "_token": secrets.token_hex(8), "_digest": preview["_wanted_digest"]}
+        if preview["_wants_archive"]:
             args["_archive"] = self._send(archive.build().data, "lvs-agent.zip")
         if text is not None:
             # Scripts can be keys. Without pipelining, options would lie in a temporary file during the watch.
@@ -149,9 +149,9 @@ class ActionModule(KeepalivedConfig):
         return confirmed if confirmed.get("failed") else answer
 
     @staticmethod
-    def _texts(path: str, texts: tuple[str, str], documents: tuple[Any, Any], found: Any) -> list[dict[str, str]]:
+    def _texts(path: str, texts: tuple[str, str], documents: tuple[Any, Any], preview: Any) -> list[dict[str, str]]:
         """The differences of the file and of its meaning."""
-        if not found["_differ"]:
+        if not preview["_differ"]:
             return []
         meaning = [guard.model_diff(*documents)] if all(documents) else []  # all of a first file is new
         return [output.diff(path, *texts, differ=True), *meaning]
@@ -167,18 +167,18 @@ class ActionModule(KeepalivedConfig):
             return {"failed": True, "msg": "the play is gone: nothing is confirmed, the director takes it back"}
         command = self._low_level_execute_command(state_io.format_confirmation(token))
         try:
-            said = json.loads(command["stdout"].strip())
+            state = json.loads(command["stdout"].strip())
         except ValueError:
             return {"failed": True, "msg": f"the guard does not answer: {command['stdout']}{command['stderr']}"}
-        if said.get("state") != "back" and (said.get("state"), said.get("token")) != ("confirmed", token):
+        if state.get("state") != "back" and (state.get("state"), state.get("token")) != ("confirmed", token):
             return {"failed": True, "msg": "the change was not confirmed: its guard hangs, or another play took over"}
-        return state_io.format_result(said)
+        return state_io.format_result(state)
 
-    def _kernel(self, old: Any, wanted: Any, found: dict[str, Any]) -> list[dict[str, str]]:
+    def _kernel(self, old: Any, wanted: Any, preview: dict[str, Any]) -> list[dict[str, str]]:
         """The changes in the kernel's IPVS table, as a diff."""
-        if found["_table"] is None:
+        if preview["_table"] is None:
             return [{"prepared": "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"}]
-        lines = guard.kernel_diff(old, wanted, found["_table"], found["_connections"])
+        lines = guard.kernel_diff(old, wanted, preview["_table"], preview["_connections"])
         for warning in guard.cut_connection_warnings(lines):
             # Shown now, because a warning in the task's result would appear after the change.
             self._display.warning(warning)
@@ -192,5 +192,5 @@ class ActionModule(KeepalivedConfig):
             options = {**options, "host": {**options["host"], "scripts": scripts}, "_contents": contents}
         answer: Values = self._execute_module(module_args=options, task_vars=self._variables)
         answer.pop("invocation", None)
-        self._warned += answer.pop("warnings", ())
+        self._warnings += answer.pop("warnings", ())
         return old_python.explained(answer)

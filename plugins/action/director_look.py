@@ -29,12 +29,12 @@ class ActionModule(KeepalivedConfig):
         result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         if args.get("description") is not None:
-            made = self._described(args, variables)
-            if made.text is None:
-                result.update(failed=True, msg="\n".join([*made.errors, *made.notes]))
+            rendered = self._described(args, variables)
+            if rendered.text is None:
+                result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes]))
                 return result
             known, passed = self._check(
-                made, str(args.get("path") or PATH), str(args.get("engine", "agent")), variables
+                rendered, str(args.get("path") or PATH), str(args.get("engine", "agent")), variables
             )
             if not passed:
                 result.update(known)
@@ -44,7 +44,7 @@ class ActionModule(KeepalivedConfig):
             except archive.ArchiveError as error:
                 result.update(failed=True, msg=str(error))
                 return result
-            args.update(digest=digest(octets(made.text)), needs=known["needs"], version=version)
+            args.update(digest=digest(octets(rendered.text)), needs=known["needs"], version=version)
         args.pop("description", None)
         try:
             args["scripts"], args["_contents"] = split_contents(with_content(self, args.get("scripts"), variables))

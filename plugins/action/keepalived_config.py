@@ -92,13 +92,13 @@ class ActionModule(ActionBase):
         if whole is not None:
             host, known = str(task_vars["inventory_hostname"]), inventory.of_task(task_vars)
             name = "director_config" if "director_config" in task_vars else "lvs_cluster"
-            made = render.of_host(inventory.plain(whole), host, known, name)
+            rendered = render.of_host(inventory.plain(whole), host, known, name)
             # Before ansible-core 2.19, only the variable has the positions, not an argument that refers to it.
-            given = [(name, whole), (name, task_vars.get(name))]
+            sources = [(name, whole), (name, task_vars.get(name))]
         else:
-            made = render.described(inventory.plain(content if config is None else config), "config")
-            given = [("config", config)]
-        return made._replace(notes=[*made.notes, *yaml_numbers_io.find_changed_numbers(given)])
+            rendered = render.described(inventory.plain(content if config is None else config), "config")
+            sources = [("config", config)]
+        return rendered._replace(notes=[*rendered.notes, *yaml_numbers_io.find_changed_numbers(sources)])
 
     def _check(
         self, rendered: render.Described, path: str, engine: str, task_vars: dict[str, Any]

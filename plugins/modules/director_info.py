@@ -120,7 +120,8 @@ def main() -> None:
         argument_spec={"path": {"type": "path", "default": CONFIG_FILE}},
         supports_check_mode=True,
     )
-    engine, _deaths, ill, instances = observer.engine_view()
+    view = observer.read_engine(ask_keepalived=False)
+    engine, problems, instances = view.engine, view.problems, dict(view.instances)
     try:
         document = read_file(module.params["path"], ask_machine=False).document
     except OSError:
@@ -147,12 +148,13 @@ def main() -> None:
                 "engine": engine,
                 "revision": standing.revision if standing.engine else "",
                 "pending": standing.pending,
-                "problems": list(ill),
+                "problems": list(problems),
                 "instances": instances,
                 "holds": [address for address in dict.fromkeys(virtual) if address in own],
                 "real_server_of": owners(read_record(module)),
                 "servers": {
-                    name: sorted(each) for name, each in ipvs_table.servers_up(observer.text_of(observer.IP_VS)).items()
+                    name: sorted(each)
+                    for name, each in ipvs_table.servers_up(observer.read_text(observer.IP_VS)).items()
                 },
                 "connections": {name: list(each) for name, each in observer.connections().items()},
                 "change": {

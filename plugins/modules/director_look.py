@@ -223,7 +223,7 @@ def main() -> None:
     try:
         systemd = module.params["service_manager"] == "systemd"
         present = DirectorState(module.run_command, module.params["path"], systemd=systemd)
-        found = list(differing(module, record, present)) if module.params["digest"] else ["file"]
+        parts = list(differing(module, record, present)) if module.params["digest"] else ["file"]
     except (
         OSError,
         service.ServiceError,
@@ -234,10 +234,10 @@ def main() -> None:
         ValueError,
         KeyError,
     ):
-        found = ["service"]  # the task that changes the service reports the error
+        parts = ["service"]  # the task that changes the service reports the error
         present = None
     own = own_addresses(module)
-    told = {
+    summary = {
         "engine": present.engine if present else None,
         "holds": [address for address in module.params["needs"].get("addresses", ()) if address in own],
         "real_server_of": owners(record),
@@ -245,9 +245,9 @@ def main() -> None:
     standing = read_standing(present, own)
     module.exit_json(
         changed=False,
-        settled=not found,
-        differs=found,
-        director=told,
+        settled=not parts,
+        differs=parts,
+        director=summary,
         standing=standing and standing.dump(),
         revision=module.params["revision"],
         leaves=module.params["state"] == "absent",

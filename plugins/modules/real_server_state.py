@@ -121,7 +121,7 @@ Texts = tuple[Optional[str], Optional[str]]
 
 def table() -> list[ipvs_table.Row]:
     """The current entries in the kernel's IPVS table."""
-    return list(ipvs_table.rows(observer.text_of(observer.IP_VS)))
+    return list(ipvs_table.rows(observer.read_text(observer.IP_VS)))
 
 
 def refuse_unknown(module: AnsibleModule, places: list[plan.Place], asked: plan.Asked) -> None:

@@ -100,24 +100,24 @@ def changes_only_services(old: model.Document | None, wanted: model.Document) ->
 
 
 def watch_time(
-    old: model.Document | None, wanted: model.Document, *, anew: bool, limit: float, others: bool = False
+    old: model.Document | None, wanted: model.Document, *, restarts: bool, limit: float, others: bool = False
 ) -> tuple[float, str]:
     """The time in seconds to watch the change, and a warning or ''.
 
-    The time is long enough for every new check to run once, but at most `limit`. anew: the engine is restarted, so
+    The time is long enough for every new check to run once, but at most `limit`. restarts: the engine is restarted, so
     every check is new. Checks of a new service do not count, because no client uses that service yet. others:
     scripts or settings of the host change too, so tracked scripts and checks get the time to fail.
     """
     before = None if old is None else bridge.checks.plan(old)
-    known = {} if before is None or anew else before.checks
+    known = {} if before is None or restarts else before.checks
     needs = [3 * expected(wanted, "").advert_int + 2 if wanted.vrrp_instances else 0.0, SHORTEST]
-    if not anew and not others and changes_only_services(old, wanted):
+    if not restarts and not others and changes_only_services(old, wanted):
         needs = [SHORTEST_FOR_SERVICES]
     for script in wanted.vrrp_scripts if old is not None else ():
-        if anew or others or (old is not None and script not in old.vrrp_scripts):
+        if restarts or others or (old is not None and script not in old.vrrp_scripts):
             needs.append((script.interval or 1.0) * (script.fall or 1) + effective.script_timeout(script) + 1.0)
     if old is not None:
-        unchanged = [] if anew or others else track_check.tracked(old)
+        unchanged = [] if restarts or others else track_check.tracked(old)
         needs += [_failure_time(block) + 1.0 for block in track_check.tracked(wanted) if block not in unchanged]
     longest = 0.0
     for key, (schedule, check) in bridge.checks.plan(wanted).checks.items():
@@ -209,11 +209,11 @@ def _with_connections(line: str, counts: Mapping[str, Sequence[int]]) -> str:
     """A line of `kernel_diff` with its connections. Those of a service are the sum over its real servers."""
     words = line.split(" (was ", maxsplit=1)[0].split()
     names = {"-t": "TCP", "-u": "UDP", "--sctp-service": "SCTP", "-f": "FWM"}
-    given = dict(zip(words, words[1:]))
-    service = next((f"{kind} {given[option]}" for option, kind in names.items() if option in given), "")
-    place = f"{service} -> {given['-r']}" if "-r" in given else f"{service} ->"
+    options = dict(zip(words, words[1:]))
+    service = next((f"{kind} {options[option]}" for option, kind in names.items() if option in options), "")
+    place = f"{service} -> {options['-r']}" if "-r" in options else f"{service} ->"
     touched = [
-        count for name, count in counts.items() if name == place or ("-r" not in given and name.startswith(place))
+        count for name, count in counts.items() if name == place or ("-r" not in options and name.startswith(place))
     ]
     active, inactive = (sum(count[i] for count in touched) for i in (0, 1))
     return f"{line}  # {active} active, {inactive} inactive connections" if active or inactive else line

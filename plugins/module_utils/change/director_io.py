@@ -29,15 +29,13 @@ from .observer import Observer
 from .revision import push
 from .standing import compare_routers
 from .state_io import STATE, ChangeError
-from .state_io import is_guarded as under_way
-from .state_io import read_state as state
 
 if TYPE_CHECKING:
     from .judge import Expected, View
     from .revision import Revision
     from .standing import Hold
 
-HANG = 120
+HANG_TIMEOUT = 120
 """If the guard takes this many seconds longer than planned, the kernel's alarm makes it revert the change."""
 BRIDGE_MARGIN = 15.0
 """The time in seconds beyond the master down interval in which an engine must add the addresses again."""
@@ -96,9 +94,9 @@ class Director:
         """CLOCK_MONOTONIC."""
         return time.monotonic()
 
-    def look(self, seconds: float) -> View:
-        """Observe the director, see Observer.look."""
-        view = self.observer.look(seconds)
+    def observe(self, seconds: float) -> View:
+        """Observe the director, see Observer.observe."""
+        view = self.observer.observe(seconds)
         self._has_held.update(place.split()[0] for place, who in view.holders.items() if SELF in who)
         return view
 
@@ -161,11 +159,11 @@ class Director:
             install_io.install(revision, restart=restart, check=check)
             return
         interval = 3 * self.observer.expected.advert_int + 1.0
-        self._bridge.open(interval + BRIDGE_MARGIN + HANG)
+        self._bridge.open(interval + BRIDGE_MARGIN + HANG_TIMEOUT)
         install_io.install(revision, restart=restart, check=check)
         began = self.now()
         while self.now() < began + interval + BRIDGE_MARGIN:
-            view = self.look(watch.LOOK)
+            view = self.observe(watch.OBSERVATION_TIME)
             # keepalived reloads a moment after the signal, so addresses that it has at once prove nothing.
             if all(holders(view, one) for one in self._bridge.places) and self.now() > began + min(interval, 4.0):
                 self._bridge.close()
@@ -173,10 +171,12 @@ class Director:
                 return
             if not any(holders(view, one) - {SELF} for one in self._bridge.places):
                 self._bridge.announce_missing()
-        states = ", ".join(f"{name} is {state}" for name, state in self.look(watch.LOOK).instances.items())
+        states = ", ".join(
+            f"{name} is {state}" for name, state in self.observe(watch.OBSERVATION_TIME).instances.items()
+        )
         raise watch.ApplyError(f"the engine did not take {', '.join(self._bridge.places)} again ({states})")
 
-    def take_back(self, reasons: tuple[str, ...]) -> list[str]:
+    def revert(self, reasons: tuple[str, ...]) -> list[str]:
         """Install the old revision again. Returns the errors."""
         alarm(0)
         undo.log_revert(self._mask("; ".join(reasons)))
@@ -199,7 +199,7 @@ class Director:
         """
         if not self._has_held:
             return
-        view = self.look(2 * watch.LOOK)
+        view = self.observe(2 * watch.OBSERVATION_TIME)
         own = addresses_io.locate()
         addresses_io.announce_own(self._has_held)
         for place, who in view.holders.items():
@@ -274,7 +274,7 @@ def alarm(seconds: float) -> None:
 def begin(change: Change, expected: Expected, interfaces: tuple[str, ...], times: watch.Times) -> None:
     """Start the guard, which first records the current state. Returns as soon as it is working. Raises ChangeError."""
 
-    def work(tell: Callable[[str], None]) -> None:
+    def work(report_start: Callable[[str], None]) -> None:
         os.makedirs(state_io.RUN, mode=0o700, exist_ok=True)
         lock = os.open(state_io.LOCK, os.O_WRONLY | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
@@ -282,13 +282,13 @@ def begin(change: Change, expected: Expected, interfaces: tuple[str, ...], times
         except BlockingIOError as error:
             raise ChangeError("another change of this director is being watched") from error
         signal.signal(signal.SIGHUP, signal.SIG_IGN)
-        alarm(times.watch + times.confirm + 6 * expected.advert_int + HANG)
+        alarm(times.watch + times.confirm + 6 * expected.advert_int + HANG_TIMEOUT)
         director = Director(change, replace(expected, held=change.hold.instances if change.hold else ()), interfaces)
         # The state before the change is observed long enough to receive an advert, if adverts are compared.
-        before = director.look(expected.advert_int + 0.8 if expected.routers else watch.LOOK)
+        before = director.observe(expected.advert_int + 0.8 if expected.routers else watch.OBSERVATION_TIME)
         director.arm()
         director.publish_state(watch.WATCHING, ())  # replaces the state of an earlier change
-        tell("")
+        report_start("")
         if change.hold:
             watch.guard_held(director, before, expected, change.hold.instances, times)
         else:
@@ -298,6 +298,3 @@ def begin(change: Change, expected: Expected, interfaces: tuple[str, ...], times
         detach(work)
     except DetachError as error:
         raise ChangeError(str(error)) from error
-
-
-__all__ = ["STATE", "STORE", "Change", "begin", "state", "under_way"]

@@ -42,7 +42,7 @@ class RouterKey(NamedTuple):
 class View:
     """The state of a director and its network segment at one time.
 
-    engine: the running engine, or ''. deaths: how often it or one of its child processes has died. ill: the problems
+    engine: the running engine, or ''. deaths: how often it or one of its child processes has died. problems: those
     that the engine reports. instances: the VRRP state by name, if the engine reports it; FAULT includes the reasons.
     holders: the MAC addresses that answer for a virtual address, and SELF for this host, by `address interface`.
     adverts: the source addresses that send adverts for a virtual router. up: the real
@@ -53,7 +53,7 @@ class View:
 
     engine: str = ""
     deaths: int = 0
-    ill: tuple[str, ...] = ()
+    problems: tuple[str, ...] = ()
     instances: Mapping[str, str] = field(default_factory=dict)
     holders: Mapping[str, frozenset[str]] = field(default_factory=dict)
     adverts: Mapping[RouterKey, frozenset[str]] = field(default_factory=dict)
@@ -112,8 +112,8 @@ class Complaint(NamedTuple):
 
 def complaints(before: View, started: View, after: View, expected: Expected) -> tuple[Complaint, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
-    found = [*_engine(started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
-    return (*found, *_services(before, after, expected))
+    basic = [*_engine(started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
+    return (*basic, *_services(before, after, expected))
 
 
 def _engine(started: View, after: View, expected: Expected) -> Iterator[Complaint]:
@@ -121,7 +121,7 @@ def _engine(started: View, after: View, expected: Expected) -> Iterator[Complain
         yield Complaint("engine", f"the engine {expected.engine} does not run", 0.5)
     elif after.deaths > started.deaths:
         yield Complaint("deaths", f"the engine {expected.engine} died and was started again", 0.0)
-    for text in after.ill:
+    for text in after.problems:
         yield Complaint(f"ill {text}", text, 2.0)
 
 
@@ -177,9 +177,9 @@ def _services(before: View, after: View, expected: Expected) -> Iterator[Complai
     for service, servers in expected.servers.items():
         had, have = before.up.get(service, NOBODY) & servers, after.up.get(service, NOBODY) & servers
         if had and not have:
-            yield Complaint(f"up {service}", f"{service} has no server any more, it had {_listed(had)}", 0.3)
+            yield Complaint(f"up {service}", f"{service} has no server any more, it had {_format_servers(had)}", 0.3)
         elif had - have:
-            yield Complaint(f"up {service}", f"{service} lost {_listed(had - have)}", FOREVER)
+            yield Complaint(f"up {service}", f"{service} lost {_format_servers(had - have)}", FOREVER)
     local = before.local | after.local
     for probe in expected.probes:
         address, port = probe.split()
@@ -196,6 +196,6 @@ def _services(before: View, after: View, expected: Expected) -> Iterator[Complai
             yield Complaint(f"probe {probe}", f"{probe} answers no more", 2.5)
 
 
-def _listed(servers: frozenset[str]) -> str:
+def _format_servers(servers: frozenset[str]) -> str:
     first = sorted(servers)[:5]
     return ", ".join(first) + (f" and {len(servers) - len(first)} more" if len(servers) > len(first) else "")

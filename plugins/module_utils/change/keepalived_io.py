@@ -22,9 +22,9 @@ def parse_dump(text: str) -> tuple[dict[str, str], dict[str, bool]]:
 
     An instance is in FAULT until its scripts have run once. That is no fault of the configuration, and is left out.
     """
-    found = _SCRIPT.findall(text)
-    scripts = {name: status == "GOOD" for name, lines, status in found if "Init state = INIT" not in lines}
-    is_starting = any("Init state = INIT\n" in lines for _name, lines, _status in found)
+    blocks = _SCRIPT.findall(text)
+    scripts = {name: status == "GOOD" for name, lines, status in blocks if "Init state = INIT" not in lines}
+    is_starting = any("Init state = INIT\n" in lines for _name, lines, _status in blocks)
     return {name: state for name, state in _INSTANCE.findall(text) if state != "FAULT" or not is_starting}, scripts
 
 
@@ -53,7 +53,7 @@ def read_states(pid: int) -> tuple[dict[str, str], dict[str, bool]]:
 def _read_stamp(path: str) -> tuple[int, int] | None:
     """Time and size of a file. None if it is missing or another user's, because everybody can write to /tmp."""
     try:
-        found = os.lstat(path)
+        status = os.lstat(path)
     except OSError:
         return None
-    return (found.st_mtime_ns, found.st_size) if found.st_uid == os.geteuid() else None
+    return (status.st_mtime_ns, status.st_size) if status.st_uid == os.geteuid() else None

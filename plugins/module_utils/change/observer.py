@@ -31,7 +31,7 @@ from . import keepalived_io
 from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View
 
 IP_VS = "/proc/net/ip_vs"
-ASK = 0.4
+REQUEST_INTERVAL = 0.4
 """The time in seconds between two ARP requests for an address."""
 PROBE_TIMEOUT = 0.8
 RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x10, 0x100
@@ -49,7 +49,7 @@ def run(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
     return done.returncode, done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
 
 
-def text_of(path: str) -> str:
+def read_text(path: str) -> str:
     """The text of a file, or '' if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
@@ -71,7 +71,9 @@ class Observer:
         self._listeners: list[SegmentListener] = []
         for name in dict.fromkeys(interfaces):
             try:
-                self._listeners.append(SegmentListener(self._loop, name, expected.addresses, ASK, self._log(name)))
+                self._listeners.append(
+                    SegmentListener(self._loop, name, expected.addresses, REQUEST_INTERVAL, self._log(name))
+                )
             except OSError:
                 continue  # no host can answer on an interface that does not exist
 
@@ -86,21 +88,21 @@ class Observer:
 
         return log
 
-    def look(self, seconds: float) -> View:
+    def observe(self, seconds: float) -> View:
         """Listen for `seconds`, and return the state at the end of that time."""
         probes = [Probe(name) for name in self.expected.probes]
         self._loop.stopped = ""
-        self._loop.at(time.monotonic() + seconds, lambda _now: self._loop.stop("look"))
+        self._loop.at(time.monotonic() + seconds, lambda _now: self._loop.stop("observed"))
         self._loop.run()
         now = time.monotonic()
-        recent = max(2 * ASK, seconds) + 0.3
+        recent = max(2 * REQUEST_INTERVAL, seconds) + 0.3
         window = 3 * self.expected.advert_int + 1.0
         own = self._addresses.read()  # before the engine is asked, which can take seconds
         # What systemd knows of the unit holds for as long as its main process lives.
         if not os.path.exists(f"/proc/{self._unit[2]}"):
             self._unit = _unit()
         engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
-        table = text_of(IP_VS)
+        table = read_text(IP_VS)
         holders = {
             f"{address} {listener.segment.interface}": self._holders(address, listener.segment.interface, now - recent)
             | ({SELF} if address in own else NOBODY)
@@ -110,7 +112,7 @@ class Observer:
         return View(
             engine.engine,
             engine.deaths,
-            engine.ill,
+            engine.problems,
             engine.instances,
             holders,
             {router: self._masters(router, now, window) for router in self.expected.routers},
@@ -123,8 +125,10 @@ class Observer:
 
     def _holders(self, address: str, interface: str, since: float) -> frozenset[str]:
         """The MAC addresses that answered for an address on an interface since this time."""
-        found = self._seen.items()
-        return frozenset(mac for (ip, name, mac), when in found if (ip, name) == (address, interface) and when >= since)
+        sightings = self._seen.items()
+        return frozenset(
+            mac for (ip, name, mac), when in sightings if (ip, name) == (address, interface) and when >= since
+        )
 
     def _masters(self, router: RouterKey, now: float, window: float) -> frozenset[str]:
         """The senders of adverts for a virtual router in about the last two intervals, or else in the last `window`
@@ -206,12 +210,6 @@ def own_addresses() -> set[str]:
     }
 
 
-def engine_view() -> tuple[str, int, tuple[str, ...], dict[str, str]]:
-    """(the running engine, how often it has died, the problems that it reports, the states of its VRRP instances)."""
-    view = read_engine(ask_keepalived=False)
-    return view.engine, view.deaths, view.ill, dict(view.instances)
-
-
 def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = None) -> View:
     """The part of a View that the engine reports. ask_keepalived: have it write a dump, which it notes in its log."""
     engine, deaths, pid = unit or _unit()
@@ -222,22 +220,22 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
     if not answer or not answer.get("ok"):
         return View(engine, deaths, ("lvs-agent does not answer on its socket",))
     status = answer["status"]
-    ill = []
+    problems = []
     for name, process in status.get("processes", {}).items():
         deaths += process.get("deaths", 0)
         if process.get("silent") or not process.get("ready"):
-            ill.append(f"lvs-agent's {name} process is not ready")
+            problems.append(f"lvs-agent's {name} process is not ready")
     instances = (status.get("vrrp") or {}).get("instances") or {}
     kernel = (status.get("checker") or {}).get("kernel", "ok")
     if kernel != "ok":
-        ill.append(f"lvs-agent cannot set the kernel's table: {kernel}")
+        problems.append(f"lvs-agent cannot set the kernel's table: {kernel}")
     for address, share in ((status.get("peers") or {}).get("shares") or {}).items():
         if share.get("trouble", "").startswith("nft"):
-            ill.append(f"active_active does not work for {address}: {share['trouble']}")
+            problems.append(f"active_active does not work for {address}: {share['trouble']}")
     states = {name: _state(each) for name, each in instances.items()}
     tracking = (status.get("vrrp") or {}).get("tracking") or {}
     scripts, checks = _verdicts(tracking, "script"), _verdicts(tracking, "check")
-    return View(engine, deaths, tuple(ill), states, scripts=scripts, checks=checks)
+    return View(engine, deaths, tuple(problems), states, scripts=scripts, checks=checks)
 
 
 def _verdicts(tracking: dict[str, Any], kind: str) -> dict[str, bool]:
@@ -271,7 +269,7 @@ def _unit() -> tuple[str, int, int]:
 
 def saved_table() -> str | None:
     """The kernel's table in the format of `ipvsadm -Sn`. None if the host has no program that can print it."""
-    if not ipvs_table.servers_by_service(text_of(IP_VS)):
+    if not ipvs_table.servers_by_service(read_text(IP_VS)):
         return ""
     for words in (["lvs-agent", "ipvs", "save"], ["ipvsadm", "-Sn"]):
         program = next(
@@ -289,11 +287,8 @@ _FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 def connections() -> dict[str, tuple[int, int]]:
     """The active and inactive connections, by `service -> destination`."""
     return {
-        f"{row.service} -> {row.destination}": (row.active, row.inactive) for row in ipvs_table.rows(text_of(IP_VS))
+        f"{row.service} -> {row.destination}": (row.active, row.inactive) for row in ipvs_table.rows(read_text(IP_VS))
     }
-
-
-__all__ = ["Observer", "connections", "own_addresses", "run", "saved_table", "text_of"]
 
 
 class DirectorState:

@@ -95,8 +95,8 @@ def script(
     lines += ["sync", f"rm {SCRIPT}", f"rm -rf {FOLDER} {UNITS}/multi-user.target.wants/{UNIT} {UNITS}/{UNIT}"]
     lines.append(f"rmdir {os.path.dirname(FOLDER)} 2>/dev/null || :")
     lines += [f"mkdir -p {os.path.dirname(state)}", f"grep -qs '\"back\"' {state} ||"]
-    said = json.dumps({"state": "back", "reasons": [REASON], "at": 0})
-    return "\n".join([*lines, f"  printf '%s' {shlex.quote(said)} >{state}", ""])
+    result = json.dumps({"state": "back", "reasons": [REASON], "at": 0})
+    return "\n".join([*lines, f"  printf '%s' {shlex.quote(result)} >{state}", ""])
 
 
 def _restore_lines(files: Mapping[str, File]) -> list[str]:

@@ -13,12 +13,12 @@ from typing import Protocol
 
 from .judge import ABANDONED, FOREVER, RIVALS, SELF, Complaint, Expected, View, complaints
 
-LOOK = 0.5
+OBSERVATION_TIME = 0.5
 """The length of one observation in seconds."""
 WATCHING, GOOD, CONFIRMED, BACK = "watching", "good", "confirmed", "back"
-LATE = 20.0
+GRACE_TIME = 20.0
 """The additional time in seconds after the watch in which intermittent complaints must end."""
-ENOUGH_LOOKS = 4
+MIN_OBSERVATIONS = 4
 """A complaint is not judged by one or two observations because they took long, as they do on a busy host."""
 CANCELLED = "a play has ordered to revert it"
 
@@ -33,13 +33,13 @@ class World(Protocol):
     def now(self) -> float:
         """The monotonic time in seconds."""
 
-    def look(self, seconds: float) -> View:
+    def observe(self, seconds: float) -> View:
         """Observe the director for `seconds`, and return the result."""
 
     def apply(self) -> None:
         """Make the change. Raises ApplyError."""
 
-    def take_back(self, reasons: tuple[str, ...]) -> list[str]:
+    def revert(self, reasons: tuple[str, ...]) -> list[str]:
         """Revert the change. Returns the errors."""
 
     def confirmed(self) -> bool:
@@ -132,7 +132,7 @@ def _try(world: World, before: View, expected: Expected, times: Times) -> tuple[
 
 
 def _revert(world: World, reasons: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(f"taking it back: {text}" for text in world.take_back(reasons))
+    return tuple(f"taking it back: {text}" for text in world.revert(reasons))
 
 
 def _end(world: World, state: str, reasons: tuple[str, ...]) -> str:
@@ -148,7 +148,7 @@ def _is_second_holder(world: World, before: View, expected: Expected, seconds: f
     """Whether this director and another one answer for an address in two observations in a row, within this time."""
     ends, count = world.now() + seconds, 0
     while count < 2 and world.now() < ends:
-        view = world.look(LOOK)
+        view = world.observe(OBSERVATION_TIME)
         codes = {one.code for one in complaints(before, view, view, expected)}
         is_rival = any(SELF in who and f"{RIVALS} {place}" in codes for place, who in view.holders.items())
         count = count + 1 if is_rival else 0
@@ -159,21 +159,21 @@ def _watch(world: World, before: View, expected: Expected, times: Times, *, conf
     """Watch the change until it is confirmed, or until it is good if it needs no confirmation. Raises Regression."""
     ends, good, had_rivals = world.now() + times.watch, 0.0, False
     since: dict[str, list[float]] = {}
-    started = after = world.look(LOOK)
+    started = after = world.observe(OBSERVATION_TIME)
     while True:
         now = world.now()
-        found = complaints(before, started, after, expected)
+        current = complaints(before, started, after, expected)
         if good and expected.held:
             # The holder is being changed now, and has a guard of its own. This director steps in if it is gone.
-            found = tuple(one for one in found if one.code.startswith(ABANDONED))
-        has_rivals = any(one.code.startswith(RIVALS) for one in found)
+            current = tuple(one for one in current if one.code.startswith(ABANDONED))
+        has_rivals = any(one.code.startswith(RIVALS) for one in current)
         if had_rivals and not has_rivals:
             world.announce()
-        since, had_rivals = _record_complaints(since, found, now), has_rivals
-        _check_patience(found, since, now, over=now >= ends)
-        if found and not good and now >= ends + LATE:
-            raise Regression(*(f"{complaint.text}, on and off" for complaint in found))
-        if not found and now >= ends and not good:
+        since, had_rivals = _record_complaints(since, current, now), has_rivals
+        _check_patience(current, since, now, over=now >= ends)
+        if current and not good and now >= ends + GRACE_TIME:
+            raise Regression(*(f"{complaint.text}, on and off" for complaint in current))
+        if not current and now >= ends and not good:
             if not confirms:
                 return
             good = now
@@ -185,26 +185,26 @@ def _watch(world: World, before: View, expected: Expected, times: Times, *, conf
         if good and now >= good + times.confirm:
             text = f"the change was not confirmed within {times.confirm:g} s: whoever made it is gone"
             raise Regression(text, was_good=True)
-        after = world.look(LOOK)
+        after = world.observe(OBSERVATION_TIME)
 
 
 def _record_complaints(
-    since: dict[str, list[float]], found: tuple[Complaint, ...], now: float
+    since: dict[str, list[float]], current: tuple[Complaint, ...], now: float
 ) -> dict[str, list[float]]:
     """The times of the first observations in which each current complaint has lasted."""
-    return {complaint.code: [*since.get(complaint.code, ()), now][:ENOUGH_LOOKS] for complaint in found}
+    return {complaint.code: [*since.get(complaint.code, ()), now][:MIN_OBSERVATIONS] for complaint in current}
 
 
-def _check_patience(found: tuple[Complaint, ...], since: dict[str, list[float]], now: float, *, over: bool) -> None:
+def _check_patience(current: tuple[Complaint, ...], since: dict[str, list[float]], now: float, *, over: bool) -> None:
     """Raises Regression with all complaints that have lasted longer than their patience."""
-    lost = [
+    overdue = [
         complaint.text
-        for complaint in found
+        for complaint in current
         if (over if complaint.patience == FOREVER else _has_lasted(since[complaint.code], now, complaint.patience))
     ]
-    if lost:
-        raise Regression(*lost)
+    if overdue:
+        raise Regression(*overdue)
 
 
 def _has_lasted(times: list[float], now: float, patience: float) -> bool:
-    return now - times[0] >= patience and len(times) >= min(ENOUGH_LOOKS, patience / LOOK)
+    return now - times[0] >= patience and len(times) >= min(MIN_OBSERVATIONS, patience / OBSERVATION_TIME)

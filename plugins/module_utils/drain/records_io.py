@@ -141,7 +141,7 @@ def _remove(path: str) -> None:
 
 def _read(path: str) -> dict[str, Any]:
     try:
-        content = json.loads(observer.text_of(path))
+        content = json.loads(observer.read_text(path))
     except ValueError:
         return {}
     return content if isinstance(content, dict) else {}

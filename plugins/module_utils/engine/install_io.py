@@ -41,10 +41,10 @@ def interpreter(running: str = sys.executable) -> Interpreter:
         return Interpreter(system, str(sys.implementation.cache_tag))
     ask = f"import sys; print(sys.version_info >= {layout.OLDEST_PYTHON}, sys.implementation.cache_tag)"
     try:
-        asked = subprocess.run(  # pylint: disable=ansible-bad-function
+        process = subprocess.run(  # pylint: disable=ansible-bad-function
             [system, "-ISc", ask], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, check=False
         )
-        new_enough, tag = asked.stdout.decode().split()
+        new_enough, tag = process.stdout.decode().split()
     except (OSError, ValueError):
         new_enough, tag = "", ""
     return Interpreter(system, tag) if new_enough == "True" else Interpreter(running, str(sys.implementation.cache_tag))

@@ -36,9 +36,9 @@ def named_file(texts: Mapping[str, str]) -> str | None:
         while words:
             word = words.pop(0)
             if word.startswith("--"):
-                option, given, value = word[2:].partition("=")
+                option, equals, value = word[2:].partition("=")
                 if option and "use-file".startswith(option):
-                    file = value if given else words.pop(0) if words else file
+                    file = value if equals else words.pop(0) if words else file
             elif word.startswith("-"):
                 # Short options can be combined in one word. The first one with a value gets the rest of the word, or
                 # the next word.
@@ -67,8 +67,8 @@ def _words(text: str, name: str) -> list[str]:
     """The words of one variable of an environment file, as systemd splits them."""
     words: list[str] = []
     for line in text.splitlines():
-        variable, given, value = line.strip().partition("=")
-        if given and variable == name:
+        variable, equals, value = line.strip().partition("=")
+        if equals and variable == name:
             try:
                 words = shlex.split(" ".join(shlex.split(value, comments=False)))
             except ValueError:  # an unclosed quote: systemd ignores the line

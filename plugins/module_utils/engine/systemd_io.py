@@ -21,7 +21,7 @@ Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 CONTROL = CONTROL_SOCKET
-_PATIENCE = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
+_ANSWER_TIMEOUT = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
 _RELOAD_AGENT: Command = ("reload", ENGINES["agent"])
 _RESTART_AGENT: Command = ("restart", ENGINES["agent"])
 _SHOW_ATTEMPTS = 3
@@ -81,7 +81,7 @@ def ask_agent(command: str, path: str = CONTROL, **words: object) -> dict[str, A
     """The answer of the running agent to a command. None if no agent answers. words: the arguments of the command."""
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as control:
-            control.settimeout(_PATIENCE)
+            control.settimeout(_ANSWER_TIMEOUT)
             control.connect(path)
             control.sendall(json.dumps({"command": command, **words}).encode() + b"\n")
             with control.makefile("rb") as lines:
@@ -116,7 +116,7 @@ def _reload_agent(run: Run) -> None:
     """Reload the agent over its control socket. Unlike systemd, the agent then reports whether it accepted the file."""
     answer = ask_agent("reload")
     if answer is None:
-        _done(run, ["systemctl", *_RELOAD_AGENT])
+        _run_checked(run, ["systemctl", *_RELOAD_AGENT])
     elif not answer["ok"]:
         refused = "\n".join(answer.get("findings", ()) or [str(answer.get("error"))])
         raise ServiceError(f"lvs-agent goes on with its old configuration, it refuses the new one:\n{refused}")
@@ -133,18 +133,18 @@ def _restart_agent(run: Run) -> None:
         ask_agent("status")  # the children answer it after they have applied the file
     answer = ask_agent("restart")
     if answer is None or "no command" in str(answer.get("error")):
-        _done(run, ["systemctl", *_RESTART_AGENT])
+        _run_checked(run, ["systemctl", *_RESTART_AGENT])
         return
     if not answer["ok"]:
         refused = "\n".join(answer.get("findings", ()) or [str(answer.get("error"))])
         raise ServiceError(f"lvs-agent goes on as it is, it refuses its configuration:\n{refused}")
-    ends = time.monotonic() + _PATIENCE
+    ends = time.monotonic() + _ANSWER_TIMEOUT
     while time.monotonic() < ends:
         answer = ask_agent("status")
         if answer and answer.get("ok") and not is_outdated(answer) and _ready(answer["status"]):
             return
         time.sleep(0.1)
-    raise ServiceError(f"lvs-agent does not come back as the program on disk within {_PATIENCE:g} s")
+    raise ServiceError(f"lvs-agent does not come back as the program on disk within {_ANSWER_TIMEOUT:g} s")
 
 
 def _ready(status: dict[str, Any]) -> bool:
@@ -164,7 +164,7 @@ def carry_out(run: Run, orders: Sequence[Command]) -> None:
             _restart_agent(run)
             continue
         try:
-            _done(run, ["systemctl", *order])
+            _run_checked(run, ["systemctl", *order])
         except ServiceError as error:
             raise ServiceError(f"{error}\n{_journal(run, order[-1])}") from error
 
@@ -181,7 +181,7 @@ def _journal(run: Run, service: str) -> str:
     return f"The last lines of its journal:\n{run(words)[1]}".strip()
 
 
-def _done(run: Run, words: list[str]) -> str:
+def _run_checked(run: Run, words: list[str]) -> str:
     status, out, error = run(words)
     if status:
         raise ServiceError(f"{' '.join(words)}: exit {status}: {error.strip()}")

@@ -9,7 +9,7 @@ import difflib
 import os
 from typing import Any, Callable
 
-from ..change import director_io, watch
+from ..change import history_io, state_io, watch
 from ..conf import masking, model, write
 from ..conf.files_io import read_file
 from ..conf.model import effective
@@ -26,8 +26,8 @@ def texts(path: str) -> dict[str, str]:
     """The director's current file, the last confirmed one and the one before it, if they exist."""
     files = {
         "now": path,
-        "current": f"{director_io.STORE}/current.conf",
-        "previous": f"{director_io.STORE}/previous.conf",
+        "current": f"{history_io.STORE}/current.conf",
+        "previous": f"{history_io.STORE}/previous.conf",
     }
     contents = {name: file_io.content(place) for name, place in files.items()}
     return {name: from_octets(data) for name, data in contents.items() if data is not None}
@@ -50,14 +50,14 @@ def hider(by_name: dict[str, str], served: model.Document) -> Callable[[str], st
 def history(path: str, by_name: dict[str, str]) -> list[dict[str, Any]]:
     """{at, what, reasons, difference} for each known change. Times are by the host's clock."""
     rows: list[dict[str, Any]] = []
-    current, previous = (_written(f"{director_io.STORE}/{name}.conf") for name in ("current", "previous"))
+    current, previous = (_written(f"{history_io.STORE}/{name}.conf") for name in ("current", "previous"))
     if current is not None and "current" in by_name:
         differs = previous is not None and abs(current - previous) < _TOGETHER and "previous" in by_name
         difference = _difference(by_name["previous"], by_name["current"]) if differs else []
         rows.append({"at": current, "what": "confirmed", "reasons": [], "difference": difference})
-    state = director_io.state()
+    state = state_io.read_state()
     if state.get("state") == watch.BACK:
-        at = state.get("at") or _written(director_io.STATE)
+        at = state.get("at") or _written(state_io.STATE)
         reasons = [str(reason) for reason in state.get("reasons", ())]
         rows.append({"at": at, "what": "taken back", "reasons": reasons, "difference": []})
     written = _written(path)
@@ -85,7 +85,7 @@ def _difference(before: str, after: str) -> list[str]:
 
 def known_routers(served: model.Document) -> list[dict[str, Any]]:
     """Those of the file, and those that only the file confirmed last has: one with a mistake is not what is served."""
-    by_instance = {row["instance"]: row for row in routers(document(f"{director_io.STORE}/current.conf"))}
+    by_instance = {row["instance"]: row for row in routers(document(f"{history_io.STORE}/current.conf"))}
     return list({**by_instance, **{row["instance"]: row for row in routers(served)}}.values())
 
 

@@ -30,13 +30,13 @@ LOST_HOLD = "it left the new revision while it was held: it was restarted, or no
 class Director:
     """What a play knows of a director.
 
-    looked: where it stood before the turns; None if it was not reached. needs_change and target: by the description.
+    initial: where it stood before the turns; None if it was not reached. needs_change and target: by the description.
     turn: where it stood after its turn, which `has_finished` unless there is a `rejection`. settled: where it stood
     when the turns had ended. reverted: after its revert. final: at the end. is_lost: it no longer answers.
     """
 
     cluster: str = "default"
-    looked: Standing | None = None
+    initial: Standing | None = None
     needs_change: bool = False
     target: tuple[Router, ...] = ()
     is_master: bool = False
@@ -54,7 +54,7 @@ class Director:
     @property
     def latest(self) -> Standing | None:
         """Where it stands now."""
-        return None if self.is_lost else self.final or self.reverted or self.settled or self.turn or self.looked
+        return None if self.is_lost else self.final or self.reverted or self.settled or self.turn or self.initial
 
     @property
     def has_lost_hold(self) -> bool:
@@ -88,7 +88,7 @@ class Progress:
 
     def list_pending(self) -> list[str]:
         """The directors whose pending change is ended before anything else."""
-        return list(transaction.order_pending({host: one.looked for host, one in self.directors.items()}))
+        return list(transaction.order_pending({host: one.initial for host, one in self.directors.items()}))
 
     def may_release(self, host: str) -> bool:
         """Whether this director's pending change is to be finished. Otherwise it is reverted."""
@@ -104,20 +104,22 @@ class Progress:
     def _plan(self, directors: Mapping[str, Director]) -> dict[str, Step]:
         _check_new_behind_routers(directors)
         staying = {host: one for host, one in directors.items() if not one.leaves}
-        targets = {host: one.target for host, one in staying.items() if one.looked and one.needs_change}
+        targets = {host: one.target for host, one in staying.items() if one.initial and one.needs_change}
         masters = [host for host, one in staying.items() if one.is_master]
-        standings = {host: one.looked for host, one in staying.items()}
+        standings = {host: one.initial for host, one in staying.items()}
         turns = transaction.plan_turns(standings, targets, masters, force=self.force)
         # A director that leaves goes before a joint change, which it would not understand, and otherwise last.
-        leaving = sorted((bool(one.looked.holds), host) for host, one in directors.items() if one.leaves and one.looked)
-        is_joint = any(compare_routers(one.looked.routers, targets[host])
-                       for host, one in staying.items() if one.looked and host in targets)  # fmt: skip
+        leaving = sorted(
+            (bool(one.initial.holds), host) for host, one in directors.items() if one.leaves and one.initial
+        )
+        is_joint = any(compare_routers(one.initial.routers, targets[host])
+                       for host, one in staying.items() if one.initial and host in targets)  # fmt: skip
         first = [Turn(host) for holds, host in leaving if is_joint or not holds]
         last = [Turn(host) for holds, host in leaving if holds and not is_joint]
         return {turn.host: Step(turn.hold) for turn in (*first, *turns, *last)}
 
     def _plan_rollback(self, directors: Mapping[str, Director]) -> dict[str, Step]:
-        standings = {host: one.looked for host, one in directors.items()}
+        standings = {host: one.initial for host, one in directors.items()}
         if not any(standings.values()):
             return {}
         revision = transaction.choose_rollback(standings)
@@ -145,7 +147,7 @@ class Progress:
         hosts = []
         for directors in self.clusters().values():
             reached = {host: one.latest for host, one in directors.items() if one.latest}
-            addresses = [address for one in directors.values() if one.looked for address in one.looked.holds]
+            addresses = [address for one in directors.values() if one.initial for address in one.initial.holds]
             is_settled = any(one.settled for one in directors.values())
             had_rivals = len(set(addresses)) < len(addresses) and any(one.turn for one in directors.values())
             if has_failed or (had_rivals and not is_settled) or any(one.hold for one in reached.values()):
@@ -158,7 +160,7 @@ class Progress:
         for directors in self.clusters().values():
             rejecter = next((host for host in directors if host in rejections), None)
             if rejecter is not None:
-                before = {host: one.looked for host, one in directors.items()}
+                before = {host: one.initial for host, one in directors.items()}
                 now = {host: one.settled for host, one in directors.items()}
                 changed = [host for host, one in directors.items() if one.turn]
                 entries = transaction.find_reverts(before, now, changed, rejecter)
@@ -169,7 +171,7 @@ class Progress:
         """Whether all directors have the revision, so that none sends packets by an earlier one."""
         turns = self.plan_turns()
         return not self.list_rejections() and all(
-            one.looked and not one.is_lost and (one.has_finished or host not in turns)
+            one.initial and not one.is_lost and (one.has_finished or host not in turns)
             for host, one in self.directors.items()
         )
 
@@ -180,7 +182,7 @@ class Progress:
             for name, directors in self.clusters().items()
             if not self.is_rollback
             and self.list_rejections()
-            and all(each and not each.engine for one in directors.values() for each in (one.looked, one.latest))
+            and all(each and not each.engine for one in directors.values() for each in (one.initial, one.latest))
         ]
 
     def find_real_servers(self, *, final: bool) -> dict[str, list[Any]] | None:
@@ -191,7 +193,7 @@ class Progress:
         settings: dict[str, list[Any]] = {}
         unserved = self.list_unserved() if final else []
         for directors in (one for name, one in self.clusters().items() if name not in unserved):
-            standings = {host: one.latest if final else one.looked for host, one in directors.items()}
+            standings = {host: one.latest if final else one.initial for host, one in directors.items()}
             reached = [one for one in standings.values() if one]
             revisions = {one.revision for one in reached}
             if not reached or (final and (len(reached) < len(standings) or len(revisions) > 1)):
@@ -209,7 +211,7 @@ class Progress:
         """Why the change failed, and where each director stands."""
         lines = [f"{host} rejected the change: {reason}" for host, reason in self.list_rejections().items()]
         for host, director in self.directors.items():
-            now, before = director.latest, director.looked
+            now, before = director.latest, director.initial
             if now is None or before is None:
                 lines.append(f"{host}: not reached; it reverts an unconfirmed change by itself")
                 continue
@@ -243,7 +245,7 @@ def _join(plans: Sequence[Mapping[str, Step]]) -> dict[str, Step]:
 def _check_new_behind_routers(directors: Mapping[str, Director]) -> None:
     """Behind routers, a new director takes over connections that it has not seen. It finds their real servers by the
     list of all real servers, so that list must not change at the same time."""
-    reached = {host: (one, one.looked.engine) for host, one in directors.items() if one.looked and not one.leaves}
+    reached = {host: (one, one.initial.engine) for host, one in directors.items() if one.initial and not one.leaves}
     changing = [host for host, (one, engine) in reached.items() if engine and one.has_new_file]
     for host, (director, engine) in reached.items():
         if director.is_behind_routers and not engine and changing:

@@ -23,26 +23,26 @@ NOBODY = ["ungrouped", "!ungrouped"]
 
 def read_director(variables: Variables, host: str, cluster: str) -> Director:
     """A director from its variables. Results of an earlier playbook in the same run have another token."""
-    looked = variables.get("director_looked") or {}
-    if not looked.get("standing"):
+    state = variables.get("director_looked") or {}
+    if not state.get("standing"):
         return Director(cluster)
     results = {name: variables.get(f"lvs_{name}") or {} for name in ("turn", "settled", "reverted", "final")}
-    results = {name: one if one.get("token") == looked["token"] else {} for name, one in results.items()}
+    results = {name: one if one.get("token") == state["token"] else {} for name, one in results.items()}
     turn, settled, reverted, final = (
         Standing.load(one["standing"]) if one.get("standing") else None for one in results.values()
     )
     check = variables.get("site_check") or {}
     known = check.get("directors", {}).get(host, {})
-    standing = Standing.load(looked["standing"])
+    standing = Standing.load(state["standing"])
     return Director(
         cluster,
-        looked=standing,
-        needs_change=not looked.get("settled"),
-        target=load_routers(known["routers"]) if looked.get("revision") and known else standing.routers,
+        initial=standing,
+        needs_change=not state.get("settled"),
+        target=load_routers(known["routers"]) if state.get("revision") and known else standing.routers,
         is_master=host in check.get("masters", ()),
-        leaves=bool(looked.get("leaves")),
+        leaves=bool(state.get("leaves")),
         is_behind_routers=known.get("needs", {}).get("announce") is not None,
-        has_new_file="file" in looked.get("differs", ()),
+        has_new_file="file" in state.get("differs", ()),
         has_finished=bool(results["turn"]) and not results["turn"].get("rejection"),
         rejection=str(results["turn"].get("rejection") or results["settled"].get("rejection") or ""),
         turn=turn,
@@ -59,10 +59,10 @@ class Plan:
     def __init__(self, known: inventory.Inventory) -> None:
         self._known = known
         hosts = known.every_director()
-        looks = [known.variables(host).get("director_looked") or {} for host in hosts]
+        states = [known.variables(host).get("director_looked") or {} for host in hosts]
         self._progress = Progress(
             {host: read_director(known.variables(host), host, known.cluster_name(host)) for host in hosts},
-            is_rollback=any(one.get("standing") and "settled" not in one for one in looks),
+            is_rollback=any(one.get("standing") and "settled" not in one for one in states),
             force=any(boolean(known.variables(host).get(FORCE, False)) for host in hosts),  # type: ignore[no-untyped-call]
         )
 

@@ -20,15 +20,15 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
     """The scripts with the content of their `src`, and with their `dest`. Raises AnsibleError and OSError."""
     if errors := director_scripts.list_errors(scripts):
         raise AnsibleError("\n".join(error.render() for error in errors))
-    found = []
-    for said in scripts or ():
-        if isinstance(said, dict) and said.get("src"):
-            path = _find(action, str(said["src"]), variables.get("inventory_dir"))
+    completed = []
+    for script in scripts or ():
+        if isinstance(script, dict) and script.get("src"):
+            path = _find(action, str(script["src"]), variables.get("inventory_dir"))
             text = path.read_bytes().decode("utf-8", "surrogateescape")
-            found.append({"dest": f"/etc/keepalived/{path.name}", **said, "content": text})
+            completed.append({"dest": f"/etc/keepalived/{path.name}", **script, "content": text})
         else:
-            found.append(said)
-    return found
+            completed.append(script)
+    return completed
 
 
 def _find(action: ActionBase, src: str, inventory_dir: str | None) -> pathlib.Path:

@@ -48,7 +48,7 @@ AILING = replace(
         (HEALTHY, replace(HEALTHY, engine=""), "the engine agent does not run", 0.5),
         (HEALTHY, replace(HEALTHY, engine="keepalived"), "the engine agent does not run", 0.5),
         (HEALTHY, replace(HEALTHY, deaths=1), "the engine agent died and was started again", 0),
-        (HEALTHY, replace(HEALTHY, ill=("it is silent",)), "it is silent", 2),
+        (HEALTHY, replace(HEALTHY, problems=("it is silent",)), "it is silent", 2),
         (HEALTHY, replace(HEALTHY, instances={"V": "BACKUP"}), None, 0),
         (
             replace(HEALTHY, scripts={"check": True}),

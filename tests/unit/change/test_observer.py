@@ -14,12 +14,13 @@ UNITS = "Id=lvs-agent.service\nActiveState=inactive\n\nId=keepalived.service\nAc
 def test_a_missing_answer_of_systemd_is_no_stopped_engine(monkeypatch, failure):
     answers = [failure, failure, (0, UNITS, "")]
     monkeypatch.setattr(observer, "run", lambda _words: answers.pop(0))
-    assert observer.engine_view()[:2] == ("keepalived", 2)
+    view = observer.read_engine(ask_keepalived=False)
+    assert (view.engine, view.deaths) == ("keepalived", 2)
 
 
 def test_a_host_without_systemd_has_no_engine(monkeypatch):
     monkeypatch.setattr(observer, "run", lambda _words: (127, "", "no such file"))
-    assert observer.engine_view()[0] == ""
+    assert observer.read_engine(ask_keepalived=False).engine == ""
 
 
 def view_with(monkeypatch, verdict):

@@ -128,7 +128,7 @@ class Site:
         def look(name):
             standing = self.look(name)
             differs = bool(wanted) and (standing.revision != wanted.id or standing.pending)
-            known[name] = Director(looked=standing, needs_change=differs, target=wanted.routers if wanted else ())
+            known[name] = Director(initial=standing, needs_change=differs, target=wanted.routers if wanted else ())
 
         def settle(name, field=None):
             self.step()

@@ -24,4 +24,4 @@ def test_rules_that_the_kernel_refuses_revert_the_change(monkeypatch, trouble, c
     status = {"peers": {"shares": {"192.0.2.80": {"trouble": trouble}}}}
     monkeypatch.setattr(observer, "_unit", lambda: ("agent", 0, 0))
     monkeypatch.setattr(observer, "ask_agent", lambda _command: {"ok": True, "status": status})
-    assert len(observer.engine_view()[2]) == count
+    assert len(observer.read_engine(ask_keepalived=False).problems) == count

@@ -48,7 +48,7 @@ class Fake:
     def now(self) -> float:
         return self.time
 
-    def look(self, seconds: float) -> View:
+    def observe(self, seconds: float) -> View:
         self.time += seconds + self.delay
         return next((view for since, view in reversed(self.views.items()) if since <= self.time), GOOD_VIEW)
 
@@ -56,7 +56,7 @@ class Fake:
         if self.refuses:
             raise ApplyError(self.refuses)
 
-    def take_back(self, reasons) -> list[str]:
+    def revert(self, reasons) -> list[str]:
         self.back = self.time
         return list(self.wrong)
 
@@ -80,8 +80,8 @@ EMPTY, FEWER = replace(GOOD_VIEW, up={}), replace(GOOD_VIEW, up={WEB: ONE})
 NO_ENGINE = replace(GOOD_VIEW, engine="")
 
 
-def ill(text: str) -> View:
-    return replace(GOOD_VIEW, ill=(text,))
+def problems(text: str) -> View:
+    return replace(GOOD_VIEW, problems=(text,))
 
 
 GONE = "the change was not confirmed within 5 s: whoever made it is gone"
@@ -101,9 +101,9 @@ GONE = "the change was not confirmed within 5 s: whoever made it is gone"
         (Fake({3: NO_ENGINE, 3.5: GOOD_VIEW}), CONFIRMED, -1, ""),
         (Fake({3: NO_ENGINE}), BACK, 3.5, "the engine agent does not run"),
         # Something else each second: no complaint ever stands long enough, and there is an end to that too.
-        (Fake({float(3 + n): ill(f"child {n % 2} is away") for n in range(60)}), BACK, 30, "child 1 is away, on and off"),
+        (Fake({float(3 + n): problems(f"child {n % 2} is away") for n in range(60)}), BACK, 30, "child 1 is away, on and off"),
         # Ill when the watch ends: it is neither good nor lost before its patience is over.
-        (Fake({9.5: replace(GOOD_VIEW, ill=("silent",))}, confirms=9), BACK, 11.5, "silent"),
+        (Fake({9.5: replace(GOOD_VIEW, problems=("silent",))}, confirms=9), BACK, 11.5, "silent"),
         # It gets worse while it waits for its confirmation.
         (Fake({12: EMPTY}, confirms=NEVER), BACK, 12.5, f"{WEB} has no server any more, it had a:80, b:80"),
     ],
@@ -163,7 +163,7 @@ def test_what_goes_wrong_when_taking_back_is_said_too() -> None:
 
 def test_a_guard_that_fails_takes_back() -> None:
     class Blind(Fake):
-        def look(self, seconds: float) -> View:
+        def observe(self, seconds: float) -> View:
             raise RuntimeError("no eyes")
 
     world = Blind()
@@ -175,7 +175,7 @@ def test_a_guard_that_fails_takes_back() -> None:
 class Hangs(Fake):
     """A director that does not get beyond its first look."""
 
-    def look(self, seconds: float) -> View:
+    def observe(self, seconds: float) -> View:
         director_io.alarm(0.05)
         time.sleep(5)
         return GOOD_VIEW

@@ -128,7 +128,7 @@ def test_a_file_that_is_not_there_or_wrong_has_no_document():
 )
 def test_how_long_it_is_watched(old, new, anew, limit, seconds, odd):
     before = None if old is None else document(old)
-    found, warning = guard.watch_time(before, document(new), anew=anew, limit=limit)
+    found, warning = guard.watch_time(before, document(new), restarts=anew, limit=limit)
     assert found == seconds
     assert odd in warning
     assert bool(odd) == bool(warning)
@@ -155,15 +155,15 @@ def for_agent(text):
 )
 def test_a_changed_track_check_is_watched_until_it_can_have_failed(lines, seconds):
     old, new = tracking(lines), tracking(lines, port=81)
-    assert guard.watch_time(old, new, anew=False, limit=20) == (seconds, "")
-    assert guard.watch_time(old, old, anew=True, limit=20) == (seconds, "")
-    assert guard.watch_time(old, old, anew=False, limit=20, others=True) == (seconds, "")
-    assert guard.watch_time(old, old, anew=False, limit=20) == (1, "")
+    assert guard.watch_time(old, new, restarts=False, limit=20) == (seconds, "")
+    assert guard.watch_time(old, old, restarts=True, limit=20) == (seconds, "")
+    assert guard.watch_time(old, old, restarts=False, limit=20, others=True) == (seconds, "")
+    assert guard.watch_time(old, old, restarts=False, limit=20) == (1, "")
 
 
 def test_a_track_check_that_is_slower_than_the_watch_gets_a_warning():
     old, new = tracking("interval 10\nfall 3"), tracking("interval 10\nfall 3", port=81)
-    assert "may take 41 s to fail" in guard.watch_time(old, new, anew=False, limit=20)[1]
+    assert "may take 41 s to fail" in guard.watch_time(old, new, restarts=False, limit=20)[1]
 
 
 def test_the_diff_of_what_the_file_means():
