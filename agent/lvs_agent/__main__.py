@@ -27,14 +27,14 @@ def main() -> int:
         status = command()
     except SystemExit as stop:  # --help and mistakes in the command line
         if isinstance(stop.code, int):
-            _leave(stop.code)
+            _exit_at_once(stop.code)
         raise
     if not serves:
-        _leave(status)
+        _exit_at_once(status)
     return status
 
 
-def _leave(status: int) -> None:
+def _exit_at_once(status: int) -> None:
     """End at once: freeing all objects one by one takes up to a quarter of a command's time."""
     try:
         sys.stdout.flush()

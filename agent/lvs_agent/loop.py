@@ -30,13 +30,13 @@ SLOTS_PER_SECOND = 128
 """The resolution of the wheel. It limits the size of a slot, not the precision: the timerfd is set to the exact
 time."""
 
-MOST_EVENTS = 512
+MAX_EVENTS = 512
 """The most descriptors handled per iteration; the others follow in the next one, after the timers."""
 
-MOST_DUE = 512
+MAX_DEADLINES = 512
 """The most deadlines handled per iteration, all of one slot."""
 
-STALL = 0.5
+STALL_THRESHOLD = 0.5
 """A deadline that is handled more than this many seconds late counts as a stall."""
 
 _TFD_TIMER_ABSTIME = 1
@@ -90,9 +90,9 @@ class _Wheel:
         return self._next
 
     def serve(self, until: float, clock: Callable[[], float]) -> None:
-        """Call the deadlines of the first slot that are not after `until`, earliest first, at most MOST_DUE."""
+        """Call the deadlines of the first slot that are not after `until`, earliest first, at most MAX_DEADLINES."""
         slot = self._first()
-        for entry in sorted(slot.values(), key=_when)[:MOST_DUE]:
+        for entry in sorted(slot.values(), key=_when)[:MAX_DEADLINES]:
             when, due, key = entry
             if when > until:
                 return
@@ -189,7 +189,7 @@ class Loop:
             earliest < self._armed
         ):  # one that is set too early costs one wake-up, setting it anew a system call each time
             self._arm(earliest)
-        events = self._epoll.poll(timeout, MOST_EVENTS)
+        events = self._epoll.poll(timeout, MAX_EVENTS)
         polled_at = self.now()
         self._forgotten.clear()
         for fd, bits in events:
@@ -221,7 +221,9 @@ class Loop:
         if earliest <= polled_at:
             late = self.now() - earliest
             self.lateness = max(self.lateness, late)
-            if late > STALL and earliest > self._stall_ended:  # other deadlines of the same stall do not count
+            if (
+                late > STALL_THRESHOLD and earliest > self._stall_ended
+            ):  # other deadlines of the same stall do not count
                 self.stalls += 1
                 self._stall_ended = polled_at
             self._wheel.serve(polled_at, self.now)

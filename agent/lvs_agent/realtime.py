@@ -45,8 +45,8 @@ def real_time(process: plan_process.Process) -> dict[str, str]:
         signal.signal(signal.SIGXCPU, _on_rttime_exceeded)
         resource.setrlimit(resource.RLIMIT_RTTIME, (process.rttime, resource.RLIM_INFINITY))
     errors["memory"] = _lock()
-    for what, how in errors.items():
-        log.info("%s: %s", what, how)
+    for setting, failure in errors.items():
+        log.info("%s: %s", setting, failure)
     return errors
 
 
@@ -58,21 +58,21 @@ def apply_configured(process: plan_process.Process, before: plan_process.Process
     policy = (os.SCHED_FIFO if priority else os.SCHED_OTHER) | os.SCHED_RESET_ON_FORK
     limit = process.rttime if priority and process.rttime else resource.RLIM_INFINITY
     cpus = process.cpus or range(os.cpu_count() or 1)
-    wanted: dict[str, Callable[[], object]] = {}
+    actions: dict[str, Callable[[], object]] = {}
     if (priority, process.nice) != (before.rt_priority or 0, before.nice):  # RESET_ON_FORK: scripts get no nice below 0
-        wanted[f"real-time priority {priority}"] = lambda: os.sched_setscheduler(0, policy, os.sched_param(priority))
+        actions[f"real-time priority {priority}"] = lambda: os.sched_setscheduler(0, policy, os.sched_param(priority))
     if (process.rttime, priority) != (before.rttime, before.rt_priority or 0):
         signal.signal(signal.SIGXCPU, _on_rttime_exceeded)
-        wanted["rlimit_rttime"] = lambda: resource.setrlimit(resource.RLIMIT_RTTIME, (limit, resource.RLIM_INFINITY))
+        actions["rlimit_rttime"] = lambda: resource.setrlimit(resource.RLIMIT_RTTIME, (limit, resource.RLIM_INFINITY))
     if process.nice != before.nice:
-        wanted[f"nice value {process.nice or 0}"] = lambda: os.setpriority(os.PRIO_PROCESS, 0, process.nice or 0)
+        actions[f"nice value {process.nice or 0}"] = lambda: os.setpriority(os.PRIO_PROCESS, 0, process.nice or 0)
     if process.cpus != before.cpus:
-        wanted[f"processors {', '.join(map(str, cpus))}"] = lambda: os.sched_setaffinity(0, cpus)
-    for what, does in wanted.items():
+        actions[f"processors {', '.join(map(str, cpus))}"] = lambda: os.sched_setaffinity(0, cpus)
+    for setting, action in actions.items():
         try:
-            does()
+            action()
         except OSError as error:
-            log.error("%s refused: %s", what, error.strerror)
+            log.error("%s refused: %s", setting, error.strerror)
     if process.no_swap is not before.no_swap:
         log.info("memory: %s", _lock() if process.no_swap else _unlock())
 

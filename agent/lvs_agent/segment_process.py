@@ -16,7 +16,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import local_findings
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, observe
@@ -35,16 +35,16 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-LONG = 3.3
+CHECK_DURATION = 3.3
 """The duration of a check in seconds: three adverts with an advert_int of 1."""
-ASK = 0.5
+REQUEST_INTERVAL = 0.5
 """Seconds between two requests for each address."""
-AGAIN = 1.0
+RECHECK_DELAY = 1.0
 """Seconds until a new finding is checked again."""
 Row = dict[str, str]
 
 
-def run(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
+def run(channel: Channel, document: model.Document, _resume: Mapping[str, str]) -> int:
     """Run the segment process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
     watcher = Watcher(loop, document)
@@ -64,7 +64,7 @@ class Watcher:
         self.loop, self.document = loop, document
         self.findings: list[Row] = []
         self.failed = ""
-        self.looks, self.last = 0, 0.0
+        self.check_count, self.last = 0, 0.0
         self._doubtful: list[Row] = []
         self._pid = 0
         self._inbox = b""
@@ -105,7 +105,7 @@ class Watcher:
         os.close(reader)
         os.waitpid(self._pid, 0)
         self._pid = 0
-        self.looks, self.last = self.looks + 1, self.loop.now()
+        self.check_count, self.last = self.check_count + 1, self.loop.now()
         try:
             result = json.loads(self._inbox)
         except ValueError:
@@ -121,23 +121,23 @@ class Watcher:
         if findings is None:
             self._schedule(period)
             return
-        known = [_key(row) for row in self.findings]
-        before = known + [_key(row) for row in self._doubtful]
+        previous_keys = [_key(row) for row in self.findings]
+        before = previous_keys + [_key(row) for row in self._doubtful]
         certain = [row for row in findings if _key(row) in before]
         self._doubtful = [row for row in findings if _key(row) not in before]
         for row in certain:
-            if _key(row) not in known:
+            if _key(row) not in previous_keys:
                 log.warning(events.SEGMENT_FINDING, row["code"], row["host"] or "unknown", row["what"], row["mend"])
         for row in self.findings:
             if _key(row) not in [_key(other) for other in certain]:
                 log.info(events.SEGMENT_OVER, row["code"], row["host"] or "unknown", row["what"])
         self.findings = certain
-        self._schedule(AGAIN if self._doubtful else period)
+        self._schedule(RECHECK_DELAY if self._doubtful else period)
 
-    def status(self) -> dict[str, Any]:
+    def status(self) -> dict[str, object]:
         """JSON-able; `age` of the last check in seconds."""
-        age = round(self.loop.now() - self.last, 3) if self.looks else None
-        return {"findings": self.findings, "looks": self.looks, "age": age, "failed": self.failed}
+        age = round(self.loop.now() - self.last, 3) if self.check_count else None
+        return {"findings": self.findings, "looks": self.check_count, "age": age, "failed": self.failed}
 
     def stop(self) -> None:
         """End a running check."""
@@ -150,16 +150,18 @@ def _key(row: Row) -> tuple[str, str, str]:
     return row["code"], row["host"], row["address"]
 
 
-def check_segments(document: model.Document, seconds: float = LONG) -> list[Row]:
+def check_segments(document: model.Document, seconds: float = CHECK_DURATION) -> list[Row]:
     """Check every segment, one after the other. Raises ObserveError, OSError."""
     findings: list[Row] = []
-    wanted = plan_segment.servers(document)
+    real_servers = plan_segment.servers(document)
     for interface, routers in plan_segment.routers(document).items():
-        asked = [address for router in routers for address in (*router.addresses, *router.others)]
-        view = observe(_run, interface, asked, seconds, ASK)
-        near = [(address, mac) for address, mac in neighbours(interface) if mac != view["mac"] and address not in asked]
-        servers = {mac: address for address, mac in near if address in wanted}
-        others = {mac: address for address, mac in near if address not in wanted}
+        addresses = [address for router in routers for address in (*router.addresses, *router.others)]
+        view = observe(_run, interface, addresses, seconds, REQUEST_INTERVAL)
+        near = [
+            (address, mac) for address, mac in neighbours(interface) if mac != view["mac"] and address not in addresses
+        ]
+        servers = {mac: address for address, mac in near if address in real_servers}
+        others = {mac: address for address, mac in near if address not in real_servers}
         own = local_findings.Own(os.uname().nodename, routers, servers, others)
         findings += [vars(each) for each in local_findings.judge(own, view)]
     return findings
@@ -174,8 +176,8 @@ def neighbours(interface: str) -> list[tuple[str, str]]:
 
 def _run(words: list[str]) -> tuple[int, str, str]:
     environment = dict(os.environ, PATH=f"{SYSTEM_SEARCH_PATH}:{os.environ.get('PATH', '')}")
-    done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=20, env=environment)
-    return done.returncode, done.stdout, done.stderr
+    process = subprocess.run(words, capture_output=True, text=True, check=False, timeout=20, env=environment)
+    return process.returncode, process.stdout, process.stderr
 
 
 def command(document: model.Document, seconds: float, *, as_json: bool) -> int:

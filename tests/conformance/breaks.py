@@ -67,12 +67,12 @@ GROUP = "ip_address(effective.multicast_group(document, block)).packed"
 SOURCE = 'plan.source or (link.primary(speaks, plan.family, own) if speaks else None) or b""'
 OWNER_START = "if owner and not settings.sync and not event.delay:"
 OWNER_WAIT = "    if owner:\n        wait = 0.0"
-SUMMED = "return None if _summed(datagram, expect) else Discard.CHECKSUM"
+SUMMED = "return None if _has_valid_checksum(datagram, expect) else Discard.CHECKSUM"
 OWN_MAC = _one(DEVICES, "return bytes((0, 0, 0x5E, 0,", "return bytes((2, 0, 0x5E, 0,")
 ACCEPTED = _one("link/guard.py", 'verdict = "counter drop" if self.counters else "drop"', 'verdict = "accept"')
 FOLLOWING = "following = router.deadline + settings.advert_int"
 FAREWELL = '"shutdown"), (SendAdvert(0), *_left(router, Notice.STOP))'
-BETTER = "if theirs > ours:"
+BETTER = "if sender_rank > own_rank:"
 LESSER = "lower = event.priority < router.priority"
 SKEW = "return weight * router.active_adver_interval"
 DOWN = "router.settings.down_timer_adverts * router.active_adver_interval"
@@ -114,7 +114,7 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     "T18": _one(PACKET, 'b"" if checksum_as_v2 and len(source) == 4 else', 'b"" if False else'),
     "T20": _one(PACKET, 'body = b"".join(advert.addresses)', 'body = b"".join(advert.addresses) + bytes(12)'),
     "T21": _one(MACHINE, FOLLOWING, "following = router.deadline + 1.2 * settings.advert_int"),
-    "R01": _one(PACKET, "if not least <= datagram.ttl <= most:", "if datagram.ttl < 1:"),
+    "R01": _one(PACKET, "if not min_ttl <= datagram.ttl <= max_ttl:", "if datagram.ttl < 1:"),
     "R02": _one(PACKET, "if payload[0] >> 4 != expect.version:", "if payload[0] >> 4 > 9:"),
     "R03": _one(PACKET, "if payload[0] & 15 != 1:", "if payload[0] & 15 > 9:"),
     "R04": _one(PACKET, "if len(payload) != length:", "if len(payload) > length:"),
@@ -136,9 +136,9 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     "R15": _one(PACKET, "if not payload[3] and expect.addresses:", "if payload[3] > 255:"),
     "R17": _one(
         PACKET,
-        "    return Heard(advert, datagram.source, _notes(advert, expect))",
+        "    return ValidAdvert(advert, datagram.source, _notes(advert, expect))",
         "    return Discard.TRAILING if Note.ADDRESSES in _notes(advert, expect) else "
-        "Heard(advert, datagram.source, _notes(advert, expect))",
+        "ValidAdvert(advert, datagram.source, _notes(advert, expect))",
     ),
     "R18": _one(PACKET, "if auth_type != expect.auth_type:", "if auth_type > 250:"),
     "R19": _one(
@@ -183,9 +183,9 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     ),
     "S13": _one(MACHINE, FOLLOWING, "following = router.deadline + 2 * settings.advert_int"),
     "S14": _one(MACHINE, "return answered, (SendAdvert(router.priority),)", "return answered, ()"),
-    "S15": _one(MACHINE, BETTER, "if theirs[0] == ours[0] and theirs > ours:"),
-    "S16": _one(MACHINE, BETTER, "if theirs[0] > ours[0]:"),
-    "S17": _one(MACHINE, BETTER, "if theirs[0] >= ours[0]:"),
+    "S15": _one(MACHINE, BETTER, "if sender_rank[0] == own_rank[0] and sender_rank > own_rank:"),
+    "S16": _one(MACHINE, BETTER, "if sender_rank[0] > own_rank[0]:"),
+    "S17": _one(MACHINE, BETTER, "if sender_rank[0] >= own_rank[0]:"),
     "S18": _one(MACHINE, "answer: Effects = (SendAdvert(router.priority),)", "answer: Effects = ()"),
     "S19": _one(
         MACHINE, "if settings.version == 2 or settings.lower_prio_no_advert:", "if settings.lower_prio_no_advert:"
@@ -196,7 +196,7 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
         FAREWELL.replace("(SendAdvert(0), *_left(router, Notice.STOP))", "_left(router, Notice.STOP)"),
     ),
     "S21": _one(MACHINE, ZERO, ZERO.replace("skew_time", "active_down_interval")),
-    "S22": ((MACHINE, LESSER, LESSER.replace("<", "<=")), (MACHINE, BETTER, "if theirs[0] > ours[0]:")),
+    "S22": ((MACHINE, LESSER, LESSER.replace("<", "<=")), (MACHINE, BETTER, "if sender_rank[0] > own_rank[0]:")),
     "S23": _one(MACHINE, LESSER, "lower = True"),
     "S24": _one(
         ENTERED,
@@ -212,7 +212,7 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     "A08": NO_ADDRESSES,
     "A09": NO_ADDRESSES,
     "A13": _one(MACHINE, TAKE_OVER, ANNOUNCED_FIRST),
-    "A15": _one("plan/address.py", "| _NODAD * (six and not item.nodad)", "| 0"),
+    "A15": _one("plan/address.py", "| _NODAD * (is_ipv6 and not item.nodad)", "| 0"),
     "A17": NO_ADDRESSES,
     "T08": OWN_MAC,
     "A01": OWN_MAC,
@@ -225,8 +225,8 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     "A18": _one(
         "link/device.py", "_INET6_ADDR_GEN_MODE, _GEN_NONE = 1, 8, 1", "_INET6_ADDR_GEN_MODE, _GEN_NONE = 1, 8, 0"
     ),
-    "X01": _one(TRAILER, "if not hmac.compare_digest(trailer[_HEAD.size :], wanted):", "if False:"),
-    "X02": _one(TRAILER, "if last is not None and not _later(sequence, last):", "if False:"),
+    "X01": _one(TRAILER, "if not hmac.compare_digest(trailer[_HEAD.size :], expected):", "if False:"),
+    "X02": _one(TRAILER, "if last is not None and not _is_later(sequence, last):", "if False:"),
     "X03": _one(TRAILER, "key = keys.key(keys.active)", "key = keys.keys[0][1][::-1]"),
     "X04": _one(TRAILER, "Discard.HMAC_MISSING if keys.mode is Mode.ENFORCE else None", "Discard.HMAC_MISSING"),
     "X05": _one(ROUTER, DOWN, "9 * router.active_adver_interval"),

@@ -183,7 +183,7 @@ class World:
             return
         opened = self._opened(name, datagram)
         heard = opened and packet.parse(opened, _expect(router.settings))
-        if isinstance(heard, packet.Heard):
+        if isinstance(heard, packet.ValidAdvert):
             self.give(name, AdvertReceived(heard.advert.priority, heard.advert.interval / 100, heard.source))
 
     def _sealed(self, name: str, datagram: packet.Datagram) -> packet.Datagram:

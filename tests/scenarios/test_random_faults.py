@@ -117,7 +117,7 @@ class Faulty(World):
     def _sealed(self, name: str, datagram: packet.Datagram) -> packet.Datagram:
         if not self.signed:
             return datagram
-        sequence = self.last[name] = trailer.following(self.last.get(name, 0), self._wall(name), WINDOW)
+        sequence = self.last[name] = trailer.next_sequence(self.last.get(name, 0), self._wall(name), WINDOW)
         self.highest[name] = max(sequence, self.highest.get(name, 0))
         end = trailer.sign(KEYS, datagram.payload, datagram.payload[0] >> 4, datagram.source, sequence)
         return datagram._replace(payload=datagram.payload + end)

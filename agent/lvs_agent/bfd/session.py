@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The state machine of a BFD session (RFC 5880 section 6.8), asynchronous mode without echo and demand. Pure.
 
-`heard` and `due` give the next session and the packets to send, in order. Times are seconds of any monotonic clock.
+`on_packet` and `on_timer` give the next session and the packets to send, in order. Times are seconds of any monotonic
+clock.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from dataclasses import dataclass, replace
 from .packet import Control, State
 
 NOTHING, EXPIRED, NEIGHBOUR_DOWN, ADMINISTRATIVE = 0, 1, 3, 7  # diagnostics, RFC 5880 4.1
-_MICRO = 1_000_000
+_MICROSECONDS = 1_000_000
 
 
 @dataclass(frozen=True)
@@ -41,7 +42,7 @@ class Session:
     state: State = State.DOWN
     diagnostic: int = NOTHING
     your_discriminator: int = 0
-    remote_min_rx: float = 1 / _MICRO  # 6.8.1
+    remote_min_rx: float = 1 / _MICROSECONDS  # 6.8.1
     remote_min_tx: float = 0.0
     remote_multiplier: int = 0
     polling: bool = False
@@ -68,17 +69,17 @@ class Session:
 Step = tuple[Session, tuple[Control, ...]]
 
 
-def begin(config: Config, my_discriminator: int, now: float) -> Session:
+def initial_session(config: Config, my_discriminator: int, now: float) -> Session:
     """A new session in state DOWN; unless it is passive it sends at once."""
     return Session(config, my_discriminator, send_at=None if config.passive else now)
 
 
 def wake_at(session: Session) -> float | None:
-    """When to call `due` next."""
+    """When to call `on_timer` next."""
     return min((at for at in (session.send_at, session.detect_at) if at is not None), default=None)
 
 
-def due(session: Session, now: float, jitter: float) -> Step:
+def on_timer(session: Session, now: float, jitter: float) -> Step:
     """Handle the timers. `jitter`: a new random number from 0 to 1 for each call (6.8.7)."""
     if session.detect_at is not None and now >= session.detect_at:
         # 6.8.4; the neighbour's data is reset (6.8.1)
@@ -88,7 +89,7 @@ def due(session: Session, now: float, jitter: float) -> Step:
             state=State.DOWN if lost else session.state,
             diagnostic=EXPIRED if lost else session.diagnostic,
             your_discriminator=0,
-            remote_min_rx=1 / _MICRO,
+            remote_min_rx=1 / _MICROSECONDS,
             polling=False,
             excused=session.excused and not lost,
             detect_at=None,
@@ -98,13 +99,13 @@ def due(session: Session, now: float, jitter: float) -> Step:
         return session, ()
     packet = _packet(session)
     # 6.8.7: 75 to 100 % of the interval, with a multiplier of 1 at most 90 %
-    most = 0.9 if session.config.multiplier == 1 else 1.0
-    following = now + session.interval * (0.75 + (most - 0.75) * jitter)
+    max_fraction = 0.9 if session.config.multiplier == 1 else 1.0
+    following = now + session.interval * (0.75 + (max_fraction - 0.75) * jitter)
     quiet = not session.remote_min_rx or (session.config.passive and not session.your_discriminator)  # 6.8.7
     return replace(session, send_at=None if quiet else following), (packet,)
 
 
-def heard(session: Session, packet: Control, now: float) -> Step:
+def on_packet(session: Session, packet: Control, now: float) -> Step:
     """Handle a packet from the neighbour for this session (6.8.6)."""
     if packet.your_discriminator and packet.your_discriminator != session.my_discriminator:
         return session, ()
@@ -112,13 +113,13 @@ def heard(session: Session, packet: Control, now: float) -> Step:
     session = replace(
         session,
         your_discriminator=packet.my_discriminator,
-        remote_min_rx=packet.rx / _MICRO,
-        remote_min_tx=packet.tx / _MICRO,
+        remote_min_rx=packet.rx / _MICROSECONDS,
+        remote_min_tx=packet.tx / _MICROSECONDS,
         remote_multiplier=packet.multiplier,
         polling=session.polling and not packet.final,
         excused=session.excused or packet.state is State.ADMIN_DOWN,
     )
-    session = _moved(session, packet.state)
+    session = _transition(session, packet.state)
     if session.up and not before.up:
         session = replace(session, polling=True, diagnostic=NOTHING, excused=False)  # 6.8.3: the interval has changed
     wait = session.remote_multiplier * max(session.config.min_rx, session.remote_min_tx)  # 6.8.4
@@ -128,7 +129,7 @@ def heard(session: Session, packet: Control, now: float) -> Step:
     return session, ((_packet(session, final=True),) if packet.poll else ())
 
 
-def _moved(session: Session, remote: State) -> Session:
+def _transition(session: Session, remote: State) -> Session:
     """The state machine of 6.8.6."""
     if remote is State.ADMIN_DOWN or (session.up and remote is State.DOWN):
         if session.state is State.DOWN:
@@ -141,7 +142,7 @@ def _moved(session: Session, remote: State) -> Session:
     return session
 
 
-def end(session: Session) -> Control:
+def admin_down_packet(session: Session) -> Control:
     """The packet that ends a session administratively, so that the neighbour sees no failure (6.8.16)."""
     return _packet(replace(session, state=State.ADMIN_DOWN, diagnostic=ADMINISTRATIVE, polling=False))
 
@@ -151,8 +152,8 @@ def _packet(session: Session, *, final: bool = False) -> Control:
         state=session.state,
         my_discriminator=session.my_discriminator,
         your_discriminator=session.your_discriminator,
-        tx=round(session.desired_tx * _MICRO),
-        rx=round(session.config.min_rx * _MICRO),
+        tx=round(session.desired_tx * _MICROSECONDS),
+        rx=round(session.config.min_rx * _MICROSECONDS),
         multiplier=session.config.multiplier,
         diagnostic=session.diagnostic,
         poll=session.polling and not final,  # 6.5: never both

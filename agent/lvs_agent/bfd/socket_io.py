@@ -10,9 +10,9 @@ import struct
 
 from .packet import MULTIHOP_PORT, PORT
 
-_FIRST, _LAST = 49152, 65535  # source ports, RFC 5881 4
+_FIRST_PORT, _LAST_PORT = 49152, 65535  # source ports, RFC 5881 4
 _IP_RECVTTL, _IP_FREEBIND, _IPV6_FREEBIND, _IPV6_RECVHOPLIMIT, _IPV6_HOPLIMIT = 12, 15, 78, 51, 52
-_SIZE = 128
+_MAX_PACKET_SIZE = 128
 
 
 def _family(address: str) -> socket.AddressFamily:
@@ -22,18 +22,18 @@ def _family(address: str) -> socket.AddressFamily:
 class Receiver:
     """Receives from all neighbours of one family, on the port for single-hop or multihop sessions."""
 
-    def __init__(self, *, six: bool, multihop: bool) -> None:
+    def __init__(self, *, is_ipv6: bool, multihop: bool) -> None:
         """Raises OSError if another program uses the port."""
-        self._six = six
-        self._socket = socket.socket(socket.AF_INET6 if six else socket.AF_INET, socket.SOCK_DGRAM)
+        self._is_ipv6 = is_ipv6
+        self._socket = socket.socket(socket.AF_INET6 if is_ipv6 else socket.AF_INET, socket.SOCK_DGRAM)
         try:
-            if six:
+            if is_ipv6:
                 self._socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
                 self._socket.setsockopt(socket.IPPROTO_IPV6, _IPV6_RECVHOPLIMIT, 1)
             else:
                 self._socket.setsockopt(socket.IPPROTO_IP, _IP_RECVTTL, 1)
             self._socket.setblocking(False)
-            self._socket.bind(("::" if six else "0.0.0.0", MULTIHOP_PORT if multihop else PORT))
+            self._socket.bind(("::" if is_ipv6 else "0.0.0.0", MULTIHOP_PORT if multihop else PORT))
         except OSError:
             self._socket.close()
             raise
@@ -42,12 +42,12 @@ class Receiver:
         """The descriptor for the event loop."""
         return self._socket.fileno()
 
-    def receive(self, most: int) -> list[tuple[str, int, bytes]]:
+    def receive(self, limit: int) -> list[tuple[str, int, bytes]]:
         """(source, TTL, bytes) of at most so many received packets."""
         datagrams: list[tuple[str, int, bytes]] = []
-        for _packet in range(most):
+        for _packet in range(limit):
             try:
-                data, ancillary, _flags, source = self._socket.recvmsg(_SIZE, _SIZE)
+                data, ancillary, _flags, source = self._socket.recvmsg(_MAX_PACKET_SIZE, _MAX_PACKET_SIZE)
             except BlockingIOError:
                 break
             except OSError:  # an ICMP error about an earlier packet; reading it has cleared it
@@ -57,7 +57,7 @@ class Receiver:
         return datagrams
 
     def close(self) -> None:
-        """Give the descriptor back."""
+        """Close the socket."""
         self._socket.close()
 
 
@@ -84,7 +84,7 @@ class Sender:
             raise
 
     def _bind(self, source: str) -> None:
-        for port in range(_FIRST, _LAST + 1):
+        for port in range(_FIRST_PORT, _LAST_PORT + 1):
             try:
                 self._socket.bind((source, port))
             except OSError as error:
@@ -102,5 +102,5 @@ class Sender:
             return
 
     def close(self) -> None:
-        """Give the descriptor back."""
+        """Close the socket."""
         self._socket.close()

@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..ipc import messages
 from ..ipc.child_loop import follow_parent, freeze_heap
-from ..ipc.handover_file import ORPHAN
+from ..ipc.handover_file import ORPHAN_TIME
 from ..loop import Loop
 from ..plan import bfd as plan_bfd
 from ..plan import process as plan_process
@@ -36,15 +36,15 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
 
     sessions = BfdSessions(loop, lambda _name, _up: None, settled)
 
-    def configure(wanted: model.Document, *, presumed: bool) -> None:
-        sessions.configure(plan_bfd.bfd_sessions(wanted, plan_bfd.checked(wanted)), presumed=presumed)
+    def configure(new_document: model.Document, *, presumed: bool) -> None:
+        sessions.configure(plan_bfd.bfd_sessions(new_document, plan_bfd.checked(new_document)), presumed=presumed)
 
     follow_parent(
         channel,
         loop,
-        lambda wanted: configure(wanted, presumed=False),
+        lambda new_document: configure(new_document, presumed=False),
         lambda: {"sessions": sessions.status(), "process": {"pid": os.getpid(), **scheduling}},
-        without_parent=lambda: loop.wake("orphaned", loop.now() + ORPHAN, lambda _now: loop.stop()),
+        without_parent=lambda: loop.wake("orphaned", loop.now() + ORPHAN_TIME, lambda _now: loop.stop()),
     )
     configure(document, presumed=bool(resume))
     channel.send(messages.Ready())

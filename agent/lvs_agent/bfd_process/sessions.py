@@ -21,11 +21,11 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-PRESUMED = 5.0
+PRESUMED_UP_TIME = 5.0
 """Seconds for which a session counts as up after a restart of its process, until it is established again."""
-_RETRY = 1.0
+_RETRY_INTERVAL = 1.0
 """Seconds until a port in use is tried again."""
-_MOST = 64
+_MAX_PACKETS = 64
 _READ = 0x001  # EPOLLIN
 Key = tuple[bool, bool]
 """The key of a receiving socket: (IPv6, multihop)."""
@@ -64,24 +64,26 @@ class BfdSessions:
         for name, plan in plans.items():
             if name not in self._bfd_states:
                 self._begin(name, plan, presumed=presumed)
-        wanted = {each.key for each in self._bfd_states.values()}
-        for key in [key for key in self._receivers if key not in wanted]:
+        keys = {each.key for each in self._bfd_states.values()}
+        for key in [key for key in self._receivers if key not in keys]:
             self._loop.forget(self._receivers[key].fileno())
             self._receivers.pop(key).close()
-        for key in sorted(wanted - self._receivers.keys()):
+        for key in sorted(keys - self._receivers.keys()):
             self._listen(key)
 
-    def _listen(self, key: Key, complained: str = "") -> None:
+    def _listen(self, key: Key, logged: str = "") -> None:
         """Open a receiving socket; retry while the port is in use, for example by the previous process."""
         if key in self._receivers or all(each.key != key for each in self._bfd_states.values()):
             return
         try:
-            receiver = self._receivers[key] = Receiver(six=key[0], multihop=key[1])
+            receiver = self._receivers[key] = Receiver(is_ipv6=key[0], multihop=key[1])
         except OSError as error:
-            why = error.strerror or str(error)
-            if why != complained:
-                log.error("no BFD socket: %s", why)
-            self._loop.wake(("bfd receiver", key), self._loop.now() + _RETRY, lambda _now: self._listen(key, why))
+            reason = error.strerror or str(error)
+            if reason != logged:
+                log.error("no BFD socket: %s", reason)
+            self._loop.wake(
+                ("bfd receiver", key), self._loop.now() + _RETRY_INTERVAL, lambda _now: self._listen(key, reason)
+            )
         else:
             self._loop.watch(receiver.fileno(), _READ, functools.partial(self._receive, key))
 
@@ -93,8 +95,8 @@ class BfdSessions:
             log.error("bfd %s: %s", name, error.strerror)
             self._on_state(name, 0)
             return
-        first = session.begin(plan.config, self._random.randrange(1, 1 << 32), now)
-        self._bfd_states[name] = _Session(plan, sender, first, now + PRESUMED if presumed else None)
+        first = session.initial_session(plan.config, self._random.randrange(1, 1 << 32), now)
+        self._bfd_states[name] = _Session(plan, sender, first, now + PRESUMED_UP_TIME if presumed else None)
         self._publish(name)
         self._wake(name)
 
@@ -102,7 +104,7 @@ class BfdSessions:
         self._loop.wake(("bfd", name), None, lambda _now: None)
         neighbour = self._bfd_states.pop(name)
         self.states.pop(name, None)
-        neighbour.sender.send(session.end(neighbour.session).encode())
+        neighbour.sender.send(session.admin_down_packet(neighbour.session).encode())
         neighbour.sender.close()
 
     def close(self) -> None:
@@ -115,19 +117,19 @@ class BfdSessions:
         return {name: each.session.state.name for name, each in self._bfd_states.items()}
 
     def _receive(self, key: Key, _events: int) -> None:
-        for source, ttl, data in self._receivers[key].receive(_MOST):
+        for source, ttl, data in self._receivers[key].receive(_MAX_PACKETS):
             packet = decode(data)
             if packet is None:
                 continue
             for name, neighbour in self._bfd_states.items():
-                near = ttl >= neighbour.plan.least_ttl
+                near = ttl >= neighbour.plan.min_ttl
                 if source == neighbour.plan.neighbour and neighbour.key == key and near:
-                    self._step(name, session.heard(neighbour.session, packet, self._loop.now()))
+                    self._step(name, session.on_packet(neighbour.session, packet, self._loop.now()))
 
     def _due(self, name: str) -> None:
         if name in self._bfd_states:
             now, jitter = self._loop.now(), self._random.random()
-            self._step(name, session.due(self._bfd_states[name].session, now, jitter))
+            self._step(name, session.on_timer(self._bfd_states[name].session, now, jitter))
 
     def _step(self, name: str, step: session.Step) -> None:
         neighbour = self._bfd_states[name]

@@ -67,7 +67,7 @@ if TYPE_CHECKING:
     from ..checks import scheduler
     from ..checks.outcome import AgentAnswer, Outcome
     from ..ipc.channel import Channel
-    from ..ipc.events import Happened
+    from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
     from ..plan.checkers import CheckKey
     from ..status_types import CheckerHost
@@ -130,7 +130,7 @@ def run(
     scripts = Scripts(insecure)
     checker = Checker(loop, document, scripts, planned)
 
-    def send_event(event: Happened) -> None:
+    def send_event(event: StateEvent) -> None:
         channel.send(messages.Event(event))
 
     def reload(document: model.Document) -> None:
@@ -165,7 +165,7 @@ def run(
             messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },
         first={messages.Journal, messages.VrrpStates},
-        without_parent=handover.outliving(loop, channel.kept, TABLE_LINGER),
+        without_parent=handover.make_orphan_handler(loop, channel.handover_path, TABLE_LINGER),
     )
     checker.table.on_access_change = lambda error: channel.send(messages.TableState(error))
     checker.start(resume)
@@ -193,7 +193,7 @@ class Checker:
         self.states: dict[str, pool_state.State] = {}
         self.runner = Runner(loop, self._on_result, random.random)
         self.notices = Notices(scripts.start)
-        self.send_event: Callable[[Happened], None] | None = None
+        self.send_event: Callable[[StateEvent], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
         self.drains = Drains(loop, time.time, self._on_drains_changed)
         self.loads = Loads()
@@ -246,7 +246,7 @@ class Checker:
             if adopted is not None:
                 failed = plan_checks.failed_checks(service, adopted)
                 known_up.update({(name, server): up for server, up in adopted.items()})
-            had_quorum = adopted is not None and not plan_checks.sorry_stands(service, before or {})
+            had_quorum = adopted is not None and not plan_checks.is_sorry_active(service, before or {})
             self.states[name], effects = pool_state.initial_state(service.pool, failed, had_quorum=had_quorum)
             if service.pool.load_settings is not None:
                 shares = plan_checks.known_shares(service, before or {})
@@ -317,7 +317,7 @@ class Checker:
         self._announce()
 
     def _configure_presence(self) -> None:
-        pairs = ((name, service.awaits) for name, service in self.plan.services.items())
+        pairs = ((name, service.suspend_addresses) for name, service in self.plan.services.items())
         awaits = {name: addresses for name, addresses in pairs if addresses}
         if awaits and self.presence is None:
             from .ha_suspend import Presence  # noqa: PLC0415 - importing it takes 0.2 s, and few need it

@@ -14,7 +14,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable
 
 from ..control import events
-from ..ipvs.connections import QUICK
+from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.table import F_SCHED1
 from ..pool import drain, state
 from . import drain_file
@@ -205,11 +205,11 @@ class Drains:
         """
         now = self.clock()
         servers = [one for service in stats() for one in service.destinations] if self.drains else []
-        over_limit = sum(one.active + one.inactive + one.persistent for one in servers) > QUICK
-        entries = list(itertools.islice(connections, QUICK + 1)) if self.drains and not over_limit else []
+        over_limit = sum(one.active + one.inactive + one.persistent for one in servers) > MAX_QUICK_LINES
+        entries = list(itertools.islice(connections, MAX_QUICK_LINES + 1)) if self.drains and not over_limit else []
 
         def count_remaining(each: drain.Drain) -> tuple[int | None, int | None]:
-            if over_limit or len(entries) > QUICK:
+            if over_limit or len(entries) > MAX_QUICK_LINES:
                 count = sum(one.active + one.inactive for one in servers if each.applies_to(*one.destination.key))
                 return count, None
             if not entries:

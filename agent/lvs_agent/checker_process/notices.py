@@ -61,7 +61,7 @@ class Notices:
         """Use this document's FIFOs and script user; unchanged FIFOs stay open."""
         glob = effective.global_defs(document)
         self._secure, self._script_user = bool(glob.enable_script_security), script_user
-        self._document, self._mail_plan = document, plan_mail.office(document)
+        self._document, self._mail_plan = document, plan_mail.plan_mail(document)
         # notify_fifo has one reader: with vrrp_instances the VRRP process starts it.
         common = None if document.vrrp_instances else glob.notify_fifo_script
         pairs = ((glob.notify_fifo, common), (glob.lvs_notify_fifo, glob.lvs_notify_fifo_script))

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..ipc.events import Happened, QuorumMoved, ServerMoved
+from ..ipc.events import QuorumMoved, ServerMoved, StateEvent
 from ..pool import events
 from ..pool import state as pool_state
 
@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 _SERVERS = (events.ServerUp, events.ServerDown)
 
 
-def changes(service: Service, state: pool_state.State | None, effects: tuple[events.Effect, ...]) -> list[Happened]:
+def changes(service: Service, state: pool_state.State | None, effects: tuple[events.Effect, ...]) -> list[StateEvent]:
     """The changes of one step. state: the pool's after the step, None if the pool was removed."""
     up, total = sum(each.up for each in state.server_states.values()) if state else 0, len(service.pool.servers)
-    result: list[Happened] = []
+    result: list[StateEvent] = []
     for effect in reversed(effects):
         if isinstance(effect, _SERVERS):
             is_up = isinstance(effect, events.ServerUp)
@@ -30,14 +30,14 @@ def changes(service: Service, state: pool_state.State | None, effects: tuple[eve
     return result[::-1]
 
 
-def stop(service: Service, state: pool_state.State) -> list[Happened]:
+def stop(service: Service, state: pool_state.State) -> list[StateEvent]:
     """The changes reported when the daemon stops, as in keepalived: each server that was up, and the quorum.
 
     These do not depend on the notifications for scripts.
     """
     total = len(service.pool.servers)
     up = [str(key) for key, server_state in state.server_states.items() if server_state.up]
-    server_events: list[Happened] = [
+    server_events: list[StateEvent] = [
         ServerMoved(service.name, key, up=False, servers_up=remaining, servers=total)
         for key, remaining in zip(up, range(len(up) - 1, -1, -1))
     ]

@@ -8,9 +8,8 @@ import os
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import fold, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, fold, model
 
 from ..config.load import Config, Unreadable, cluster, load
 from .parser import parser
@@ -37,10 +36,10 @@ def read(path: str, config_id: str | None = None) -> Config | None:
         return None
 
 
-def check(arguments: list[str], complaint: int = OK) -> int:
+def check(arguments: list[str], tolerated_status: int = OK) -> int:
     """Check configuration files; return the exit status.
 
-    --cluster: of the directors of one cluster, compared as well. complaint: the status for mistakes that a start
+    --cluster: of the directors of one cluster, compared as well. tolerated_status: the status for mistakes that a start
     skips, with --as-start.
     """
     p = parser("check", "Check configuration files; change nothing.")
@@ -62,8 +61,8 @@ def check(arguments: list[str], complaint: int = OK) -> int:
     options = p.parse_args(arguments)
     worst, findings, configs = OK, [], []
     for path in options.file:
-        named = os.path.basename(path).partition(".")[0] if options.cluster else None
-        config = read(path, options.config_id or named)
+        config_id = os.path.basename(path).partition(".")[0] if options.cluster else None
+        config = read(path, options.config_id or config_id)
         if config is None:
             worst = max(worst, UNREADABLE)
             continue
@@ -79,16 +78,16 @@ def check(arguments: list[str], complaint: int = OK) -> int:
         levels = [finding.level for finding in fold(config.findings)]
         if config.errors:
             worst = max(worst, ERRORS)
-        elif complaint and any(finding.tolerated for finding in config.findings):
-            worst = complaint
+        elif tolerated_status and any(finding.tolerated for finding in config.findings):
+            worst = tolerated_status
         elif options.strict and "warning" in levels:
             worst = max(worst, WARNED)
         if options.format == "text":
             print(f"{path}: {_verdict(levels)}{'' if config.starts_something else ', and nothing would run'}")
     if options.cluster and worst < ERRORS:
-        beside = _compare_files(configs, options.format)
-        findings += [(finding.file, finding) for finding in beside]
-        levels = [finding.level for finding in beside]
+        cluster_findings = _compare_files(configs, options.format)
+        findings += [(finding.file, finding) for finding in cluster_findings]
+        levels = [finding.level for finding in cluster_findings]
         worst = max(worst, ERRORS if "error" in levels else WARNED if options.strict and levels else OK)
     if options.format == "json":
         import json  # noqa: PLC0415 - seldom needed
@@ -99,7 +98,7 @@ def check(arguments: list[str], complaint: int = OK) -> int:
 
 
 def _print_other_format(path: str, config: Config) -> None:
-    """Say what reads the file, if it has another known format."""
+    """Print which command reads the file, if it has another known format."""
     from ..convert.conversion import detect_format  # noqa: PLC0415 - only a mistake needs it
 
     name = detect_format("\n".join(finding.source_line for finding in config.findings))
@@ -108,7 +107,7 @@ def _print_other_format(path: str, config: Config) -> None:
         print(f"lvs-agent: {path} is no keepalived.conf: {remedy}", file=sys.stderr)
 
 
-def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Any]:
+def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Finding]:
     """Print and return the findings about contradictions between the files of one cluster."""
     findings = cluster(configs)
     if form == "text":

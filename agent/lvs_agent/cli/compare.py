@@ -9,12 +9,12 @@ import sys
 
 from ..control import unix
 from .check import ERRORS, OK, UNREADABLE, print_findings, read
-from .operate import asking, served_file
+from .operate import request_parser, served_file
 
 
 def diff(arguments: list[str]) -> int:
     """Show what loading FILE would change in the kernel's IPVS table now."""
-    p = asking("diff", "Show what loading FILE would change in the kernel's IPVS table now.")
+    p = request_parser("diff", "Show what loading FILE would change in the kernel's IPVS table now.")
     p.add_argument("file", help="a keepalived.conf")
     p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
@@ -28,7 +28,7 @@ def diff(arguments: list[str]) -> int:
     from ..plan.table_diff import Running, changes, kernel_table  # noqa: PLC0415 - for diff alone
 
     try:
-        have = kernel_table()
+        current = kernel_table()
     except OSError as error:
         print(f"lvs-agent: the kernel's table cannot be read: {error.strerror or error}", file=sys.stderr)
         return UNREADABLE
@@ -36,7 +36,7 @@ def diff(arguments: list[str]) -> int:
         running = Running.of(unix.ask({"command": "places"}, options.socket)["places"])
     except (OSError, ValueError, KeyError):
         running = Running()  # without an agent, entries that the file does not name belong to other programs
-    lines = changes(config.document, have, running)
+    lines = changes(config.document, current, running)
     if options.format == "json":
         print(json.dumps(lines, indent=1))
     else:
@@ -46,7 +46,9 @@ def diff(arguments: list[str]) -> int:
 
 def segment(arguments: list[str]) -> int:
     """Look for hosts that also have the virtual addresses; exit status 1 if there is a fault."""
-    p = asking("segment", "Look for other hosts that answer for the virtual addresses, and for lost VRRP packets.")
+    p = request_parser(
+        "segment", "Look for other hosts that answer for the virtual addresses, and for lost VRRP packets."
+    )
     p.add_argument(
         "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
     )

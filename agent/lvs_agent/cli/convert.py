@@ -116,17 +116,17 @@ def _prove(converted: Conversion, node: str) -> int:
 
     document = converted.file(node).document
     try:
-        have = kernel_table()
+        current = kernel_table()
     except OSError as error:
         print(f"lvs-agent: the kernel's table cannot be read: {error.strerror or error}", file=sys.stderr)
         return UNREADABLE
     planned = plan_checks.plan(document, with_checks=False)
-    named = {key for service in planned.services.values() for key in service.keys}
-    lines = changes(document, have, Running(), planned)
+    planned_keys = {key for service in planned.services.values() for key in service.keys}
+    lines = changes(document, current, Running(), planned)
     lines += [
         f"stays, {'though no file names it' if entry.destinations else 'without servers'}: {service_name(key)}"
-        for key, entry in have.items()
-        if key not in named
+        for key, entry in current.items()
+        if key not in planned_keys
     ]
     print("\n".join(lines) or "the kernel's table is what the result makes")
     return 1 if lines else EXIT_COMPLETE

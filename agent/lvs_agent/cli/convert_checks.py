@@ -19,14 +19,14 @@ from ..plan import checks as plan_checks
 from ..prove.run_once import run_checks_once
 
 
-class Compared(NamedTuple):
+class Comparison(NamedTuple):
     """The result: a line for each server, and whether any verdicts differ."""
 
     lines: list[str]
     differ: bool
 
 
-def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Compared:
+def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Comparison:
     """Compare the checks of every ldirectord.cf among the files; files of other tools have no checks to run."""
     lines: list[str] = []
     differ = False
@@ -34,21 +34,23 @@ def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Compared:
         if detect_format(text) != "ldirectord":
             continue
         document = convert([(file, text)], LOCAL_RESOLVER, keepalived=keepalived).file().document
-        asked = list_old_checks(ldirectord.read(Source(file, text, []), LOCAL_RESOLVER))
-        answers = iter(run_checks([question for section in asked for question in section]))
-        seen = run_checks_once(document)
+        old_checks = list_old_checks(ldirectord.read(Source(file, text, []), LOCAL_RESOLVER))
+        answers = iter(run_checks([check for section in old_checks for check in section]))
+        new_outcomes = run_checks_once(document)
         for block in document.virtual_servers:
             service = plan_checks.service_name(block)
             for real in block.real_servers:
                 server = plan_checks.server_name(block, real.address, effective.real_server_port(block, real))
-                outcomes = [outcome for key, outcome in seen.items() if (key.service, key.server) == (service, server)]
+                outcomes = [
+                    outcome for key, outcome in new_outcomes.items() if (key.service, key.server) == (service, server)
+                ]
                 up, old = all(outcome.ok for outcome in outcomes), next(answers)
                 summary = ", ".join(outcome.text for outcome in outcomes) or "not checked"
                 verdicts = f"ldirectord {_word(old.ok)} ({old.text}), converted {_word(up)} ({summary})"
                 wrong = old.ok is not None and old.ok is not up
                 differ = differ or wrong
                 lines.append(f"{'differs' if wrong else 'checked'}: {service} {server}: {verdicts}")
-    return Compared(lines or ["no file has checks that can be made"], differ)
+    return Comparison(lines or ["no file has checks that can be made"], differ)
 
 
 def _word(up: bool | None) -> str:

@@ -20,7 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
 
 from ..control import unix
 from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, read
-from .operate import asking, served_file
+from .operate import request_parser, served_file
 
 if TYPE_CHECKING:
     from ..config.load import Config
@@ -36,7 +36,7 @@ _FILE_REMEDIES = {
 
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent doctor`; exit status 0 no finding, 1 warnings, 2 errors, 3 cannot be examined."""
-    parser = asking("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
+    parser = request_parser("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
     parser.add_argument(
         "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
     )

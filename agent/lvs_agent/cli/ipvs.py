@@ -95,7 +95,7 @@ def _restore(ipvs: Ipvs, options: argparse.Namespace) -> int:
     try:
         with contextlib.nullcontext(sys.stdin.buffer) if options.file == "-" else open(options.file, "rb") as file:
             text = file.read().decode()
-        want = restore.read(text)
+        desired = restore.read(text)
     except restore.SaveError as error:
         print(f"{name}:{error.line}:{error.column}: error: {error.message}", file=sys.stderr)
         print("  the table is as it was; `lvs-agent ipvs save` shows how a line is written", file=sys.stderr)
@@ -110,10 +110,10 @@ def _restore(ipvs: Ipvs, options: argparse.Namespace) -> int:
     except OSError as error:
         print(f"lvs-agent: cannot read {name}: {error.strerror}", file=sys.stderr)
         return 3
-    have = ipvs.dump()
+    current = ipvs.dump()
     if not options.clear:
-        have = {key: entry for key, entry in have.items() if key in want}
-    failures = ipvs.apply(diff(have, want))
+        current = {key: entry for key, entry in current.items() if key in desired}
+    failures = ipvs.apply(diff(current, desired))
     for failure in failures:
         print(f"lvs-agent: the kernel refuses {failure.text}", file=sys.stderr)
     return 2 if failures else 0
@@ -141,14 +141,16 @@ _ACTIONS: dict[str, Callable[[Ipvs, argparse.Namespace], int]] = {
 }
 
 
-def _one(options: argparse.Namespace) -> ServiceKey | None:
+def _select_service(options: argparse.Namespace) -> ServiceKey | None:
     """The service in the options, or None. Raises ValueError."""
-    given = {name: value for name, value in vars(options).items() if name.startswith("-") and value is not None}
-    if not given:
+    service_options = {
+        name: value for name, value in vars(options).items() if name.startswith("-") and value is not None
+    }
+    if not service_options:
         return None
     if options.action not in ("list", "stats", "rate", "zero"):
         raise ValueError(f"{options.action} is of the whole table")
-    return restore.service_key(given)
+    return restore.service_key(service_options)
 
 
 def main(arguments: list[str]) -> int:
@@ -173,7 +175,7 @@ def main(arguments: list[str]) -> int:
     if options.view and options.action != "list":
         p.error(f"--{options.view} works only with list")
     try:
-        options.key = _one(options)
+        options.key = _select_service(options)
     except ValueError as error:
         p.error(str(error))
     try:

@@ -70,8 +70,8 @@ def _format_file(path: str, *, check: bool, in_place: bool) -> int:
 def _replace(path: str, text: str) -> None:
     """Replace a file, keeping its mode and owner. Raises OSError, and then leaves the old file unchanged."""
     path = os.path.realpath(path)
-    was = os.stat(path)
-    replace_file(path, octets(text), stat.S_IMODE(was.st_mode), owner=(was.st_uid, was.st_gid))
+    original = os.stat(path)
+    replace_file(path, octets(text), stat.S_IMODE(original.st_mode), owner=(original.st_uid, original.st_gid))
 
 
 def dump(arguments: list[str]) -> int:

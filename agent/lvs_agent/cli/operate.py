@@ -31,7 +31,7 @@ SWITCH_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
 
 
-def asking(name: str, text: str) -> argparse.ArgumentParser:
+def request_parser(name: str, text: str) -> argparse.ArgumentParser:
     """Make the parser for a command that sends requests to the agent."""
     p = parser(name, text)
     p.add_argument("--socket", default=unix.PATH, metavar="PATH", help=f"control socket (default: {unix.PATH})")
@@ -46,20 +46,20 @@ def served_file(path: str) -> str:
         return CONFIG_FILE
 
 
-def ask(request: dict[str, Any], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
+def send_request(request: dict[str, Any], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
     """Send a request and return the answer, printing its error. Without an answer print why and return None."""
-    answer = _answer_of(unix.ask, request, path, timeout)
+    answer = _try_request(unix.ask, request, path, timeout)
     if answer is not None and not answer.get("ok") and "error" in answer:
         print(f"lvs-agent: {answer['error']}", file=sys.stderr)
     return answer
 
 
-def _answer_of(
-    how: Callable[[dict[str, Any], str, float], _T], request: dict[str, Any], path: str, timeout: float = 10.0
+def _try_request(
+    send: Callable[[dict[str, Any], str, float], _T], request: dict[str, Any], path: str, timeout: float = 10.0
 ) -> _T | None:
     """The answer; without one print why and return None."""
     try:
-        return how(request, path, timeout)
+        return send(request, path, timeout)
     except PermissionError:
         print(f"lvs-agent: only root and members of socket_group may use {path}", file=sys.stderr)
         return None
@@ -73,7 +73,7 @@ def _answer_of(
 
 def status(arguments: list[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
-    p = asking("status", "Show the running agent's problems, virtual routers and servers.")
+    p = request_parser("status", "Show the running agent's problems, virtual routers and servers.")
     p.add_argument("--json", action="store_true", help="print JSON; with --watch, one document on each line")
     p.add_argument(
         "--watch",
@@ -88,12 +88,12 @@ def status(arguments: list[str]) -> int:
         return _watch(options.socket, options.watch, as_json=options.json)
     gc.disable()  # the answer may be long, and the process ends soon
     if options.json and not sys.stdout.isatty():  # for programs: as received
-        text = _answer_of(unix.ask_text, {"command": "status"}, options.socket)
+        text = _try_request(unix.ask_text, {"command": "status"}, options.socket)
         if text is None:
             return UNREADABLE
         print(text.strip()[len(_STATUS) : -1] if text.startswith(_STATUS) else text)
         return DONE
-    answer = ask({"command": "status"}, options.socket)
+    answer = send_request({"command": "status"}, options.socket)
     if answer is None:
         return UNREADABLE
     print(json.dumps(answer["status"], indent=1) if options.json else _screen(answer["status"]))
@@ -120,8 +120,8 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
     """Repeat the status until ^C; wait for an agent that does not answer."""
     from . import status_text  # noqa: PLC0415 - as in _screen
 
-    drawn = sys.stdout.isatty() and not as_json
-    print(status_text.CLEAR if drawn else "", end="")
+    redraws = sys.stdout.isatty() and not as_json
+    print(status_text.CLEAR if redraws else "", end="")
     try:
         while True:
             now = time.strftime("%H:%M:%S")
@@ -131,36 +131,36 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
                 text = json.dumps({"error": str(error)}) if as_json else f"no agent answers at {path}: {error}"
             else:
                 text = json.dumps(document, separators=(",", ":")) if as_json else _screen(document)
-            if drawn:
+            if redraws:
                 import shutil  # noqa: PLC0415 - the screen alone needs it
 
                 size = shutil.get_terminal_size()
                 heading = f"{now}  every {seconds:g} s, ^C ends it"
-                print(status_text.framed(text, heading, size.lines, size.columns), end="", flush=True)
+                print(status_text.render_frame(text, heading, size.lines, size.columns), end="", flush=True)
             else:
                 print(text if as_json else f"{now}\n{text}\n", flush=True)
             time.sleep(seconds)
     except KeyboardInterrupt:
         return DONE
     finally:
-        print(status_text.RESTORE if drawn else "", end="", flush=True)
+        print(status_text.RESTORE if redraws else "", end="", flush=True)
 
 
 def reload(kind: str, arguments: list[str]) -> int:
     """Run reload or restart; exit status 2 and the findings if the file is refused."""
-    text, done = {
+    text, success_text = {
         "reload": ("Read the file again; a file with errors changes nothing.", "reloaded"),
         "restart": (
             "Run the installed version of the agent without interrupting service. A file with errors changes nothing.",
             "restarting",
         ),
     }[kind]
-    answer = ask({"command": kind}, asking(kind, text).parse_args(arguments).socket)
+    answer = send_request({"command": kind}, request_parser(kind, text).parse_args(arguments).socket)
     if answer is None:
         return UNREADABLE
     for line in answer["findings"]:
         print(line, file=sys.stderr)
-    print(done if answer["ok"] else "refused: the running configuration stays")
+    print(success_text if answer["ok"] else "refused: the running configuration stays")
     return DONE if answer["ok"] else REFUSED
 
 
@@ -170,7 +170,7 @@ def mastership(kind: str, arguments: list[str]) -> int:
         "takeover": "Make this director MASTER without a gap, by advertising priority 254.",
         "standby": "Hand the addresses to another director; they are released only once it is MASTER.",
     }[kind]
-    p = asking(kind, f"{text} When the time is over, the file's priorities apply again.")
+    p = request_parser(kind, f"{text} When the time is over, the file's priorities apply again.")
     p.add_argument("name", nargs="*", help="a vrrp_instance or vrrp_sync_group (default: all); a group moves together")
     p.add_argument(
         "--for",
@@ -183,7 +183,7 @@ def mastership(kind: str, arguments: list[str]) -> int:
     p.add_argument("--end", action="store_true", help="cancel the request now")
     options = p.parse_args(arguments)
     request = {"command": "end" if options.end else kind, "names": options.name, "seconds": options.seconds}
-    answer = ask(request, options.socket, SWITCH_TIMEOUT)
+    answer = send_request(request, options.socket, SWITCH_TIMEOUT)
     if answer is None:
         return UNREADABLE
     for name, state in answer.get("instances", {}).items():
@@ -197,7 +197,7 @@ def drain(kind: str, arguments: list[str]) -> int:
         "drain": "Send a server no new connections; existing ones continue. Without SERVER, list drained servers.",
         "undrain": "Send a drained server new connections again.",
     }[kind]
-    p = asking(kind, f"{text} For this director only: the playbook lvs.cluster.drain asks all of them.")
+    p = request_parser(kind, f"{text} For this director only: the playbook lvs.cluster.drain asks all of them.")
     p.add_argument("server", nargs="?" if kind == "drain" else None, help="ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT")
     if kind == "drain":
         p.add_argument(
@@ -228,23 +228,23 @@ def drain(kind: str, arguments: list[str]) -> int:
         request = {"command": kind, "server": options.server}
         if kind == "drain":
             request.update(deadline=options.deadline, floor=options.floor)
-    answer = ask(request, options.socket)
+    answer = send_request(request, options.socket)
     if answer is None:
         return UNREADABLE
     if not answer["ok"]:
         return REFUSED
     ends = time.monotonic() + getattr(options, "wait", 0.0)
-    while time.monotonic() < ends and _left(answer, options.server):
+    while time.monotonic() < ends and _count_remaining(answer, options.server):
         time.sleep(min(0.5, max(0.0, ends - time.monotonic())))
-        answer = ask({"command": "drains"}, options.socket)
+        answer = send_request({"command": "drains"}, options.socket)
         if answer is None:
             return UNREADABLE
     for row in answer["drains"]:
         print(_row(row))
-    return LEFT if getattr(options, "wait", 0.0) and _left(answer, options.server) else DONE
+    return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, options.server) else DONE
 
 
-QUIET = 1.0
+IDLE_TIME = 1.0
 """Seconds without a packet after which the flows count as moved to other directors."""
 
 
@@ -254,7 +254,7 @@ def announcement(kind: str, arguments: list[str]) -> int:
         "withdraw": "Tell the routers to use other directors for all addresses. Packets that arrive are still served.",
         "announce": "Tell the routers to use this director again, for every address that it can serve.",
     }[kind]
-    p = asking(kind, f"{text} This persists across restarts.")
+    p = request_parser(kind, f"{text} This persists across restarts.")
     if kind == "withdraw":
         p.add_argument(
             "--wait",
@@ -264,35 +264,35 @@ def announcement(kind: str, arguments: list[str]) -> int:
             help="wait this long at most until no more packets arrive (default: 0)",
         )
     options = p.parse_args(arguments)
-    answer = ask({"command": kind}, options.socket)
+    answer = send_request({"command": kind}, options.socket)
     if answer is None:
         return UNREADABLE
     if not answer["ok"]:
         return REFUSED
     ends, quiet = time.monotonic() + getattr(options, "wait", 0.0), False
-    moved = time.monotonic()
+    last_packet_at = time.monotonic()
     while time.monotonic() < ends and not quiet:
         time.sleep(0.2)
-        before, answer = answer["packets"], ask({"command": "announced"}, options.socket)
+        before, answer = answer["packets"], send_request({"command": "announced"}, options.socket)
         if answer is None:
             return UNREADABLE
         if answer["packets"] != before:
-            moved = time.monotonic()
-        quiet = time.monotonic() - moved >= QUIET
+            last_packet_at = time.monotonic()
+        quiet = time.monotonic() - last_packet_at >= IDLE_TIME
     for address, word in answer["announced"]["addresses"].items():
         print(f"{address}  {word}")
     return LEFT if getattr(options, "wait", 0.0) and not quiet else DONE
 
 
-def _left(answer: Mapping[str, Any], server: str | None) -> int:
+def _count_remaining(answer: Mapping[str, Any], server: str | None) -> int:
     """The number of remaining connections, of one server or of all."""
     try:
-        wanted = None if server is None else parse_server(server)
+        endpoint = None if server is None else parse_server(server)
     except ValueError:
         return 0
     rows = [row for row in answer["drains"] if "maintenance" not in row]
-    mine = [row for row in rows if wanted is None or parse_server(row["server"]) == wanted]
-    return sum(row["connections"] or 0 for row in mine)
+    matching = [row for row in rows if endpoint is None or parse_server(row["server"]) == endpoint]
+    return sum(row["connections"] or 0 for row in matching)
 
 
 def _row(row: Mapping[str, Any]) -> str:

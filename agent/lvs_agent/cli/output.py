@@ -15,7 +15,7 @@ from typing import TextIO, cast
 
 from ..text import octets, printable
 
-_ODD = re.compile(
+_UNPRINTABLE = re.compile(
     r"(?P<ours>\033\[(?:[0-9;]*m|[HJK]|\?(?:25|1049)[hl]))|[^ -~\n\t]+"  # colours, and what draws the screen of --watch
 )
 
@@ -28,7 +28,7 @@ class _Output:
 
     def write(self, text: str) -> int:
         """Write text with unprintable characters escaped."""
-        self._stream.write(_ODD.sub(lambda match: match["ours"] or printable(match[0]), text))
+        self._stream.write(_UNPRINTABLE.sub(lambda match: match["ours"] or printable(match[0]), text))
         return len(text)
 
     def __getattr__(self, name: str) -> object:

@@ -9,7 +9,6 @@ import json
 import os
 import sys
 from collections.abc import Sequence
-from typing import Any
 
 from ..config.load import Unreadable, load
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
@@ -17,7 +16,7 @@ from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
 
-_MOST_SERVERS = 3
+_MAX_SERVERS_SHOWN = 3
 
 
 def main(arguments: list[str]) -> int:
@@ -50,7 +49,7 @@ def main(arguments: list[str]) -> int:
     return STAYS_GREEN if any(proof.undetected for proof in proofs) else SEES_ALL
 
 
-def _as_json(proof: Proof) -> dict[str, Any]:
+def _as_json(proof: Proof) -> dict[str, object]:
     return {
         "check": describe_check(proof.check),
         "servers": [{"real_server": server, "virtual_server": service} for server, service in proof.servers],
@@ -75,8 +74,8 @@ def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
         lines.append(f"\033[1;{code}m{title}\033[0m" if colour else title)
         width = max(len(describe_check(proof.check)) for proof in group)
         for proof in group:
-            what = proof.skip_reason or ", ".join(fault.value for fault in (proof.undetected or proof.results))
-            lines.append(f"  {describe_check(proof.check):<{width}}  {what}")
+            summary = proof.skip_reason or ", ".join(fault.value for fault in (proof.undetected or proof.results))
+            lines.append(f"  {describe_check(proof.check):<{width}}  {summary}")
             if proof.undetected:
                 lines.append(f"    under {_servers(proof)}")
                 lines.append(f"    {suggest_remedy(proof)}")
@@ -87,6 +86,6 @@ def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
 
 
 def _servers(proof: Proof) -> str:
-    shown = ", ".join(f"{server} of {service}" for server, service in proof.servers[:_MOST_SERVERS])
-    more = len(proof.servers) - _MOST_SERVERS
-    return f"{shown} and {more} more" if more > 0 else shown
+    names = ", ".join(f"{server} of {service}" for server, service in proof.servers[:_MAX_SERVERS_SHOWN])
+    more = len(proof.servers) - _MAX_SERVERS_SHOWN
+    return f"{names} and {more} more" if more > 0 else names

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from ..ipc import handover_file
 from ..parent import engines_io as engines
-from .operate import DONE, UNREADABLE, asking
+from .operate import DONE, UNREADABLE, request_parser
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -22,7 +22,9 @@ _SERVES = "a process of the agent serves on and gives its addresses back itself"
 
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent release`."""
-    p = asking("release", "Remove FILE's virtual addresses from this host, unless an agent or keepalived serves here.")
+    p = request_parser(
+        "release", "Remove FILE's virtual addresses from this host, unless an agent or keepalived serves here."
+    )
     p.add_argument("file", help="a keepalived.conf")
     options = p.parse_args(arguments)
     with contextlib.suppress(OSError):

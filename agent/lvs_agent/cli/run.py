@@ -31,10 +31,10 @@ configure options: --enable-snmp --enable-snmp-rfcv2 --enable-snmp-rfcv3 --enabl
 def keepalived(arguments: list[str]) -> int:
     """Answer -v as keepalived does, on stderr; pass everything else to `run`."""
     try:
-        asked = any(option is not None and option.name == "version" for option, _value in split(arguments))
+        wants_version = any(option is not None and option.name == "version" for option, _value in split(arguments))
     except OptionError:
-        asked = False  # `run` reports the error
-    if not asked:
+        wants_version = False  # `run` reports the error
+    if not wants_version:
         return run(arguments)
     sys.stderr.write(VERSION)
     return 0
@@ -83,7 +83,7 @@ def _serve(options: SimpleNamespace) -> int:
     if status in (REFUSED, UNREADABLE):
         from ..config import prepared_table_io  # noqa: PLC0415
 
-        prepared_table_io.take_back(handover_path)
+        prepared_table_io.remove_sent_services(handover_path)
     return status
 
 

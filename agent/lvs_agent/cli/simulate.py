@@ -10,7 +10,7 @@ import os
 import sys
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ..config.load import Unreadable, load
 from ..network import format_host, parse_server
@@ -22,8 +22,8 @@ DONE, ERRORS, UNREADABLE = 0, 2, 3
 """Exit statuses: done; an error in the file or in an option; the file cannot be read."""
 
 FORMS = "drain=SERVER, fail=SERVER, add=SERVER[,WEIGHT] or weight=SERVER,WEIGHT"
-MOST_CLIENTS = 100_000
-_MOST_WEIGHT = 0x7FFFFFFF
+MAX_CLIENTS = 100_000
+_MAX_WEIGHT = 0x7FFFFFFF
 _COLUMNS = 6
 """The most servers to list individually; --json has all."""
 _LEGEND = """\
@@ -42,7 +42,7 @@ def main(arguments: list[str]) -> int:
     """Simulate the events, and print their effect with each scheduler."""
     options = _parser().parse_args(arguments)
     try:
-        names = dict(_named(text) for text in options.servers)
+        names = dict(_parse_named_server(text) for text in options.servers)
         events = [_event(text, names) for text in options.event]
         only = None if options.only is None else _address(options.only)
     except ValueError as error:
@@ -58,7 +58,9 @@ def main(arguments: list[str]) -> int:
             print(finding.render(sys.stderr.isatty() and "NO_COLOR" not in os.environ), file=sys.stderr)
         return ERRORS
     services = [
-        each for each in plan_checks.plan(config.document).services.values() if only is None or _is(each, *only)
+        each
+        for each in plan_checks.plan(config.document).services.values()
+        if only is None or _has_endpoint(each, *only)
     ]
     if only is not None and not services:
         print(f"lvs-agent: --virtual-server {options.only}: {options.file} has no such virtual_server", file=sys.stderr)
@@ -68,7 +70,7 @@ def main(arguments: list[str]) -> int:
     ]
     missed = [event for event in events if not any(event in changed.events for changed in changes)]
     for event in missed:
-        print(f"lvs-agent: {_why_no_effect(event, options.file, services)}", file=sys.stderr)
+        print(f"lvs-agent: {_explain_no_effect(event, options.file, services)}", file=sys.stderr)
     if missed:
         return ERRORS
     _print_predictions(options, changes, {address: name for name, address in names.items()})
@@ -111,13 +113,13 @@ def _address(text: str) -> tuple[str, int | None]:
         raise ValueError(f"--virtual-server {text}: write it as ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT") from None
 
 
-def _is(service: plan_checks.Service, address: str, port: int | None) -> bool:
+def _has_endpoint(service: plan_checks.Service, address: str, port: int | None) -> bool:
     return any(each.key.address == address and port in (None, each.key.port) for each in service.services)
 
 
 def _clients(text: str) -> int:
-    if not text.isdecimal() or not 1 <= int(text) <= MOST_CLIENTS:
-        raise argparse.ArgumentTypeError(f"{text!r} is no number of clients from 1 to {MOST_CLIENTS}")
+    if not text.isdecimal() or not 1 <= int(text) <= MAX_CLIENTS:
+        raise argparse.ArgumentTypeError(f"{text!r} is no number of clients from 1 to {MAX_CLIENTS}")
     return int(text)
 
 
@@ -128,7 +130,7 @@ def _network(text: str) -> str:
         raise argparse.ArgumentTypeError(f"{text!r} is no network: write it as 10.0.0.0/8") from None
 
 
-def _named(text: str) -> tuple[str, str]:
+def _parse_named_server(text: str) -> tuple[str, str]:
     name, sign, address = text.partition("=")
     try:
         host, port = parse_server(address)
@@ -144,8 +146,8 @@ def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
     server, comma, weight = rest.partition(",")
     if kind not in ("drain", "fail", "add", "weight") or not server or bool(comma) > (kind in ("add", "weight")):
         raise ValueError(f"--event {text}: an event is {FORMS}")
-    if (kind == "weight" or comma) and not (weight.isdecimal() and int(weight) <= _MOST_WEIGHT):
-        raise ValueError(f"--event {text}: the weight is missing: {kind}={server},N with N from 0 to {_MOST_WEIGHT}")
+    if (kind == "weight" or comma) and not (weight.isdecimal() and int(weight) <= _MAX_WEIGHT):
+        raise ValueError(f"--event {text}: the weight is missing: {kind}={server},N with N from 0 to {_MAX_WEIGHT}")
     name, colon, port = server.partition(":")
     if name in names:
         server = f"{format_host(names[name])}{colon}{port}"
@@ -158,15 +160,17 @@ def _event(text: str, names: Mapping[str, str]) -> simulated.Event:
     return simulated.Event(kind, address, number, int(weight) if comma else 1, text)
 
 
-def _why_no_effect(event: simulated.Event, file: str, services: Sequence[plan_checks.Service]) -> str:
+def _explain_no_effect(event: simulated.Event, file: str, services: Sequence[plan_checks.Service]) -> str:
     """The text why an event concerns no virtual server."""
-    known = dict.fromkeys(simulated.shown(one.destinations[key]) for one in services for key in one.real_servers)
-    if not known:
+    servers = dict.fromkeys(
+        simulated.format_server(one.destinations[key]) for one in services for key in one.real_servers
+    )
+    if not servers:
         return f"--event {event.text}: {file} has no virtual_server"
     if event.kind == "add":
         return f"--event {event.text}: every virtual_server of {file} has it, or is of the other address family"
-    there = ", ".join([*known][:_COLUMNS]) + (" and others" if len(known) > _COLUMNS else "")
-    return f"--event {event.text}: no virtual_server of {file} has this server; there are {there}"
+    server_list = ", ".join([*servers][:_COLUMNS]) + (" and others" if len(servers) > _COLUMNS else "")
+    return f"--event {event.text}: no virtual_server of {file} has this server; there are {server_list}"
 
 
 def _print_predictions(
@@ -188,7 +192,7 @@ def _print_predictions(
         print(_LEGEND if changes else f"{options.file}: no virtual_server")
 
 
-def _row(prediction: Prediction) -> dict[str, Any]:
+def _row(prediction: Prediction) -> dict[str, object]:
     return {
         "virtual_server": prediction.changed.service.keepalived_name,
         "scheduler": prediction.changed.kernel.scheduler,

@@ -53,7 +53,7 @@ def render(status: Status, *, colour: bool) -> str:
         screen.paint(f"lvs-agent {status['version']}", "head")
         + f"  pid {status['pid']}  {config['file']}  {config['sha256'][:12]}"
         + (f"  revision {config['revision']}" if config.get("revision") else ""),
-        *_troubles(screen, status),
+        *_problem_lines(screen, status),
     ]
     vrrp, checker = status.get("vrrp"), status.get("checker")
     if vrrp:
@@ -87,36 +87,39 @@ def render(status: Status, *, colour: bool) -> str:
     return "\n".join(lines)
 
 
-def framed(text: str, heading: str, lines: int, columns: int) -> str:
+def render_frame(text: str, heading: str, lines: int, columns: int) -> str:
     """One screen of --watch for a terminal of this size. It overwrites the previous one without clearing, to avoid
     flicker.
 
     Excess lines are cut, with a note.
     """
-    shown = [heading, *text.split("\n")]
-    if len(shown) > lines:
-        shown = [*shown[: lines - 1], f"... {len(shown) - lines + 1} more lines: lvs-agent status shows all"]
-    return "\033[H" + "\n".join(f"{_cut(line, columns)}\033[K" for line in shown) + "\033[J"
+    frame_lines = [heading, *text.split("\n")]
+    if len(frame_lines) > lines:
+        frame_lines = [
+            *frame_lines[: lines - 1],
+            f"... {len(frame_lines) - lines + 1} more lines: lvs-agent status shows all",
+        ]
+    return "\033[H" + "\n".join(f"{_truncate(line, columns)}\033[K" for line in frame_lines) + "\033[J"
 
 
-def _cut(line: str, columns: int) -> str:
+def _truncate(line: str, columns: int) -> str:
     """Cut a line to so many visible characters; colour sequences do not count and are kept."""
-    kept, room = [], columns
+    pieces, room = [], columns
     for part in re.split("(\033\\[[0-9;]*m)", line):
         if part.startswith("\033"):
-            kept.append(part)
+            pieces.append(part)
         else:
-            kept.append(part[:room])
-            room -= len(kept[-1])
-    return "".join(kept)
+            pieces.append(part[:room])
+            room -= len(pieces[-1])
+    return "".join(pieces)
 
 
-def _troubles(screen: Screen, status: Status) -> Iterator[str]:
-    for text in troubles(status):
+def _problem_lines(screen: Screen, status: Status) -> Iterator[str]:
+    for text in list_problems(status):
         yield screen.paint("! ", "bad") + text
 
 
-def troubles(status: Status) -> list[str]:
+def list_problems(status: Status) -> list[str]:
     """The problems to show first; empty if there are none."""
     return [problem.text for problem in problems.read(status)]
 
@@ -140,9 +143,9 @@ def _instance(name: str, instance: Instance, request: Request | None) -> list[ob
 def _share(address: str, share: Share) -> list[object]:
     """The part of the clients that this director accepts, and what each director is to have."""
     parts = ", ".join(f"{name} {100 * part:.0f} %" for name, part in share["directors"].items())
-    here = (f"{100 * share['share']:.1f} % of the clients here", "good" if share["share"] else "doubt")
+    local_share = (f"{100 * share['share']:.1f} % of the clients here", "good" if share["share"] else "doubt")
     moving = "" if share["agreed"] else ("moving", "doubt")
-    return [address, here, parts or "nobody", ("drained", "doubt") if share["drained"] else moving]
+    return [address, local_share, parts or "nobody", ("drained", "doubt") if share["drained"] else moving]
 
 
 def _request_text(request: Request) -> str:
@@ -239,11 +242,11 @@ def _names(server: str) -> tuple[str, ...]:
 
 def duration(seconds: float) -> str:
     """Format a duration: `850 ms`, `12 s`, `3 min 5 s`, `2 h 10 min`, `4 d 3 h`."""
-    return f"{seconds * 1000:.0f} ms" if seconds < 1 else _whole(int(seconds))
+    return f"{seconds * 1000:.0f} ms" if seconds < 1 else _format_whole_seconds(int(seconds))
 
 
 @functools.lru_cache(maxsize=4096)
-def _whole(seconds: int) -> str:
+def _format_whole_seconds(seconds: int) -> str:
     units = ((86400, "d"), (3600, "h"), (60, "min"), (1, "s"))
     left, words = seconds, []
     for size, unit in units:

@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model
@@ -65,8 +65,8 @@ class Config:
         """The result for a reload: mistakes that a start tolerates are errors here, unless the running file has them
         too. They may be in a block that serves now.
         """
-        known = {(finding.code, finding.message) for finding in served.findings if finding.tolerated}
-        new = [one for one in self.findings if one.tolerated and (one.code, one.message) not in known]
+        tolerated_before = {(finding.code, finding.message) for finding in served.findings if finding.tolerated}
+        new = [one for one in self.findings if one.tolerated and (one.code, one.message) not in tolerated_before]
         return replace(self, findings=tuple(new)).strictly() if new else self
 
     def strictly(self) -> Config:
@@ -105,16 +105,18 @@ def _load(path: str, config_id: str | None, cache: Cache | None, planner: Planne
     try:
         text = files_io.read_text(path)
         inputs: dict[str, str] = {}
-        note = partial(_note, inputs)
+        note = partial(_record_input, inputs)
         note("file", os.path.abspath(path), text)
         reading = files_io.read_file(path, config_id=config_id, cache=cache, text=text, noted=note)
     except OSError as error:
         raise Unreadable(f"{path}: {error.strerror}") from error
     findings, document = list(reading.findings), reading.served
-    if not _wrong(findings):
-        findings += _placed(unsupported(document, path), text, path, config_id) + check_key_file(document, path, text)
+    if not _has_errors(findings):
+        findings += _locate_findings(unsupported(document, path), text, path, config_id) + check_key_file(
+            document, path, text
+        )
         findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
-    if not _wrong(findings):
+    if not _has_errors(findings):
         try:
             planner(document)
         except MemoryError:
@@ -126,12 +128,14 @@ def _load(path: str, config_id: str | None, cache: Cache | None, planner: Planne
     return config if config.starts_something else config.strictly()
 
 
-def _note(inputs: dict[str, str], kind: str, path: str, content: Any) -> None:
+def _record_input(inputs: dict[str, str], kind: str, path: str, content: str | Sequence[str] | None) -> None:
     """Note what was read, for the next start."""
     if kind == "folder":
         inputs[f"{prepared_table.FOLDER}{path}"] = "" if content is None else prepared_table.listing(content)
     elif kind == "file":
-        inputs[f"{prepared_table.FILE}{path}"] = prepared_table.digest(None if content is None else octets(content))
+        inputs[f"{prepared_table.FILE}{path}"] = prepared_table.digest(
+            octets(content) if isinstance(content, str) else None
+        )
     if kind == "pattern" or (kind == "file" and "_ENV" in (content or "")):
         inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
 
@@ -153,7 +157,7 @@ def unsupported(document: model.Document, path: str) -> list[conf.Finding]:
     return findings + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
 
 
-def _placed(findings: list[conf.Finding], text: str, path: str, config_id: str | None) -> list[conf.Finding]:
+def _locate_findings(findings: list[conf.Finding], text: str, path: str, config_id: str | None) -> list[conf.Finding]:
     if not findings:
         return findings
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place  # noqa: PLC0415 - rarely needed
@@ -161,27 +165,27 @@ def _placed(findings: list[conf.Finding], text: str, path: str, config_id: str |
     return place(findings, text, path, files_io.Opener(os.path.abspath(path)), files_io.host_id(config_id))
 
 
-def _wrong(findings: Sequence[conf.Finding]) -> bool:
+def _has_errors(findings: Sequence[conf.Finding]) -> bool:
     return any(finding.level == "error" for finding in findings)
 
 
 def _plan_failure(path: str, text: str, config_id: str | None, error: Exception) -> conf.Finding:
     """The finding for a file that passes all rules but whose plans fail."""
-    whole = conf.read(text, path, opener=files_io.Opener(path), config_id=config_id, environ=dict(os.environ))
-    tolerated = sum(one.tolerated for one in whole.findings)
+    full_reading = conf.read(text, path, opener=files_io.Opener(path), config_id=config_id, environ=dict(os.environ))
+    tolerated = sum(one.tolerated for one in full_reading.findings)
 
     def fails(part: str) -> bool:
         read = conf.read(part, path, opener=files_io.Opener(path), config_id=config_id, environ=dict(os.environ))
         try:
             # if other parts are ignored without this one, that does not show that it is at fault
-            lacks = sum(one.tolerated for one in read.findings) > tolerated
+            has_new_mistakes = sum(one.tolerated for one in read.findings) > tolerated
             planning.plans(read.served)
-            return lacks or bool(read.errors)
+            return has_new_mistakes or bool(read.errors)
         except Exception:  # noqa: BLE001 - as above
             return True
 
     keyword = (
-        re.search(rf"^[^#!\n]*\b{error.what}\b", text, re.MULTILINE) if isinstance(error, md5.Unavailable) else None
+        re.search(rf"^[^#!\n]*\b{error.purpose}\b", text, re.MULTILINE) if isinstance(error, md5.Unavailable) else None
     )
     number = text.count("\n", 0, keyword.end()) + 1 if keyword else planning.line_at_fault(text, fails)
     line = text.split("\n")[number - 1]

@@ -29,13 +29,13 @@ if TYPE_CHECKING:
 
 FORMAT = b"lvs-agent prepared table 1\n"
 """The beginning of the file. The number changes with the form of what follows."""
-MOST = 256 << 20
+MAX_FILE_SIZE = 256 << 20
 """The largest file in bytes; 10,000 real servers take 1.5 MB."""
 FILE, FOLDER, IDLE = "file ", "folder ", "idle "
 """What is asked about a path: a file's content, a folder's names, and whether it drains no real server."""
 NEVER = "?"
 """The answer to a question that has another one at each start."""
-_SIZE = 32
+_DIGEST_SIZE = 32
 
 
 class Damaged(ValueError):  # noqa: N818 - reads well in `raise` and `except`
@@ -77,7 +77,7 @@ def unpack(data: bytes) -> Prepared:
     """Read the content of the file. Raises Damaged."""
     if not data.startswith(FORMAT):
         raise Damaged("it has another format")
-    start = len(FORMAT) + _SIZE
+    start = len(FORMAT) + _DIGEST_SIZE
     if sha256(data[start:]).digest() != data[len(FORMAT) : start]:
         raise Damaged("its digest is wrong")
     parts, at = [], start
@@ -105,11 +105,11 @@ def prepare(
     if _depends_on_more(document, planned, inputs):
         return None
     folder = document.global_defs.maintenance_dir if document.global_defs is not None else None
-    asked = {**inputs, f"{IDLE}{folder}": ""} if folder else inputs
+    all_inputs = {**inputs, f"{IDLE}{folder}": ""} if folder else inputs
     keys = [tuple(vars(key).values()) for service in planned.services.values() for key in service.keys]
     states = {"services": json.dumps(keys), "prepared": "yes"}
     report = json.dumps({"parent": 0, "born": 0, "sha256": "", "children": {"checker": [0, -1, states]}})
-    return asked, report, batches(diff({}, desired(planned, starting_states(planned))))
+    return all_inputs, report, batches(diff({}, desired(planned, starting_states(planned))))
 
 
 def _depends_on_more(document: model.Document, planned: Plan, inputs: Mapping[str, str]) -> bool:

@@ -16,11 +16,11 @@ from .. import __version__
 from ..atomic_io import replace_file
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
 from ..paths import AGENT_STATE, PID_FILE
-from .prepared_table import FILE, FOLDER, MOST, Damaged, Prepared, digest, listing, pack, unpack
+from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, Damaged, Prepared, digest, listing, pack, unpack
 
 TYPE_CHECKING = False
 
-_MORE = 1 << 16
+_EXTRA_READ_SIZE = 1 << 16
 """Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""
 STATE = AGENT_STATE
 
@@ -46,7 +46,7 @@ def answer(question: str) -> str:
     try:
         if question.startswith(FILE):
             with open(path, "rb") as file:
-                return digest(file.read(min(MOST, os.fstat(file.fileno()).st_size + _MORE)))
+                return digest(file.read(min(MAX_FILE_SIZE, os.fstat(file.fileno()).st_size + _EXTRA_READ_SIZE)))
         if question.startswith(FOLDER):
             return listing(os.listdir(path))
         if os.path.isdir(path):
@@ -71,7 +71,7 @@ def send(words: Sequence[str]) -> bool:
         prepared = unpack(_read(path))
         if prepared.identity != identity(words, os.getcwd()):
             return False
-        if any(answer(question) != known for question, known in prepared.inputs.items()):
+        if any(answer(question) != recorded for question, recorded in prepared.inputs.items()):
             return False
         if os.path.exists(prepared.left) or _is_running(PID_FILE):
             return False
@@ -88,7 +88,7 @@ def send(words: Sequence[str]) -> bool:
     return True
 
 
-def take_back(left: str) -> None:
+def remove_sent_services(left: str) -> None:
     """Remove the services that `send` has sent, because the agent does not start. left: the handover file."""
     import json  # noqa: PLC0415 - see above
 
@@ -135,8 +135,8 @@ def _read(path: str) -> bytes:
             status.st_mode & 0o170077 != 0o100000 or status.st_uid != os.geteuid()
         ):  # a regular file, for its owner alone
             raise Damaged("others than root may have written it")
-        if status.st_size > MOST:
-            raise Damaged(f"it is larger than {MOST >> 20} MiB")
+        if status.st_size > MAX_FILE_SIZE:
+            raise Damaged(f"it is larger than {MAX_FILE_SIZE >> 20} MiB")
         return file.read(status.st_size)
 
 

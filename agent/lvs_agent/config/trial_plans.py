@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 Fails = Callable[[str], bool]
 """Returns whether a text has errors or its plans fail."""
-_FEW = 30
+_MAX_LINEAR_PARTS = 30
 
 
 def plans(
@@ -64,7 +64,7 @@ def plans(
     if glob.smtp_server is not None:
         from ..plan import mail as plan_mail  # noqa: PLC0415 - as above
 
-        plan_mail.office(document)
+        plan_mail.plan_mail(document)
     planned = plan_checks.plan(document, script_user, before)
     if not md5.is_available():
         _refuse_md5(planned)
@@ -105,7 +105,7 @@ def line_at_fault(text: str, fails: Fails) -> int:
     lines = text.split("\n")
     first, last, culprit = 0, len(lines), 1
     while True:
-        part = _at_fault(lines, _parts(lines, first, last), fails, known=culprit > 1)
+        part = _at_fault(lines, _parts(lines, first, last), fails, is_certain=culprit > 1)
         if part is None:
             return culprit
         culprit = part.start + 1
@@ -114,17 +114,17 @@ def line_at_fault(text: str, fails: Fails) -> int:
         first, last = part.start + 1, part.stop - 1
 
 
-def _at_fault(lines: list[str], parts: list[range], fails: Fails, *, known: bool) -> range | None:
-    """The part without which nothing fails. known: the fault is certainly in one of the parts."""
+def _at_fault(lines: list[str], parts: list[range], fails: Fails, *, is_certain: bool) -> range | None:
+    """The part without which nothing fails. is_certain: the fault is certainly in one of the parts."""
 
-    def without(some: list[range]) -> str:
-        gone = {number for part in some for number in part}
-        return "\n".join("" if number in gone else line for number, line in enumerate(lines))
+    def without(omitted: list[range]) -> str:
+        omitted_lines = {number for part in omitted for number in part}
+        return "\n".join("" if number in omitted_lines else line for number, line in enumerate(lines))
 
-    while len(parts) > _FEW:  # bisect, because parsing may take seconds
+    while len(parts) > _MAX_LINEAR_PARTS:  # bisect, because parsing may take seconds
         half = parts[: len(parts) // 2]
         parts = parts[len(parts) // 2 :] if fails(without(half)) else half
-    if known and len(parts) == 1:
+    if is_certain and len(parts) == 1:
         return parts[0]
     return next((part for part in parts if not fails(without([part]))), None)
 

@@ -20,13 +20,13 @@ from ..text import octets
 if TYPE_CHECKING:
     from ..loop import Loop
 
-LONGEST_REQUEST = 65536
+MAX_REQUEST_SIZE = 65536
 """The longest request in bytes."""
-IDLE = 60.0
+IDLE_TIMEOUT = 60.0
 """Seconds after which a connection is closed if the client sends no request or does not read its answer."""
-MISTAKES = 16
+MAX_INVALID_LINES = 16
 """The number of invalid lines after which a connection is closed."""
-_CHUNK = 1 << 20
+_CHUNK_SIZE = 1 << 20
 _SEND_BUFFER = 8 << 20
 _SO_SNDBUFFORCE = 32
 _CREDENTIALS = struct.Struct("=iII")  # struct ucred: pid, uid, gid
@@ -63,22 +63,22 @@ class Client:
             with contextlib.suppress(OSError):  # to send a status of megabytes at once
                 sock.setsockopt(socket.SOL_SOCKET, _SO_SNDBUFFORCE, _SEND_BUFFER)
         self.since = loop.now()
-        self._rest()
+        self._watch_socket()
 
-    def _rest(self) -> None:
+    def _watch_socket(self) -> None:
         """Watch the socket for the next event, with a time limit."""
         self.since = self._loop.now()
         events = select.EPOLLOUT if self.outbox else 0 if self.waits else select.EPOLLIN
         self._loop.watch(self.number, events, self.ready)
-        self._due(None if self.waits and not self.outbox else IDLE)
+        self._set_timeout(None if self.waits and not self.outbox else IDLE_TIMEOUT)
 
-    def _due(self, seconds: float | None) -> None:
+    def _set_timeout(self, seconds: float | None) -> None:
         when = None if seconds is None else self._loop.now() + seconds
         self._loop.wake(("control idle", self.number), when, lambda _now: self._drop(self))
 
     def closed(self) -> None:
         """Cancel the timers of a closed connection."""
-        self._due(None)
+        self._set_timeout(None)
         self._loop.wake(("control next", self.number), None, lambda _now: None)
 
     def ready(self, events: int) -> None:
@@ -93,7 +93,7 @@ class Client:
     def read(self) -> None:
         """Read more of a request."""
         try:
-            part = self.sock.recv(LONGEST_REQUEST)
+            part = self.sock.recv(MAX_REQUEST_SIZE)
         except BlockingIOError:
             return
         except OSError:
@@ -107,10 +107,10 @@ class Client:
     def next(self, _now: float = 0.0) -> None:
         """Handle the next request, if it is complete."""
         end = self.inbox.find(b"\n")
-        if end < 0 and len(self.inbox) <= LONGEST_REQUEST:
+        if end < 0 and len(self.inbox) <= MAX_REQUEST_SIZE:
             return
-        if end < 0 or end > LONGEST_REQUEST:
-            self.refuse(f"not a request: more than {LONGEST_REQUEST} bytes in a line")
+        if end < 0 or end > MAX_REQUEST_SIZE:
+            self.refuse(f"not a request: more than {MAX_REQUEST_SIZE} bytes in a line")
             return
         line = bytes(self.inbox[:end])
         del self.inbox[: end + 1]
@@ -124,20 +124,20 @@ class Client:
             request = None
         self.waits = True
         if isinstance(request, dict) and isinstance(request.get("command"), str):
-            self._rest()
+            self._watch_socket()
             self._handler(request, self.answer)
             return
         self.mistakes += 1
         wrong = 'not a request: send one line of JSON such as {"command": "status"}'
-        if self.mistakes < MISTAKES:
+        if self.mistakes < MAX_INVALID_LINES:
             self.answer({"ok": False, "error": wrong})
         else:
             self.refuse(wrong)
 
-    def refuse(self, why: str) -> None:
+    def refuse(self, reason: str) -> None:
         """Send an error and close the connection."""
         with contextlib.suppress(OSError):
-            self.sock.send(octets(json.dumps({"ok": False, "error": why}) + "\n"))
+            self.sock.send(octets(json.dumps({"ok": False, "error": reason}) + "\n"))
         self._drop(self)
 
     def answer(self, document: dict[str, Any] | str) -> None:
@@ -153,14 +153,14 @@ class Client:
         """Send as much as possible; when all is sent, the next request is handled."""
         try:
             while self.outbox:
-                del self.outbox[: self.sock.send(self.outbox[:_CHUNK])]
+                del self.outbox[: self.sock.send(self.outbox[:_CHUNK_SIZE])]
         except BlockingIOError:
             self._on_unread()
         except OSError:
             self._drop(self)
         if self.sock.fileno() < 0:
             return
-        self._rest()
+        self._watch_socket()
         if not self.outbox and self.inbox:  # in the next loop iteration, after other clients
             self._loop.wake(("control next", self.number), self._loop.now(), self.next)
 

@@ -27,10 +27,10 @@ from .events import Event
 
 _PRIORITY = {logging.DEBUG: 7, logging.INFO: 6, logging.WARNING: 4, logging.ERROR: 3, logging.CRITICAL: 2}
 JOURNAL = "/run/systemd/journal/socket"
-LONGEST = 16384
+MAX_RECORD_LENGTH = 16384
 """The most characters of one record in the journal, because datagrams are limited."""
 _DATED = "%(asctime)s %(levelname)s %(message)s"
-_AT_ONCE = select.PIPE_BUF
+_ATOMIC_WRITE_SIZE = select.PIPE_BUF
 """Bytes that a pipe accepts without blocking when poll(2) reports it writable."""
 
 
@@ -62,7 +62,7 @@ class Dropping(logging.Handler):
         """Write the number of dropped records, if any, and then the record; drop it if that fails."""
         try:
             if isinstance(record.args, tuple):
-                record.args = tuple(map(_within_its_line, record.args))
+                record.args = tuple(map(_escape_line_ends, record.args))
             if self.dropped:
                 text = "%d log records were dropped: nobody took them"
                 notice = logging.LogRecord("logs", logging.WARNING, "", 0, text, (self.dropped,), None)
@@ -75,7 +75,7 @@ class Dropping(logging.Handler):
             self.handleError(record)
 
 
-def _within_its_line(argument: object) -> object:
+def _escape_line_ends(argument: object) -> object:
     """Return a number unchanged, everything else as text without line ends."""
     return argument if isinstance(argument, (int, float)) else printable(str(argument))
 
@@ -94,13 +94,13 @@ class Stream(Dropping):
     def put(self, record: logging.LogRecord) -> None:
         """Write one record and a line end."""
         data = octets(("\n" if self._line_incomplete else "") + self.format(record) + "\n")
-        whole = len(data)
+        size = len(data)
         try:
             with _writer(self._descriptor) as write:
                 while data:
-                    data = data[write(data[:_AT_ONCE]) :]
+                    data = data[write(data[:_ATOMIC_WRITE_SIZE]) :]
         finally:
-            if len(data) < whole:
+            if len(data) < size:
                 self._line_incomplete = bool(data)
 
 
@@ -193,7 +193,7 @@ class Journal(Dropping):
 
     def put(self, record: logging.LogRecord) -> None:
         """Send one record."""
-        fields = {"MESSAGE": self.format(record)[:LONGEST], "PRIORITY": str(_PRIORITY.get(record.levelno, 6))}
+        fields = {"MESSAGE": self.format(record)[:MAX_RECORD_LENGTH], "PRIORITY": str(_PRIORITY.get(record.levelno, 6))}
         fields.update(self._own, LVS_LOGGER=record.name, SYSLOG_PID=str(os.getpid()))
         if isinstance(record.msg, Event):
             fields.update(record.msg.journal_fields(record.args))
@@ -212,10 +212,10 @@ def _field(name: str, text: str) -> bytes:
 def _stderr_is_journal() -> bool:
     """Whether stderr goes to the journal: JOURNAL_STREAM then has its device and inode (systemd.exec(5))."""
     try:
-        there = os.fstat(2)
+        stderr_stat = os.fstat(2)
     except OSError:
         return False
-    return os.environ.get("JOURNAL_STREAM") == f"{there.st_dev}:{there.st_ino}"
+    return os.environ.get("JOURNAL_STREAM") == f"{stderr_stat.st_dev}:{stderr_stat.st_ino}"
 
 
 def set_up(*, console: bool, detail: bool, facility: int | None, file: str | None = None) -> None:

@@ -28,10 +28,10 @@ class RequestsFile:
         self.requests: MastershipRequests = {}
         try:
             with open(path, encoding="utf-8") as file:
-                kept = json.load(file)
+                stored = json.load(file)
             now = time.monotonic()
             self.requests = {
-                str(name): (str(kind), float(until)) for name, (kind, until) in kept.items() if float(until) > now
+                str(name): (str(kind), float(until)) for name, (kind, until) in stored.items() if float(until) > now
             }
         except FileNotFoundError:
             pass

@@ -16,38 +16,40 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-AGAIN = 3.0
+RETRY_INTERVAL = 3.0
 """Seconds between two attempts to connect."""
-FULL = 4 << 20
+MAX_UNSENT = 4 << 20
 """The number of unread bytes after which the connection is closed."""
 Connect = Callable[[str], socket.socket]
 """Starts a non-blocking connection to the place that the text names; raises OSError, ValueError."""
 
 
 class Connection:
-    """what: the service's name in the log. ready, lost: called when it is up or lost; take: gets received data."""
+    """name: the service's name in the log. ready, lost: called when it is up or lost; on_data: gets received data."""
 
     def __init__(
         self,
         loop: Loop,
-        what: str,
+        name: str,
         connect: Connect,
         ready: Callable[[], None],
-        take: Callable[[bytes], None],
+        on_data: Callable[[bytes], None],
         lost: Callable[[], None],
     ) -> None:
-        self._loop, self._what, self._begin = loop, what, connect
-        self._ready, self._take, self._lost = ready, take, lost
+        self._loop, self._name, self._begin = loop, name, connect
+        self._ready, self._take, self._lost = ready, on_data, lost
         self._text = ""
         self._socket: socket.socket | None = None
         self._outbox = bytearray()
-        self.stands = False
-        self.trouble = ""
+        self.is_connected = False
+        self.error = ""
         """Why there is no connection, '' if there is one."""
 
-    def configure(self, text: str, *, anew: bool = False) -> None:
-        """Connect to this place. anew: reconnect even if it is unchanged, because the service has to get new data."""
-        if text != self._text or anew:
+    def configure(self, text: str, *, reconnect: bool = False) -> None:
+        """Connect to this place. reconnect: reconnect even if it is unchanged, because the service has to
+        get new data.
+        """
+        if text != self._text or reconnect:
             self._text = text
             self.close()
             self._connect()
@@ -67,14 +69,14 @@ class Connection:
         if refused:
             self.give_up(os.strerror(refused))
             return
-        self.stands, self.trouble = True, ""
+        self.is_connected, self.error = True, ""
         self._watch()
         self._ready()
 
     def _watch(self) -> None:
         if self._socket is not None:
-            wanted = select.EPOLLIN | (select.EPOLLOUT if self._outbox else 0)
-            self._loop.watch(self._socket.fileno(), wanted, self._on_event)
+            events = select.EPOLLIN | (select.EPOLLOUT if self._outbox else 0)
+            self._loop.watch(self._socket.fileno(), events, self._on_event)
 
     def _on_event(self, events: int) -> None:
         if events & select.EPOLLOUT:
@@ -95,14 +97,14 @@ class Connection:
 
     def send(self, data: bytes) -> None:
         """Send data; what cannot be sent at once is buffered."""
-        if self._socket is None or not self.stands:
+        if self._socket is None or not self.is_connected:
             return
         self._outbox += data
         try:
             while self._outbox:
                 del self._outbox[: self._socket.send(self._outbox)]
         except BlockingIOError:
-            if len(self._outbox) > FULL:
+            if len(self._outbox) > MAX_UNSENT:
                 self.give_up("it does not read")
                 return
         except OSError as error:
@@ -110,28 +112,28 @@ class Connection:
             return
         self._watch()
 
-    def give_up(self, why: str) -> None:
-        """Close the connection for this reason, and try again after AGAIN seconds."""
-        if why != self.trouble:
-            log.warning("no %s at %s: %s; tried again every %g s", self._what, self._text, why, AGAIN)
+    def give_up(self, reason: str) -> None:
+        """Close the connection for this reason, and try again after RETRY_INTERVAL."""
+        if reason != self.error:
+            log.warning("no %s at %s: %s; tried again every %g s", self._name, self._text, reason, RETRY_INTERVAL)
         self.close()
-        self.trouble = why
-        self._loop.wake(("connect", self._what), self._loop.now() + AGAIN, self._connect)
+        self.error = reason
+        self._loop.wake(("connect", self._name), self._loop.now() + RETRY_INTERVAL, self._connect)
 
     def close(self) -> None:
         """Close the connection and do not reconnect."""
-        self._loop.wake(("connect", self._what), None, self._connect)
-        stood, self.stands = self.stands, False
+        self._loop.wake(("connect", self._name), None, self._connect)
+        was_connected, self.is_connected = self.is_connected, False
         if self._socket is not None:
             self._loop.forget(self._socket.fileno())
             self._socket.close()
             self._socket = None
         self._outbox.clear()
-        if stood:
+        if was_connected:
             self._lost()
 
 
-def begin(address: str | tuple[str, int], family: int) -> socket.socket:
+def start_connection(address: str | tuple[str, int], family: int) -> socket.socket:
     """Start a non-blocking connection and return its stream socket. Raises OSError."""
     sock = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
     refused = sock.connect_ex(address)

@@ -62,9 +62,9 @@ _DRAINS = vol.Schema({"server": _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTR
 
 def _validate(schema: vol.Schema, request: Mapping[str, object]) -> Mapping[str, Any]:
     """The fields in their own types. A null for `server` or `deadline` is the same as none."""
-    given = {key: value for key, value in request.items() if value is not None or key not in ("server", "deadline")}
+    present = {key: value for key, value in request.items() if value is not None or key not in ("server", "deadline")}
     try:
-        fields: Mapping[str, Any] = schema(given)
+        fields: Mapping[str, Any] = schema(present)
     except vol.Invalid as error:
         raise ValueError(error.msg) from None
     return fields

@@ -27,11 +27,11 @@ if TYPE_CHECKING:
     from ..loop import Loop
 
 PATH = CONTROL_SOCKET
-CLIENTS = 32
+MAX_CLIENTS = 32
 """The most connections at once, each for root and for all others; beyond that the longest idle one is closed."""
-MOST_UNREAD = 64 << 20
+MAX_UNREAD = 64 << 20
 """The most bytes of unread answers; beyond that the client that has not read for longest is disconnected."""
-_CHUNK = 1 << 20
+_CHUNK_SIZE = 1 << 20
 _TIMEVAL = struct.Struct("@ll")
 
 
@@ -98,16 +98,16 @@ class Server:
         client = Client(self.loop, sock, self.handler, self.drop, self._limit_unread)
         same = [each for each in self.clients if each.root is client.root]
         self.clients.add(client)
-        if len(same) >= CLIENTS:
+        if len(same) >= MAX_CLIENTS:
             idle = [each for each in same if not each.waits and not each.outbox]
             if idle:
                 self.drop(min(idle, key=_since))
             else:
-                client.refuse(f"{CLIENTS} clients wait for answers already; try again")
+                client.refuse(f"{MAX_CLIENTS} clients wait for answers already; try again")
 
     def _limit_unread(self) -> None:
-        """Disconnect the clients that have not read for longest, while more than MOST_UNREAD bytes wait."""
-        while sum(len(each.outbox) for each in self.clients) > MOST_UNREAD:
+        """Disconnect the clients that have not read for longest, while more than MAX_UNREAD bytes wait."""
+        while sum(len(each.outbox) for each in self.clients) > MAX_UNREAD:
             self.drop(min((each for each in self.clients if each.outbox), key=_since))
 
     def drop(self, client: Client) -> None:
@@ -157,7 +157,7 @@ def ask_text(request: dict[str, Any], path: str = PATH, timeout: float = 10.0) -
             sock.sendall(octets(json.dumps(request)) + b"\n")
         inbox = bytearray()
         while not inbox.endswith(b"\n"):
-            part = sock.recv(_CHUNK)
+            part = sock.recv(_CHUNK_SIZE)
             if not part:
                 raise ConnectionError("the agent closed the connection without an answer")
             inbox += part

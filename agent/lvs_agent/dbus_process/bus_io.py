@@ -14,7 +14,7 @@ from ..control import reconnecting
 def connect(_text: str) -> socket.socket:
     """Connect to the system bus, or to DBUS_SYSTEM_BUS_ADDRESS. Raises OSError, ValueError."""
     try:
-        return reconnecting.begin(find_system_bus(), socket.AF_UNIX)
+        return reconnecting.start_connection(find_system_bus(), socket.AF_UNIX)
     except RuntimeError as error:  # a type of address that jeepney does not support
         raise ValueError(str(error)) from None
 

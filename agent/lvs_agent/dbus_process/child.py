@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipc.channel import Channel
-    from ..ipc.events import Happened
+    from ..ipc.events import StateEvent
 
 log = logging.getLogger("lvs-agent")
 
@@ -41,9 +41,9 @@ def run(channel: Channel, document: model.Document) -> int:
     loop = Loop()
     service = Service(loop, channel.send)
 
-    def happened(what: Happened) -> None:
-        if isinstance(what, InstanceMoved):
-            service.moved(what.name, what.state)
+    def on_event(event: StateEvent) -> None:
+        if isinstance(event, InstanceMoved):
+            service.on_state_change(event.name, event.state)
 
     follow_parent(
         channel,
@@ -51,7 +51,7 @@ def run(channel: Channel, document: model.Document) -> int:
         service.configure,
         handlers={
             messages.Status: lambda message: service.on_status(json.loads(message.text)),
-            messages.Event: lambda message: happened(message.what),
+            messages.Event: lambda message: on_event(message.what),
             messages.Done: lambda message: service.done(message.number),
         },
     )
@@ -67,14 +67,14 @@ class Service:
 
     def __init__(self, loop: Loop, send: messages.Send) -> None:
         self._send_to_parent = send
-        self._connection = reconnecting.Connection(loop, "D-Bus", connect, self._connected, self._take, self._lost)
-        self._there = objects.Objects("", {})
+        self._connection = reconnecting.Connection(loop, "D-Bus", connect, self._connected, self._on_data, self._lost)
+        self._objects = objects.Objects("", {})
         self._name = ""
         self._states: dict[str, str] = {}
         self._authenticator: Authenticator | None = None
         self._parser = Parser()
         self._serial = 0
-        self._asked: dict[int, str] = {}
+        self._pending_calls: dict[int, str] = {}
         """Our unanswered calls to the bus, by serial number."""
         self._number = 0
         self._waiting: dict[int, Any] = {}
@@ -85,11 +85,11 @@ class Service:
         """Serve this document's virtual routers from now on."""
         document = runnable.without_unrunnable_scripts(document, lambda *_words: None)
         name, first = plan_dbus.dbus_name(document), not self._name
-        anew = name != self._name
-        self._there, self._name = objects.objects(document), name
-        self._connection.configure("the system bus", anew=anew)
+        name_changed = name != self._name
+        self._objects, self._name = objects.objects(document), name
+        self._connection.configure("the system bus", reconnect=name_changed)
         if self._serves and not first:
-            self._send(objects.signal(self._there, "VrrpReloaded"))
+            self._send(objects.signal(self._objects, "VrrpReloaded"))
         self._send_to_parent(messages.AskStatus())
 
     # -- the bus -------------------------------------------------------------------
@@ -100,11 +100,11 @@ class Service:
 
     def _lost(self) -> None:
         self._serves, self._authenticator = False, None
-        self._asked.clear()
+        self._pending_calls.clear()
         self._waiting.clear()
         self._report()
 
-    def _take(self, data: bytes) -> None:
+    def _on_data(self, data: bytes) -> None:
         if self._authenticator is not None and not self._authenticator.authenticated:
             try:
                 self._authenticator.feed(data)
@@ -113,7 +113,7 @@ class Service:
                 return
             if self._authenticator.authenticated:
                 self._connection.send(b"BEGIN\r\n")
-                self._ask("hello", DBus().Hello())
+                self._call_bus("hello", DBus().Hello())
             return
         try:
             messages = self._parser.feed(data)
@@ -128,12 +128,12 @@ class Service:
         if kind is MessageType.method_call:
             self._call(message)
         elif kind in (MessageType.method_return, MessageType.error):
-            what = self._asked.pop(fields.get(HeaderFields.reply_serial, -1), "")
-            if kind is MessageType.error and what:
+            purpose = self._pending_calls.pop(fields.get(HeaderFields.reply_serial, -1), "")
+            if kind is MessageType.error and purpose:
                 self._connection.give_up(" ".join(map(str, message.body)) or str(fields.get(HeaderFields.error_name)))
-            elif what == "hello":
-                self._ask("name", DBus().RequestName(self._name))
-            elif what == "name":
+            elif purpose == "hello":
+                self._call_bus("name", DBus().RequestName(self._name))
+            elif purpose == "name":
                 self._on_name_result(owned=message.body[0] in _OWNED)
 
     def _on_name_result(self, *, owned: bool) -> None:
@@ -141,16 +141,16 @@ class Service:
             log.warning("D-Bus: somebody else has the name %s; it comes here when they leave", self._name)
         self._serves = True
         self._report()
-        self._send(objects.signal(self._there, "VrrpStarted"))
+        self._send(objects.signal(self._objects, "VrrpStarted"))
         for name, state in self._states.items():
             self._signal_state(name, state)
 
     def _call(self, call: Any) -> None:
-        answer = objects.answer(call, self._there, self._states, machine())
+        answer = objects.answer(call, self._objects, self._states, machine())
         if isinstance(answer, objects.Request):
             self._number += 1
             self._waiting[self._number] = call
-            self._send_to_parent(messages.Perform(self._number, answer.what, answer.router))
+            self._send_to_parent(messages.Perform(self._number, answer.action, answer.router))
         elif not call.header.flags & MessageFlag.no_reply_expected:
             self._send(answer)
 
@@ -160,8 +160,8 @@ class Service:
         if call is not None and not call.header.flags & MessageFlag.no_reply_expected:
             self._send(new_method_return(call))
 
-    def _ask(self, what: str, message: Any) -> None:
-        self._asked[self._serial + 1] = what
+    def _call_bus(self, purpose: str, message: Any) -> None:
+        self._pending_calls[self._serial + 1] = purpose
         self._send(message)
 
     def _send(self, message: Any) -> None:
@@ -175,17 +175,17 @@ class Service:
         running = (status.get("vrrp") or {}).get("instances") or {}
         for name, one in running.items():
             if self._states.get(name) != one["state"]:
-                self.moved(name, one["state"])
+                self.on_state_change(name, one["state"])
         self._states = {name: one["state"] for name, one in running.items()}
 
-    def moved(self, name: str, state: str) -> None:
+    def on_state_change(self, name: str, state: str) -> None:
         """Signal a virtual router's change of state."""
         self._states[name] = state
         if self._serves:
             self._signal_state(name, state)
 
     def _signal_state(self, name: str, state: str) -> None:
-        for message in objects.changed(self._there, name, state):
+        for message in objects.changed(self._objects, name, state):
             self._send(message)
 
     def _report(self) -> None:
@@ -194,7 +194,7 @@ class Service:
                 {
                     "state": "serving" if self._serves else "away",
                     "where": self._name,
-                    "trouble": self._connection.trouble,
+                    "trouble": self._connection.error,
                 },
             )
         )
@@ -202,5 +202,5 @@ class Service:
     def close(self) -> None:
         """Signal the stop and close the connection, which releases the name."""
         if self._serves:
-            self._send(objects.signal(self._there, "VrrpStopped"))
+            self._send(objects.signal(self._objects, "VrrpStopped"))
         self._connection.close()

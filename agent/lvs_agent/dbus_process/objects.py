@@ -110,7 +110,7 @@ class Objects(NamedTuple):
 class Request(NamedTuple):
     """A request to the agent: DATA, STATS, STATS_CLEAR, RELOAD, or GARP for a virtual router."""
 
-    what: str
+    action: str
     router: str = ""
 
 
@@ -130,29 +130,29 @@ def _part(text: str) -> str:
     return re.sub("[^A-Za-z0-9]", "_", text)
 
 
-def answer(call: Any, there: Objects, states: Mapping[str, str], machine: str) -> Any | Request:
+def answer(call: Any, registered: Objects, states: Mapping[str, str], machine: str) -> Any | Request:
     """The answer to a method call, or the request to the agent. states: the agent's states of the virtual routers."""
     fields = call.header.fields
     path, member = str(fields[HeaderFields.path]), str(fields[HeaderFields.member])
     interface = str(fields.get(HeaderFields.interface, ""))
     if member == "Introspect" and interface in (_INTROSPECTABLE, ""):
-        description = introspect(path, there)
+        description = introspect(path, registered)
         return new_method_return(call, "s", (description,)) if description else _no_object(call, path)
     if interface == _PEER and member in ("Ping", "GetMachineId"):
         return new_method_return(call) if member == "Ping" else new_method_return(call, "s", (machine,))
-    kind = DAEMON if path == there.daemon else INSTANCE if path in there.routers else ""
+    kind = DAEMON if path == registered.daemon else INSTANCE if path in registered.routers else ""
     if not kind:
         return _no_object(call, path)
     if interface == _PROPERTIES:
-        return _property(call, member, _properties(kind, there.routers.get(path, ""), states), kind)
+        return _property(call, member, _properties(kind, registered.routers.get(path, ""), states), kind)
     if interface in (kind, "") and kind == DAEMON and member in REQUESTS:
         return Request(REQUESTS[member])
     if interface in (kind, "") and kind == INSTANCE and member == "SendGarp":
-        return Request("GARP", there.routers[path])
-    known = interface in (kind, "")
+        return Request("GARP", registered.routers[path])
+    has_interface = interface in (kind, "")
     text = (
         f"No such method \u201c{member}\u201d"
-        if known
+        if has_interface
         else f"No such interface \u201c{interface}\u201d on object at path {path}"
     )
     return new_error(call, f"{_ERROR}.UnknownMethod", "s", (text,))
@@ -181,27 +181,27 @@ def _property(call: Any, member: str, properties: Mapping[str, tuple[str, Any]],
     return new_error(call, f"{_ERROR}.InvalidArgs", "s", (f"No such property \u201c{name}\u201d",))
 
 
-def introspect(path: str, there: Objects) -> str:
+def introspect(path: str, registered: Objects) -> str:
     """The introspection XML for a path, '' if there is nothing at or below it."""
-    everything = {there.daemon: DAEMON, **dict.fromkeys(there.routers, INSTANCE)}
+    interfaces = {registered.daemon: DAEMON, **dict.fromkeys(registered.routers, INSTANCE)}
     above = path.rstrip("/") + "/"
-    below = sorted({each[len(above) :].partition("/")[0] for each in everything if each.startswith(above)})
-    if path not in everything and not below:
+    below = sorted({each[len(above) :].partition("/")[0] for each in interfaces if each.startswith(above)})
+    if path not in interfaces and not below:
         return ""
     lines: list[str] = [_HEAD, "<node>\n"]
-    if path in everything:
-        lines += [_STANDARD, _INTERFACES[everything[path]]]
+    if path in interfaces:
+        lines += [_STANDARD, _INTERFACES[interfaces[path]]]
     lines += [f" <node name={quoteattr(each)}/>\n" for each in below]
     return "".join([*lines, "</node>\n"])
 
 
-def signal(there: Objects, name: str) -> Any:
+def signal(registered: Objects, name: str) -> Any:
     """Make the signal VrrpStarted, VrrpReloaded or VrrpStopped."""
-    return new_signal(DBusAddress(there.daemon, interface=DAEMON), name)
+    return new_signal(DBusAddress(registered.daemon, interface=DAEMON), name)
 
 
-def changed(there: Objects, router: str, state: str) -> list[Any]:
+def changed(registered: Objects, router: str, state: str) -> list[Any]:
     """Make the signals VrrpStatusChange for a virtual router."""
     number = STATES.get(state, (4, ""))[0]
-    paths = [path for path, name in there.routers.items() if name == router]
+    paths = [path for path, name in registered.routers.items() if name == router]
     return [new_signal(DBusAddress(path, interface=INSTANCE), "VrrpStatusChange", "u", (number,)) for path in paths]

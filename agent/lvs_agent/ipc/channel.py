@@ -50,13 +50,13 @@ def delta(before: Document | None, document: Document) -> DocumentDelta:
 
 def apply_delta(before: Document | None, change: DocumentDelta) -> Document:
     """The document that results from a delta to `before`."""
-    known = before.virtual_servers if before else ()
-    blocks = (known[block] if isinstance(block, int) else block for block in change.virtual_servers)
+    previous = before.virtual_servers if before else ()
+    blocks = (previous[block] if isinstance(block, int) else block for block in change.virtual_servers)
     return replace(change.rest, virtual_servers=tuple(blocks))
 
 
 _LENGTH = struct.Struct("!I")
-_CHUNK = 1 << 20
+_CHUNK_SIZE = 1 << 20
 _SEND_BUFFER = 8 << 20
 _SO_SNDBUFFORCE = 32
 
@@ -76,7 +76,7 @@ class Channel:
         self._early: list[Message] = []
         self._loop: Loop | None = None
         self._on_ready: Callable[[int], None] = lambda _events: None
-        self.kept = ""
+        self.handover_path = ""
         """The handover file, by which the next parent finds the child."""
         self.alive = False
         """Set by every Pong. The parent clears it, sends a ping, and checks it one watchdog period later."""
@@ -100,7 +100,7 @@ class Channel:
     def _flush(self) -> None:
         try:
             while self._outbox:
-                del self._outbox[: self._socket.send(self._outbox[:_CHUNK])]
+                del self._outbox[: self._socket.send(self._outbox[:_CHUNK_SIZE])]
         except BlockingIOError:
             pass
         except OSError:
@@ -115,7 +115,7 @@ class Channel:
         """All complete messages that have arrived. Raises EOFError if the peer has closed the connection."""
         try:
             while True:
-                part = self._socket.recv(_CHUNK)
+                part = self._socket.recv(_CHUNK_SIZE)
                 if not part:
                     raise EOFError
                 self._inbox += part
@@ -207,5 +207,5 @@ class Channel:
 
 def pair(document: Document | None = None) -> tuple[Channel, Channel]:
     """The parent's end and the child's end. document: the one that the child starts with."""
-    ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
-    return Channel(ours, document), Channel(theirs, document)
+    parent_end, child_end = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
+    return Channel(parent_end, document), Channel(child_end, document)

@@ -55,4 +55,4 @@ class QuorumMoved(NamedTuple):
     stopping: bool = False
 
 
-Happened = Union[InstanceMoved, GroupMoved, AdvertRefused, ServerMoved, QuorumMoved]
+StateEvent = Union[InstanceMoved, GroupMoved, AdvertRefused, ServerMoved, QuorumMoved]

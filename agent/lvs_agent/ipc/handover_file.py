@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The handover file, by which a new parent process finds the children of the previous one and their last reports.
 
-A child whose parent is gone (killed, or replaced by `lvs-agent restart`) serves for another ORPHAN seconds. A parent
+A child whose parent is gone (killed, or replaced by `lvs-agent restart`) serves for another ORPHAN_TIME. A parent
 that starts in that time finds it by this file, kills it so that the kernel keeps addresses and table, and lets its own
 child continue from that state. Without a new parent the child stops gracefully.
 """
@@ -22,7 +22,7 @@ from ..system import processes_io
 if TYPE_CHECKING:
     from ..loop import Loop
 
-ORPHAN = 10.0
+ORPHAN_TIME = 10.0
 """Seconds that a child serves without a parent."""
 CLAIM = ".claim"
 """Appended to the file's name: the file in which a starting parent announces itself."""
@@ -60,19 +60,19 @@ def claim(path: str) -> None:
             return
         descriptor = os.open(path + CLAIM, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         with open(descriptor, "w", encoding="ascii") as file:
-            file.write(f"{os.getpid()} {born(os.getpid())}")
+            file.write(f"{os.getpid()} {start_time(os.getpid())}")
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return  # there are no children, or they stop after ORPHAN seconds
 
 
-def claimed(path: str) -> bool:
+def is_claimed(path: str) -> bool:
     """Whether a parent that called `claim` is running."""
     try:
         with open(path + CLAIM, encoding="ascii") as file:
             pid, since = map(int, file.read().split())
     except (OSError, ValueError):
         return False
-    return bool(since) and born(pid) == since
+    return bool(since) and start_time(pid) == since
 
 
 def write(path: str, sha256: str, children: Mapping[str, Orphan]) -> None:
@@ -80,7 +80,7 @@ def write(path: str, sha256: str, children: Mapping[str, Orphan]) -> None:
     text = json.dumps(
         {
             "parent": os.getpid(),
-            "born": born(os.getpid()),
+            "born": start_time(os.getpid()),
             "sha256": sha256,
             "children": {name: [each.pid, each.born, dict(each.states)] for name, each in children.items()},
         }
@@ -106,7 +106,7 @@ def read(path: str, sha256: str) -> dict[str, Orphan]:
         alive = _alive(content)
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return {}
-    if parent != os.getpid() and born(parent) == since:
+    if parent != os.getpid() and start_time(parent) == since:
         return {}
     if not same and "vrrp" in alive:
         last_states = alive["vrrp"].states.items()
@@ -134,7 +134,7 @@ def _alive(content: Any) -> dict[str, Orphan]:
         str(name): Orphan(int(pid), int(start), {str(key): str(value) for key, value in states.items()})
         for name, (pid, start, states) in content["children"].items()
     }
-    return {name: each for name, each in orphans.items() if born(each.pid) == each.born}
+    return {name: each for name, each in orphans.items() if start_time(each.pid) == each.born}
 
 
 def end(orphan: Orphan, *, keep: bool) -> None:
@@ -147,17 +147,17 @@ def end(orphan: Orphan, *, keep: bool) -> None:
     processes_io.wait_for_end(orphan.pid, EXIT_TIMEOUT)
 
 
-def outliving(loop: Loop, path: str, longer: float = 0.0) -> Callable[[], None]:
+def make_orphan_handler(loop: Loop, path: str, extra_time: float = 0.0) -> Callable[[], None]:
     """Return the function that a child calls when its parent closes the channel. Call this while the parent runs.
 
-    The child continues for ORPHAN seconds if the parent is dead. It continues without limit while the parent is
+    The child continues for ORPHAN_TIME if the parent is dead. It continues without limit while the parent is
     replaced by a new program (`lvs-agent restart`) or another parent starts (`claim`), which will end this child. path:
-    the handover file. longer: seconds more, for a child that should end after the others.
+    the handover file. extra_time: seconds more, for a child that should end after the others.
     """
     parent = os.getppid()
 
     def leave(now: float) -> None:
-        if claimed(path):
+        if is_claimed(path):
             loop.wake("orphaned", now + POLL_INTERVAL, leave)
         else:
             loop.stop()
@@ -166,12 +166,12 @@ def outliving(loop: Loop, path: str, longer: float = 0.0) -> Callable[[], None]:
         if os.getppid() == parent:
             loop.wake("orphaned", now + POLL_INTERVAL, due)
         else:
-            loop.wake("orphaned", now + ORPHAN + longer, leave)
+            loop.wake("orphaned", now + ORPHAN_TIME + extra_time, leave)
 
     return lambda: due(loop.now())
 
 
-def born(pid: int) -> int:
+def start_time(pid: int) -> int:
     """The start time of a process in clock ticks since boot (proc(5), stat); 0 if there is none or it is a zombie."""
     try:
         with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:

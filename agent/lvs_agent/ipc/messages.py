@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..problem import Problem
-    from .events import Happened
+    from .events import StateEvent
 
 
 class Message:
@@ -268,7 +268,7 @@ class Announce(Message):
 class Event(Message):
     """Something has happened (ipc/events.py)."""
 
-    what: Happened
+    what: StateEvent
 
 
 @dataclass(frozen=True)

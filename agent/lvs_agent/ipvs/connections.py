@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
 from typing import BinaryIO, NamedTuple
 
-QUICK = 10_000
+MAX_QUICK_LINES = 10_000
 """The lines that a process can read without a pause. The time grows with their square: for each 4 KiB the kernel walks
 its table from the beginning."""
 
@@ -86,33 +86,33 @@ def address(text: str) -> str:
     return inet_ntop(AF_INET, packed)
 
 
-HALF = 1792
+HALF_READ_SIZE = 1792
 """Half of a read in bytes. A whole one and the longest line fit in the kernel's page: only the last read is shorter."""
-BACK = 8
+REWIND_READS = 8
 """The reads to go back after a gap; twice as many each time that this was not enough."""
-MOST_GAPS = 1000
+MAX_GAPS = 1000
 """After so many gaps the rest is taken as it comes, so that the reading ends."""
 
 
 def read_in_pieces(files: Sequence[BinaryIO]) -> Iterator[list[str]]:
     """For each read, the lines that are new. files: the list, opened twice without a buffer."""
     seen: set[str] = set()
-    turn, back, gaps = 0, BACK, 0
+    turn, rewind, gaps = 0, REWIND_READS, 0
     while True:
         file = files[turn % 2]
-        file.seek(turn * HALF)
-        data = file.read(2 * HALF)
+        file.seek(turn * HALF_READ_SIZE)
+        data = file.read(2 * HALF_READ_SIZE)
         # the first line is the heading or may be cut, like the last
         lines = {_key(line): line for line in data.decode("ascii", "replace").split("\n")[1:-1]}
-        if turn and gaps < MOST_GAPS and seen.isdisjoint(lines):
-            turn, back, gaps = max(0, turn - back), min(2 * back, turn), gaps + 1
+        if turn and gaps < MAX_GAPS and seen.isdisjoint(lines):
+            turn, rewind, gaps = max(0, turn - rewind), min(2 * rewind, turn), gaps + 1
             yield []
             continue
         yield [line for key, line in lines.items() if key not in seen]
-        if len(data) < 2 * HALF:
+        if len(data) < 2 * HALF_READ_SIZE:
             return
         seen.update(lines)
-        turn, back = turn + 1, BACK
+        turn, rewind = turn + 1, REWIND_READS
 
 
 def _key(line: str) -> str:

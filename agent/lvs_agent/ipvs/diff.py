@@ -74,40 +74,40 @@ class Change:
 def _old_options(before: str, after: str) -> str:
     """The options of ``before`` (with values) that ``after`` lacks; if there are none, those that ``after`` adds."""
     old, new = save.options(before), save.options(after)
-    gone = [option for option in old if option not in new]
-    return " ".join(gone) or "without " + " ".join(option for option in new if option not in old)
+    removed = [option for option in old if option not in new]
+    return " ".join(removed) or "without " + " ".join(option for option in new if option not in old)
 
 
-def diff(have: Table, want: Table) -> tuple[Change, ...]:
-    """The changes that turn ``have`` into ``want``, in the order of Verb; () if they are equal.
+def diff(current: Table, desired: Table) -> tuple[Change, ...]:
+    """The changes that turn ``current`` into ``desired``, in the order of Verb; () if they are equal.
 
     The order of services and destinations within a table does not matter. The time is linear in the tables' size.
     """
     changes: dict[Verb, list[Change]] = {verb: [] for verb in Verb}
-    for key, entry in want.items():
-        known = have.get(key)
-        if known is None:
+    for key, entry in desired.items():
+        existing = current.get(key)
+        if existing is None:
             changes[Verb.NEW_SERVICE].append(Change(Verb.NEW_SERVICE, entry.service))
             changes[Verb.NEW_DEST] += [Change(Verb.NEW_DEST, entry.service, new) for new in entry.destinations]
-        elif known != entry:
-            _entry(known, entry, changes)
-    for key, entry in have.items():
-        if key not in want:
+        elif existing != entry:
+            _entry(existing, entry, changes)
+    for key, entry in current.items():
+        if key not in desired:
             # The kernel removes a service's destinations with it.
             changes[Verb.DEL_SERVICE].append(Change(Verb.DEL_SERVICE, entry.service))
     return tuple(change for verb in Verb for change in changes[verb])
 
 
-def _entry(have: Entry, want: Entry, changes: dict[Verb, list[Change]]) -> None:
+def _entry(current: Entry, desired: Entry, changes: dict[Verb, list[Change]]) -> None:
     """Add the changes within one service that both tables have."""
-    service = want.service
-    if have.service != service:
-        changes[Verb.SET_SERVICE].append(Change(Verb.SET_SERVICE, service, before=have.service))
-    known = {destination.key: destination for destination in have.destinations}
-    for destination in want.destinations:
-        old = known.pop(destination.key, None)
+    service = desired.service
+    if current.service != service:
+        changes[Verb.SET_SERVICE].append(Change(Verb.SET_SERVICE, service, before=current.service))
+    existing = {destination.key: destination for destination in current.destinations}
+    for destination in desired.destinations:
+        old = existing.pop(destination.key, None)
         if old is None:
             changes[Verb.NEW_DEST].append(Change(Verb.NEW_DEST, service, destination))
         elif old != destination:
             changes[Verb.SET_DEST].append(Change(Verb.SET_DEST, service, destination, old))
-    changes[Verb.DEL_DEST] += [Change(Verb.DEL_DEST, service, gone) for gone in known.values()]
+    changes[Verb.DEL_DEST] += [Change(Verb.DEL_DEST, service, leftover) for leftover in existing.values()]

@@ -27,8 +27,8 @@ def payload(command: int, attributes: bytes = b"", version: int = 1) -> bytes:
 
 def family_request(name: str, sequence: int) -> bytes:
     """The request for the id of a generic netlink family."""
-    named = attribute(CTRL_ATTR_FAMILY_NAME, name.encode() + b"\0")
-    return frame(CONTROL_FAMILY, REQUEST, sequence, payload(GETFAMILY, named))
+    name_attribute = attribute(CTRL_ATTR_FAMILY_NAME, name.encode() + b"\0")
+    return frame(CONTROL_FAMILY, REQUEST, sequence, payload(GETFAMILY, name_attribute))
 
 
 def family_id(body: memoryview) -> int:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
 from socket import AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from lvs_agent.ipvs import save
 from lvs_agent.ipvs.stats import STATE_MASTER, Counters, Daemon, DestinationStats, Info, ServiceStats, Timeouts
@@ -176,12 +176,12 @@ def daemon(value: Daemon) -> str:
     )
 
 
-def daemon_as_json(value: Daemon) -> dict[str, Any]:
+def daemon_as_json(value: Daemon) -> dict[str, object]:
     """A sync daemon for ``--json``."""
     return {**asdict(value), "state": "master" if value.state == STATE_MASTER else "backup"}
 
 
-def as_json(services: Iterable[ServiceStats]) -> list[dict[str, Any]]:
+def as_json(services: Iterable[ServiceStats]) -> list[dict[str, object]]:
     """The table with all counters for ``--json``; numbers are exact."""
     return [
         {
@@ -199,16 +199,16 @@ def as_json(services: Iterable[ServiceStats]) -> list[dict[str, Any]]:
     ]
 
 
-def key_as_json(key: ServiceKey) -> dict[str, Any]:
+def key_as_json(key: ServiceKey) -> dict[str, object]:
     """The fields that identify a service: ``protocol``, ``address`` and ``port``, or ``fwmark`` and ``family``."""
     if key.fwmark:
         return {"fwmark": key.fwmark, "family": "inet6" if key.family == AF_INET6 else "inet"}
     return {"protocol": PROTOCOLS.get(key.protocol, str(key.protocol)), "address": key.address, "port": key.port}
 
 
-def _row_as_json(row: DestinationStats) -> dict[str, Any]:
+def _row_as_json(row: DestinationStats) -> dict[str, object]:
     destination = row.destination
-    shown: dict[str, Any] = {
+    fields: dict[str, object] = {
         "address": destination.address,
         "port": destination.port,
         "forward": FORWARDS[destination.forward],
@@ -221,16 +221,16 @@ def _row_as_json(row: DestinationStats) -> dict[str, Any]:
         "stats": _counters(row.counters),
     }
     if destination.forward is Forward.TUN:
-        shown["tunnel_type"] = destination.tunnel_type.name.lower()
-        shown["tunnel_port"] = destination.tunnel_port
-        shown["tunnel_flags"] = save.TUNNEL_FLAGS.get(destination.tunnel_flags, "--tun-csum")[len("--tun-") :]
-    return shown
+        fields["tunnel_type"] = destination.tunnel_type.name.lower()
+        fields["tunnel_port"] = destination.tunnel_port
+        fields["tunnel_flags"] = save.TUNNEL_FLAGS.get(destination.tunnel_flags, "--tun-csum")[len("--tun-") :]
+    return fields
 
 
 def _counters(counters: Counters) -> dict[str, int]:
     return counters._asdict()
 
 
-def connection_as_json(entry: Connection) -> dict[str, Any]:
+def connection_as_json(entry: Connection) -> dict[str, object]:
     """One connection for ``--json``."""
     return entry._asdict()

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
-BATCH = 256  # changes per send
+BATCH_SIZE = 256  # changes per send
 CONNECTIONS = "/proc/thread-self/net/ip_vs_conn"
 
 COMMANDS = {
@@ -48,7 +48,7 @@ class Ipvs(IpvsSocket):
     def dump(self, keys: Iterable[ServiceKey] | None = None) -> Table:
         """The whole table, or only these services if they exist; destinations are in the order of their creation."""
         table: dict[ServiceKey, Entry] = {}
-        for service in self._services() if keys is None else self._named(keys):
+        for service in self._services() if keys is None else self._get_services(keys):
             family = service.key.family
             # The kernel lists the newest first.
             destinations = [decode.destination(body, family) for body in self._destinations(service.key)]
@@ -68,7 +68,7 @@ class Ipvs(IpvsSocket):
     def _services(self) -> list[Service]:
         return [decode.service(body) for body in self._dump(genl.payload(Command.GET_SERVICE))]
 
-    def _named(self, keys: Iterable[ServiceKey]) -> Iterator[Service]:
+    def _get_services(self, keys: Iterable[ServiceKey]) -> Iterator[Service]:
         for key in keys:
             self._ask(0, wire.of_service(Command.GET_SERVICE, key))
             try:
@@ -85,8 +85,8 @@ class Ipvs(IpvsSocket):
         A change whose addresses cannot be encoded is not sent and is returned as a failure (EINVAL).
         """
         failures: list[Failure] = []
-        for start in range(0, len(changes), BATCH):
-            failures += self._batch(changes[start : start + BATCH])
+        for start in range(0, len(changes), BATCH_SIZE):
+            failures += self._batch(changes[start : start + BATCH_SIZE])
         return tuple(failures)
 
     def _batch(self, changes: Sequence[Change]) -> list[Failure]:
@@ -114,11 +114,11 @@ class Ipvs(IpvsSocket):
 
     def zero(self, key: ServiceKey | None = None) -> None:
         """Set the counters of one service and its destinations, or of everything, to 0."""
-        self._do(wire.of_service(Command.ZERO, key) if key else genl.payload(Command.ZERO))
+        self._execute(wire.of_service(Command.ZERO, key) if key else genl.payload(Command.ZERO))
 
     def flush(self) -> None:
         """Remove every service."""
-        self._do(genl.payload(Command.FLUSH))
+        self._execute(genl.payload(Command.FLUSH))
 
     def timeouts(self) -> Timeouts:
         """The connection timeouts in force."""
@@ -126,7 +126,7 @@ class Ipvs(IpvsSocket):
 
     def set_timeouts(self, timeouts: Timeouts) -> None:
         """Set the connection timeouts; 0 leaves a value unchanged."""
-        self._do(wire.set_timeouts(timeouts))
+        self._execute(wire.set_timeouts(timeouts))
 
     def info(self) -> Info:
         """IPVS's version and the size of its connection table."""
@@ -140,18 +140,18 @@ class Ipvs(IpvsSocket):
         """Start a sync daemon. Raises FileExistsError (EEXIST) if one with this role runs, and EINVAL also while the
         table has destinations of another address family than their service's.
         """
-        self._do(wire.start_daemon(daemon))
+        self._execute(wire.start_daemon(daemon))
 
     def stop_daemon(self, state: int) -> None:
         """Stop the master or the backup daemon. Raises ProcessLookupError (ESRCH) if it does not run."""
-        self._do(wire.stop_daemon(state))
+        self._execute(wire.stop_daemon(state))
 
     def connections(self) -> Iterator[connections.Connection]:
         """The connections in the calling thread's network namespace, read line by line."""
         with open(CONNECTIONS, encoding="ascii") as lines:
             yield from connections.read(lines)
 
-    def _do(self, body: bytes) -> None:
+    def _execute(self, body: bytes) -> None:
         """Send one request; raise OSError if the kernel refuses it.
 
         A GET_INFO request follows, and its answer is awaited instead of an acknowledgement: the kernel sends none
@@ -201,18 +201,18 @@ def has_scheduler(name: str) -> bool:
     import subprocess  # noqa: PLC0415 - files seldom name an unknown scheduler
 
     try:
-        asked = subprocess.run(["modprobe", "-nq", f"ip_vs_{name}"], check=False, capture_output=True, timeout=10)
+        process = subprocess.run(["modprobe", "-nq", f"ip_vs_{name}"], check=False, capture_output=True, timeout=10)
     except (OSError, subprocess.TimeoutExpired):
         return True
-    return not asked.returncode
+    return not process.returncode
 
 
 def batches(changes: Sequence[Change]) -> list[bytes]:
     """Encode changes for ``IpvsSocket.send_all``."""
     names: dict[ServiceKey, bytes] = {}
     result = []
-    for start in range(0, len(changes), BATCH):
-        bodies = [_payload(change, names) for change in changes[start : start + BATCH]]
+    for start in range(0, len(changes), BATCH_SIZE):
+        bodies = [_payload(change, names) for change in changes[start : start + BATCH_SIZE]]
         flags = [netlink.REQUEST] * (len(bodies) - 1) + [netlink.REQUEST | netlink.ACK]
         result.append(b"".join(netlink.frame(0, *each) for each in zip(flags, range(1, len(bodies) + 1), bodies)))
     return result
@@ -226,7 +226,7 @@ def _payload(change: Change, names: dict[ServiceKey, bytes]) -> bytes:
             return wire.of_service(command, change.service.key)
         return wire.service(command, change.service)
     key = change.service.key
-    named = names.get(key)
-    if named is None:
-        named = names[key] = wire.service_name(key)
-    return wire.destination(command, named, change.destination)
+    encoded_key = names.get(key)
+    if encoded_key is None:
+        encoded_key = names[key] = wire.service_name(key)
+    return wire.destination(command, encoded_key, change.destination)

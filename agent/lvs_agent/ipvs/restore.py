@@ -51,7 +51,7 @@ DEFAULT_SCHEDULER = "wlc"
 DEFAULT_PERSISTENCE = 360  # seconds, for -p without a value
 
 
-NAME = 15  # the kernel's limit in bytes for the name of a scheduler or persistence engine
+MAX_NAME_LENGTH = 15  # the kernel's limit in bytes for the name of a scheduler or persistence engine
 
 
 class SaveError(ValueError):
@@ -87,31 +87,31 @@ def read(text: str) -> Table:
             continue
         columns = {"": len(line) - len(line.lstrip()) + 1}
         try:
-            given = _parse_options(line, columns)
-            _add_line(given, services, destinations)
+            options = _parse_options(line, columns)
+            _add_line(options, services, destinations)
         except _OptionError as error:
             raise SaveError(number, columns.get(error.option, columns[""]), str(error)) from None
         if server:
-            by_text[server[1]] = destinations[service_key(given)]
+            by_text[server[1]] = destinations[service_key(options)]
     return {key: Entry(service, tuple(destinations[key].values())) for key, service in services.items()}
 
 
 def _add_line(
-    given: dict[str, str],
+    options: dict[str, str],
     services: dict[ServiceKey, Service],
     destinations: dict[ServiceKey, dict[tuple[str, int], Destination]],
 ) -> None:
     """Add the service or destination of one line."""
-    key = service_key(given)
-    if "-A" in given:
+    key = service_key(options)
+    if "-A" in options:
         if key in services:
             raise _OptionError("-A", "this service is there already")
-        services[key] = _service(key, given)
+        services[key] = _service(key, options)
         destinations[key] = {}
     elif key not in services:
         raise _OptionError("-a", "its service has no -A line above")
     else:
-        destination = _destination(given)
+        destination = _destination(options)
         if destination.key in destinations[key]:
             raise _OptionError("-r", "this destination is there already")
         destinations[key][destination.key] = destination
@@ -119,7 +119,7 @@ def _add_line(
 
 def _parse_options(line: str, columns: dict[str, int]) -> dict[str, str]:
     """Parse one line to {short option: value or ''}; write the column of each value (or option) to `columns`."""
-    given: dict[str, str] = {}
+    options: dict[str, str] = {}
     words: list[str] = []
     places: list[int] = []
     for match in re.finditer(r"\S+", line):
@@ -142,31 +142,31 @@ def _parse_options(line: str, columns: dict[str, int]) -> dict[str, str]:
             if not following:
                 raise _OptionError(option, f"{words[position]} needs a value")
             columns[option] = places[next(rest)]
-        given[option] = following if takes else ""
-    if ("-A" in given) == ("-a" in given):
+        options[option] = following if takes else ""
+    if ("-A" in options) == ("-a" in options):
         raise _OptionError("", "one service (-A) or one destination (-a) is wanted")
-    return given
+    return options
 
 
-def _number(given: dict[str, str], option: str, default: int, most: int) -> int:
-    value = given.get(option)
+def _number(options: dict[str, str], option: str, default: int, maximum: int) -> int:
+    value = options.get(option)
     if value is None:
         return default
-    if not re.fullmatch(r"\d{1,10}", value) or int(value) > most:
-        raise _OptionError(option, f"{option} {value}: a number up to {most} is wanted")
+    if not re.fullmatch(r"\d{1,10}", value) or int(value) > maximum:
+        raise _OptionError(option, f"{option} {value}: a number up to {maximum} is wanted")
     return int(value)
 
 
-def _name(given: dict[str, str], option: str, default: str) -> str:
-    value = given.get(option, default)
-    if not value.isascii() or len(value) > NAME:
-        raise _OptionError(option, f"{option} {value}: the kernel has {NAME} bytes for it")
+def _name(options: dict[str, str], option: str, default: str) -> str:
+    value = options.get(option, default)
+    if not value.isascii() or len(value) > MAX_NAME_LENGTH:
+        raise _OptionError(option, f"{option} {value}: the kernel has {MAX_NAME_LENGTH} bytes for it")
     return value
 
 
-def _endpoint(given: dict[str, str], option: str) -> tuple[str, int]:
+def _endpoint(options: dict[str, str], option: str) -> tuple[str, int]:
     """Parse address and port; a missing port is 0."""
-    value = given[option]
+    value = options[option]
     match = re.fullmatch(
         r"\[(?P<six>[0-9A-Fa-f:.]+)\](?::(?P<port6>\d+))?|(?P<four>[0-9.]+)(?::(?P<port4>\d+))?", value
     )
@@ -181,64 +181,66 @@ def _endpoint(given: dict[str, str], option: str) -> tuple[str, int]:
         raise _OptionError(option, str(error)) from None
 
 
-def service_key(given: dict[str, str]) -> ServiceKey:
+def service_key(options: dict[str, str]) -> ServiceKey:
     """The key of the service in ipvsadm's options such as {"-t": "192.0.2.1:80"}. Raises ValueError with the reason."""
-    names = [option for option in (*SERVICE_PROTOCOLS, "-f") if option in given]
+    names = [option for option in (*SERVICE_PROTOCOLS, "-f") if option in options]
     if len(names) != 1:
         raise _OptionError("", "exactly one of -t, -u, --sctp-service and -f is wanted")
     if names == ["-f"]:
-        mark = _number(given, "-f", 0, 0xFFFFFFFF)
+        mark = _number(options, "-f", 0, 0xFFFFFFFF)
         if not mark:
             raise _OptionError("-f", "-f 0: a firewall mark is above 0")
-        return ServiceKey(AF_INET6 if "-6" in given else AF_INET, fwmark=mark)
-    address, port = _endpoint(given, names[0])
+        return ServiceKey(AF_INET6 if "-6" in options else AF_INET, fwmark=mark)
+    address, port = _endpoint(options, names[0])
     return ServiceKey(AF_INET6 if ":" in address else AF_INET, SERVICE_PROTOCOLS[names[0]], address, port)
 
 
-def _service(key: ServiceKey, given: dict[str, str]) -> Service:
-    scheduler = _name(given, "-s", DEFAULT_SCHEDULER)
-    flags = F_ONEPACKET if "-o" in given else 0
-    named = SCHEDULER_FLAGS.get(scheduler, OTHER_FLAGS)
-    for name in given.get("-b", "").split(",") if given.get("-b") else []:
-        if name in named:
-            flags |= FLAG_BITS[named.index(name)]
+def _service(key: ServiceKey, options: dict[str, str]) -> Service:
+    scheduler = _name(options, "-s", DEFAULT_SCHEDULER)
+    flags = F_ONEPACKET if "-o" in options else 0
+    flag_names = SCHEDULER_FLAGS.get(scheduler, OTHER_FLAGS)
+    for name in options.get("-b", "").split(",") if options.get("-b") else []:
+        if name in flag_names:
+            flags |= FLAG_BITS[flag_names.index(name)]
         elif name in OTHER_FLAGS:
             flags |= FLAG_BITS[OTHER_FLAGS.index(name)]
         else:
-            raise _OptionError("-b", f"-b {name}: scheduler {scheduler} has {', '.join(named)}")
-    timeout = (_number(given, "-p", 0, 86400 * 31) if given["-p"] else DEFAULT_PERSISTENCE) if "-p" in given else 0
-    return Service(key, scheduler, flags, timeout, _netmask(key, given), _name(given, "--pe", ""))
+            raise _OptionError("-b", f"-b {name}: scheduler {scheduler} has {', '.join(flag_names)}")
+    timeout = (
+        (_number(options, "-p", 0, 86400 * 31) if options["-p"] else DEFAULT_PERSISTENCE) if "-p" in options else 0
+    )
+    return Service(key, scheduler, flags, timeout, _netmask(key, options), _name(options, "--pe", ""))
 
 
-def _netmask(key: ServiceKey, given: dict[str, str]) -> int:
-    if "-M" not in given:
+def _netmask(key: ServiceKey, options: dict[str, str]) -> int:
+    if "-M" not in options:
         return 128
     if key.family == AF_INET6:
-        return _number(given, "-M", 128, 128)
+        return _number(options, "-M", 128, 128)
     try:
-        mask = int(IPv4Address(given["-M"]))
+        mask = int(IPv4Address(options["-M"]))
     except ValueError as error:
         raise _OptionError("-M", str(error)) from None
     prefix = bin(mask).count("1")
     return prefix if mask == 0xFFFFFFFF << (32 - prefix) & 0xFFFFFFFF else -mask
 
 
-def _destination(given: dict[str, str]) -> Destination:
-    if "-r" not in given:
+def _destination(options: dict[str, str]) -> Destination:
+    if "-r" not in options:
         raise _OptionError("", "a destination needs -r address:port")
-    address, port = _endpoint(given, "-r")
-    forward = next((FORWARDS[option] for option in FORWARDS if option in given), Forward.DR)
-    kind = given.get("--tun-type", "ipip")
+    address, port = _endpoint(options, "-r")
+    forward = next((FORWARDS[option] for option in FORWARDS if option in options), Forward.DR)
+    kind = options.get("--tun-type", "ipip")
     if kind.upper() not in Tunnel.__members__:
         raise _OptionError("--tun-type", f"--tun-type {kind}: ipip, gue or gre is wanted")
     return Destination(
         address,
         port,
         forward,
-        _number(given, "-w", 1, 0x7FFFFFFF),
-        _number(given, "-x", 0, 0x7FFFFFFF),
-        _number(given, "-y", 0, 0x7FFFFFFF),
+        _number(options, "-w", 1, 0x7FFFFFFF),
+        _number(options, "-x", 0, 0x7FFFFFFF),
+        _number(options, "-y", 0, 0x7FFFFFFF),
         Tunnel[kind.upper()],
-        _number(given, "--tun-port", 0, 65535),
-        next((flag for flag, option in TUNNEL_FLAGS.items() if option in given), 0),
+        _number(options, "--tun-port", 0, 65535),
+        next((flag for flag, option in TUNNEL_FLAGS.items() if option in options), 0),
     )

@@ -36,7 +36,7 @@ _SEQUENCES = struct.Struct("!6I")
 _TYPE_INET6 = 0x01
 _LENGTH = 0x0FFF  # of the second field; the bits above are the record's version, 0
 _SEQ_DATA, _PE_DATA, _PE_NAME, _OPTIONAL = 1, 2, 3, 0x40
-MOST = 255  # records in a datagram
+MAX_RECORDS = 255  # records in a datagram
 
 
 class Sequences(NamedTuple):
@@ -108,7 +108,7 @@ def datagrams(syncid: int, records: Iterable[Record], maxlen: int) -> Iterator[b
     size = _HEADER.size
     for value in records:
         part = record(value)
-        if parts and (len(parts) == MOST or _aligned(size) + len(part) > maxlen):
+        if parts and (len(parts) == MAX_RECORDS or _aligned(size) + len(part) > maxlen):
             yield _datagram(syncid, parts)
             parts, size = [], _HEADER.size
         parts.append(part)
@@ -188,9 +188,9 @@ def _options(data: bytes) -> Iterator[tuple[int, bytes]]:
         if offset + 2 > len(data) or offset + 2 + data[offset + 1] > len(data):
             raise ValueError("sync record ends within an option")
         kind, length = data[offset], data[offset + 1]
-        known = kind & ~_OPTIONAL
-        if known in (_SEQ_DATA, _PE_DATA, _PE_NAME):
-            yield known, data[offset + 2 : offset + 2 + length]
+        option_type = kind & ~_OPTIONAL
+        if option_type in (_SEQ_DATA, _PE_DATA, _PE_NAME):
+            yield option_type, data[offset + 2 : offset + 2 + length]
         elif not kind & _OPTIONAL:
             raise ValueError(f"sync record with an option of type {kind}")
         offset += 2 + length

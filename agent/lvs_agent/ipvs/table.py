@@ -87,11 +87,11 @@ class Service:
     pe_name: str = ""
 
     def __post_init__(self) -> None:
-        whole = 32 if self.key.family == AF_INET else 128
+        address_bits = 32 if self.key.family == AF_INET else 128
         if self.timeout and self.flags & F_PERSISTENT:
             object.__setattr__(self, "flags", self.flags & ~F_PERSISTENT)
-        if self.netmask > whole or not (self.timeout or self.flags & F_PERSISTENT):
-            object.__setattr__(self, "netmask", whole)
+        if self.netmask > address_bits or not (self.timeout or self.flags & F_PERSISTENT):
+            object.__setattr__(self, "netmask", address_bits)
 
 
 @dataclass(frozen=True)

@@ -36,7 +36,7 @@ Key = tuple[int, str, int, str, int]
 """The fields that identify a connection: protocol, client and virtual address with their ports."""
 
 
-class _Way(NamedTuple):
+class _Forwarding(NamedTuple):
     forward: Forward
     mark: int
 
@@ -46,13 +46,13 @@ class Ways:
 
     def __init__(self, table: Table) -> None:
         self._table = table
-        self._by_mark: dict[tuple[int, str, int], _Way] = {}
+        self._by_mark: dict[tuple[int, str, int], _Forwarding] = {}
         for key, entry in table.items():
             if key.fwmark:
                 for one in entry.destinations:
-                    self._by_mark.setdefault((key.family, one.address, one.port), _Way(one.forward, key.fwmark))
+                    self._by_mark.setdefault((key.family, one.address, one.port), _Forwarding(one.forward, key.fwmark))
 
-    def find(self, connection: Connection) -> _Way | None:
+    def find(self, connection: Connection) -> _Forwarding | None:
         """The method and mark of a connection; None if its service is not in the table."""
         family = AF_INET6 if ":" in connection.client else AF_INET
         if connection.protocol == "IP":
@@ -69,13 +69,13 @@ class Ways:
                 return way
         return None
 
-    def _of(self, key: ServiceKey, connection: Connection, mark: int) -> _Way | None:
+    def _of(self, key: ServiceKey, connection: Connection, mark: int) -> _Forwarding | None:
         entry = self._table.get(key)
         if entry is None or not entry.destinations:
             return None
         same = [one for one in entry.destinations if one.address == connection.destination]
         exact = [one for one in same if one.port == connection.destination_port]
-        return _Way((exact or same or entry.destinations)[0].forward, mark)
+        return _Forwarding((exact or same or entry.destinations)[0].forward, mark)
 
 
 def records(connections: Iterable[Connection], ways: Ways) -> Iterator[sync.Record]:
@@ -118,7 +118,7 @@ def key_of(one: sync.Record) -> Key:
     return one.protocol, one.client, one.client_port, one.virtual, one.virtual_port
 
 
-def missing(sent: Iterable[sync.Record], have: Iterable[Connection]) -> tuple[sync.Record, ...]:
-    """The records in `sent` that the receiver's connections (`have`) lack."""
-    here = {key(one) for one in have}
-    return tuple(one for one in sent if key_of(one) not in here)
+def missing(sent: Iterable[sync.Record], current: Iterable[Connection]) -> tuple[sync.Record, ...]:
+    """The records in `sent` that the receiver's connections (`current`) lack."""
+    present = {key(one) for one in current}
+    return tuple(one for one in sent if key_of(one) not in present)

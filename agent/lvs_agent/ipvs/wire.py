@@ -144,8 +144,8 @@ def of_service(command: Command, key: ServiceKey) -> bytes:
     return genl.payload(command, service_name(key))
 
 
-def destination(command: Command, named: bytes, value: Destination) -> bytes:
-    """NEW_DEST, SET_DEST or DEL_DEST in the service ``named``, which ``service_name`` has encoded."""
+def destination(command: Command, encoded_key: bytes, value: Destination) -> bytes:
+    """NEW_DEST, SET_DEST or DEL_DEST in the service ``encoded_key``, which ``service_name`` has encoded."""
     family = value.family
     head = _DEST.pack(
         6,
@@ -166,7 +166,7 @@ def destination(command: Command, named: bytes, value: Destination) -> bytes:
     )
     thresholds = _THRESHOLDS.pack(8, DEST_U_THRESH, value.upper, 8, DEST_L_THRESH, value.lower)
     tunnel = _tunnel(value) if value.forward is Forward.TUN else b""
-    return genl.payload(command, named + netlink.nested(CMD_ATTR_DEST, head, tunnel, thresholds))
+    return genl.payload(command, encoded_key + netlink.nested(CMD_ATTR_DEST, head, tunnel, thresholds))
 
 
 def _tunnel(value: Destination) -> bytes:
@@ -185,10 +185,10 @@ def start_daemon(daemon: Daemon) -> bytes:
         _u8(DAEMON_MCAST_TTL, daemon.ttl) if daemon.ttl else b"",
     ]
     if daemon.group:
-        six = ":" in daemon.group
-        family = AF_INET6 if six else AF_INET
+        is_ipv6 = ":" in daemon.group
+        family = AF_INET6 if is_ipv6 else AF_INET
         optional.append(
-            netlink.attribute(DAEMON_MCAST_GROUP6 if six else DAEMON_MCAST_GROUP, inet_pton(family, daemon.group))
+            netlink.attribute(DAEMON_MCAST_GROUP6 if is_ipv6 else DAEMON_MCAST_GROUP, inet_pton(family, daemon.group))
         )
     return genl.payload(
         Command.NEW_DAEMON,

@@ -19,52 +19,54 @@ class Delay:
 
 
 @dataclass(frozen=True)
-class Steady:
+class DebouncedState:
     """The debounced state, and since when the real state has differed."""
 
     up: bool
     since: float | None = None
 
 
-Steadies = Mapping[str, Steady]
+DebouncedStates = Mapping[str, DebouncedState]
 """By the interface's name."""
 Delays = Mapping[str, Delay]
 
 
-def steadied(before: Steadies, links: Links, delays: Delays, now: float) -> dict[str, Steady]:
+def debounce(before: DebouncedStates, links: Links, delays: Delays, now: float) -> dict[str, DebouncedState]:
     """The debounced states after an update. A new, re-created or removed interface counts at once."""
-    after: dict[str, Steady] = {}
+    after: dict[str, DebouncedState] = {}
     for name, delay in delays.items():
         interface, old = named(links, name), before.get(name)
         if interface is None:
             continue
         if old is None or old.up is interface.up:
-            after[name] = Steady(interface.up)
+            after[name] = DebouncedState(interface.up)
             continue
         since = now if old.since is None else old.since
         over = now >= since + (delay.up if interface.up else delay.down)
-        after[name] = Steady(interface.up) if over else Steady(old.up, since)
+        after[name] = DebouncedState(interface.up) if over else DebouncedState(old.up, since)
     return after
 
 
-def view(links: Links, steadies: Steadies) -> Links:
+def view(links: Links, states: DebouncedStates) -> Links:
     """The interfaces with their debounced states."""
-    if all(steady.since is None for steady in steadies.values()):
+    if all(steady.since is None for steady in states.values()):
         return links
-    seen = Snapshot(links)
+    snapshot = Snapshot(links)
     for index, interface in links.items():
-        steady = steadies.get(interface.name)
+        steady = states.get(interface.name)
         if steady is not None and steady.up is not interface.up:
-            both = IFF_UP | IFF_RUNNING
-            seen[index] = replace(interface, flags=interface.flags | both if steady.up else interface.flags & ~both)
-    return seen
+            up_flags = IFF_UP | IFF_RUNNING
+            snapshot[index] = replace(
+                interface, flags=interface.flags | up_flags if steady.up else interface.flags & ~up_flags
+            )
+    return snapshot
 
 
-def wake_at(steadies: Steadies, delays: Delays) -> float | None:
+def wake_at(states: DebouncedStates, delays: Delays) -> float | None:
     """When the next pending change counts, or None."""
     moments = [
         steady.since + (delays[name].down if steady.up else delays[name].up)
-        for name, steady in steadies.items()
+        for name, steady in states.items()
         if steady.since is not None
     ]
     return min(moments, default=None)

@@ -71,12 +71,14 @@ def remove(device: Device, sequence: int) -> bytes:
     return _message(RTM_DELLINK, REQUEST, device.name, b"", sequence)
 
 
-def raised(link: Raised, sequence: int, *, down: bool = False) -> bytes:
+def set_link_state(link: Raised, sequence: int, *, down: bool = False) -> bytes:
     """Set an interface up or down."""
     return _message(RTM_NEWLINK, REQUEST, link.interface, b"", sequence, flags=(0 if down else IFF_UP, IFF_UP))
 
 
-def _message(kind: int, how: int, name: str, body: bytes, sequence: int, flags: tuple[int, int] = (0, 0)) -> bytes:
+def _message(
+    kind: int, request_flags: int, name: str, body: bytes, sequence: int, flags: tuple[int, int] = (0, 0)
+) -> bytes:
     parts: list[bytes] = [struct.pack("=BxHiII", 0, 0, 0, *flags), attribute(_IFNAME, octets(name) + b"\0"), body]
     payload = b"".join(parts)
-    return frame(kind, how, sequence, payload)
+    return frame(kind, request_flags, sequence, payload)

@@ -33,7 +33,7 @@ def is_table_gone(name: str) -> bool:
 def run(commands: str) -> None:
     """Run nft with these commands; errors are only logged. Only for the end of a process: it blocks."""
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             [PROGRAM, commands],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
@@ -44,5 +44,5 @@ def run(commands: str) -> None:
     except (OSError, subprocess.TimeoutExpired) as error:
         log.error("%s: %s", PROGRAM, error)
         return
-    if done.returncode:
-        log.error("%s: %s", PROGRAM, done.stderr.decode(errors="replace").strip())
+    if process.returncode:
+        log.error("%s: %s", PROGRAM, process.stderr.decode(errors="replace").strip())

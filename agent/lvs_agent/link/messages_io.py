@@ -19,7 +19,7 @@ from pyroute2.netlink.rtnl.rtmsg import nh, rtmsg
 
 from ..system.netlink import CREATE, EXCL, REPLACE, REQUEST
 from . import device
-from .state import Address, Device, Hop, Raised, Route, Rule, Thing
+from .state import Address, Device, Hop, KernelObject, Raised, Route, Rule
 
 RTM_NEWADDR, RTM_DELADDR, RTM_NEWROUTE, RTM_DELROUTE, RTM_NEWRULE, RTM_DELRULE = 20, 21, 24, 25, 32, 33
 _LINK, _NOWHERE, _ONLINK = 253, 255, 4
@@ -45,19 +45,27 @@ class _Route(rtmsg):  # type: ignore[misc]
         return _Hop
 
 
-def message(thing: Thing, indexes: Mapping[str, int], sequence: int, *, remove: bool) -> bytes:
+def message(kernel_object: KernelObject, indexes: Mapping[str, int], sequence: int, *, remove: bool) -> bytes:
     """Encode the message that adds or removes the object. indexes: the interfaces' by name."""
-    if isinstance(thing, Raised):
-        return device.raised(thing, sequence, down=remove)
-    if isinstance(thing, Device):
-        return device.remove(thing, sequence) if remove else device.create(thing, indexes[thing.base], sequence)
-    if isinstance(thing, Address):
-        message, kinds, flags = _address_message(thing, indexes, remove=remove), (RTM_NEWADDR, RTM_DELADDR), REPLACE
-    elif isinstance(thing, Route):
+    if isinstance(kernel_object, Raised):
+        return device.set_link_state(kernel_object, sequence, down=remove)
+    if isinstance(kernel_object, Device):
+        return (
+            device.remove(kernel_object, sequence)
+            if remove
+            else device.create(kernel_object, indexes[kernel_object.base], sequence)
+        )
+    if isinstance(kernel_object, Address):
+        message, kinds, flags = (
+            _address_message(kernel_object, indexes, remove=remove),
+            (RTM_NEWADDR, RTM_DELADDR),
+            REPLACE,
+        )
+    elif isinstance(kernel_object, Route):
         # as `ip route prepend`: before another route to the same network. The same route twice is still refused
-        message, kinds, flags = _route_message(thing, indexes, remove=remove), (RTM_NEWROUTE, RTM_DELROUTE), 0
+        message, kinds, flags = _route_message(kernel_object, indexes, remove=remove), (RTM_NEWROUTE, RTM_DELROUTE), 0
     else:
-        message, kinds, flags = _rule_message(thing), (RTM_NEWRULE, RTM_DELRULE), EXCL
+        message, kinds, flags = _rule_message(kernel_object), (RTM_NEWRULE, RTM_DELRULE), EXCL
     message["header"]["type"] = kinds[remove]
     message["header"]["flags"] = REQUEST if remove else REQUEST | CREATE | flags
     message["header"]["sequence_number"] = sequence

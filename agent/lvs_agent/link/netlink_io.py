@@ -30,6 +30,7 @@ from .state import (
     AddressSeen,
     Device,
     KernelAddress,
+    KernelObject,
     LinkEvent,
     LinkGone,
     LinkSeen,
@@ -38,7 +39,6 @@ from .state import (
     RouteGone,
     Rule,
     SettingChanged,
-    Thing,
 )
 
 log = logging.getLogger("lvs-agent")
@@ -53,72 +53,78 @@ _PER_SEND = 128  # messages; the answers fit in the socket's buffer even if the 
 _MAX_QUEUED = 100_000  # messages; more than the monitor's buffer holds
 _PER_TURN = 64  # messages that the monitor reads per loop iteration
 
-THERE_ALREADY = frozenset({errno.EEXIST})
-GONE_ALREADY = frozenset({errno.EADDRNOTAVAIL, errno.ENODEV, errno.ESRCH, errno.ENOENT})
+ALREADY_PRESENT = frozenset({errno.EEXIST})
+ALREADY_ABSENT = frozenset({errno.EADDRNOTAVAIL, errno.ENODEV, errno.ESRCH, errno.ENOENT})
 
 
 @dataclass(frozen=True)
 class Failure:
     """An object that the kernel refused, and the errno."""
 
-    thing: Thing
+    kernel_object: KernelObject
     errno: int
 
     def __str__(self) -> str:
-        return f"{describe(self.thing)}: {os.strerror(self.errno)}"
+        return f"{describe(self.kernel_object)}: {os.strerror(self.errno)}"
 
 
 @dataclass(frozen=True)
 class Batch:
-    """Encoded messages; the sequence number of each is its index in `things`. tolerated: errnos that are no failure."""
+    """Encoded messages; the sequence number of each is its index in `kernel_objects`. tolerated: errnos that are no
+    failure.
+    """
 
-    things: tuple[Thing, ...]
+    kernel_objects: tuple[KernelObject, ...]
     messages: tuple[bytes, ...]
     tolerated: frozenset[int]
 
 
-def batch(things: Sequence[Thing], indexes: Mapping[str, int], *, remove: bool = False) -> Batch:
+def batch(kernel_objects: Sequence[KernelObject], indexes: Mapping[str, int], *, remove: bool = False) -> Batch:
     """Encode messages that add these objects, or remove them in reverse order.
 
     Objects on an interface that does not exist are left out: they cannot be added and need not be removed.
     """
-    usable = tuple(thing for thing in things if _interfaces(thing) <= indexes.keys())
+    usable = tuple(kernel_object for kernel_object in kernel_objects if _interfaces(kernel_object) <= indexes.keys())
     ordered = usable[::-1] if remove else usable
-    messages = tuple(message(thing, indexes, sequence, remove=remove) for sequence, thing in enumerate(ordered))
-    return Batch(ordered, messages, GONE_ALREADY if remove else THERE_ALREADY)
+    messages = tuple(
+        message(kernel_object, indexes, sequence, remove=remove) for sequence, kernel_object in enumerate(ordered)
+    )
+    return Batch(ordered, messages, ALREADY_ABSENT if remove else ALREADY_PRESENT)
 
 
-def adjusting(devices: Sequence[Device]) -> Batch:
+def adjust_batch(devices: Sequence[Device]) -> Batch:
     """The messages that configure our own interfaces after their creation."""
     messages = tuple(device.adjust(each, sequence) for sequence, each in enumerate(devices))
     return Batch(tuple(devices), messages, frozenset())
 
 
-def joining_vrfs(vrfs: Mapping[Device, int]) -> Batch:
+def join_vrfs_batch(vrfs: Mapping[Device, int]) -> Batch:
     """The messages that move our own interfaces into the VRFs with these indexes."""
     messages = tuple(device.join_vrf(each, vrfs[each], sequence) for sequence, each in enumerate(vrfs))
     return Batch(tuple(vrfs), messages, frozenset())
 
 
-def _interfaces(thing: Thing) -> AbstractSet[str]:
-    if isinstance(thing, Address):
-        return {thing.interface}
-    if isinstance(thing, Route):
-        return {hop.interface for hop in thing.hops if hop.interface}
-    if isinstance(thing, (Device, Raised)):
-        return {thing.base if isinstance(thing, Device) else thing.interface}
+def _interfaces(kernel_object: KernelObject) -> AbstractSet[str]:
+    if isinstance(kernel_object, Address):
+        return {kernel_object.interface}
+    if isinstance(kernel_object, Route):
+        return {hop.interface for hop in kernel_object.hops if hop.interface}
+    if isinstance(kernel_object, (Device, Raised)):
+        return {kernel_object.base if isinstance(kernel_object, Device) else kernel_object.interface}
     return frozenset()  # a rule may name an interface that comes later
 
 
-def describe(thing: Thing) -> str:
+def describe(kernel_object: KernelObject) -> str:
     """The object in words, for messages."""
-    if isinstance(thing, Address):
-        return f"{ip_address(thing.address)} on {thing.interface}"
-    if isinstance(thing, Route):
-        return f"route to {ip_address(thing.destination)}/{thing.prefixlen} in table {thing.table}"
-    if isinstance(thing, Rule):
-        return f"rule with preference {thing.priority}"
-    return f"interface {thing.name if isinstance(thing, Device) else thing.interface}"
+    if isinstance(kernel_object, Address):
+        return f"{ip_address(kernel_object.address)} on {kernel_object.interface}"
+    if isinstance(kernel_object, Route):
+        return (
+            f"route to {ip_address(kernel_object.destination)}/{kernel_object.prefixlen} in table {kernel_object.table}"
+        )
+    if isinstance(kernel_object, Rule):
+        return f"rule with preference {kernel_object.priority}"
+    return f"interface {kernel_object.name if isinstance(kernel_object, Device) else kernel_object.interface}"
 
 
 class Netlink:
@@ -129,18 +135,20 @@ class Netlink:
         self._socket.setblocking(False)
         self._socket.bind((0, 0))
 
-    def apply(self, wanted: Batch) -> tuple[Failure, ...]:
+    def apply(self, changes: Batch) -> tuple[Failure, ...]:
         """Send the messages and return the failures. The kernel has processed all when this returns."""
         failures: list[Failure] = []
-        for start in range(0, len(wanted.messages), _PER_SEND):
+        for start in range(0, len(changes.messages), _PER_SEND):
             try:
-                self._socket.send(b"".join(wanted.messages[start : start + _PER_SEND]))
+                self._socket.send(b"".join(changes.messages[start : start + _PER_SEND]))
             except OSError as error:
-                failures += [Failure(each, error.errno or 0) for each in wanted.things[start : start + _PER_SEND]]
+                failures += [
+                    Failure(each, error.errno or 0) for each in changes.kernel_objects[start : start + _PER_SEND]
+                ]
             failures += [
-                Failure(wanted.things[sequence], number)
+                Failure(changes.kernel_objects[sequence], number)
                 for sequence, number in self._errors()
-                if number not in wanted.tolerated and sequence < len(wanted.things)
+                if number not in changes.tolerated and sequence < len(changes.kernel_objects)
             ]
         return tuple(failures)
 
@@ -160,7 +168,7 @@ class Netlink:
                     yield answer.sequence, number
 
     def close(self) -> None:
-        """Give the descriptor back."""
+        """Close the socket."""
         self._socket.close()
 
 
@@ -177,9 +185,9 @@ class Monitor:
         """The descriptor for the event loop."""
         return self._socket.fileno()
 
-    def routes(self, *, wanted: bool) -> None:
-        """Also receive messages about routes and rules, only if `wanted`: a full table can give thousands a second."""
-        option = 1 if wanted else 2  # NETLINK_ADD_MEMBERSHIP, NETLINK_DROP_MEMBERSHIP
+    def routes(self, *, enabled: bool) -> None:
+        """Also receive messages about routes and rules, only if `enabled`: a full table can give thousands a second."""
+        option = 1 if enabled else 2  # NETLINK_ADD_MEMBERSHIP, NETLINK_DROP_MEMBERSHIP
         for group in _ROUTE_GROUPS:
             self._socket.setsockopt(_SOL_NETLINK, option, group)
 
@@ -190,10 +198,10 @@ class Monitor:
             asking.settimeout(5.0)  # the kernel normally answers at once
             for kind in (RTM_GETLINK, RTM_GETADDR):
                 asking.send(netlink.frame(kind, netlink.REQUEST | netlink.DUMP, 1, bytes(16)))
-                done = False
-                while not done:
+                finished = False
+                while not finished:
                     for answer in netlink.messages(asking.recv(1 << 17)):
-                        done = done or answer.kind in (netlink.DONE, netlink.ERROR)
+                        finished = finished or answer.kind in (netlink.DONE, netlink.ERROR)
                         messages += _messages_of(answer.kind, bytes(answer.body))
         return messages
 
@@ -228,7 +236,7 @@ class Monitor:
                     raise
 
     def close(self) -> None:
-        """Give the descriptor back."""
+        """Close the socket."""
         self._socket.close()
 
 

@@ -44,17 +44,17 @@ class Routes:
         for family in (socket.AF_INET, socket.AF_INET6):
             body = _ROUTE.pack(family, 0, 0, 0, 0, protocol, 0, 0, 0)
             self._socket.send(netlink.frame(_RTM_GETROUTE, netlink.REQUEST | netlink.DUMP, 1, body))
-            done = False
-            while not done:
+            finished = False
+            while not finished:
                 for answer in netlink.messages(self._socket.recv(1 << 17)):
                     if answer.kind == netlink.ERROR and (number := netlink.error(answer)):
                         raise OSError(number, "the kernel does not list its routes")
-                    done = done or answer.kind in (netlink.DONE, netlink.ERROR)
+                    finished = finished or answer.kind in (netlink.DONE, netlink.ERROR)
                     routes += decode(answer.kind, bytes(answer.body), protocol)
         return routes
 
     def close(self) -> None:
-        """Give the descriptor back."""
+        """Close the socket."""
         self._socket.close()
 
 

@@ -31,33 +31,33 @@ class Settings:
         self.originals: Originals = dict(originals)
         self.problems: dict[str, str] = {}
         """By path: why a sysctl is below its minimum."""
-        self.wanted: Mapping[str, int] = {}
+        self.minimums: Mapping[str, int] = {}
 
-    def configure(self, wanted: Mapping[str, int]) -> bool:
+    def configure(self, minimums: Mapping[str, int]) -> bool:
         """Raise sysctls to these minimum values, restore others, ignore missing ones. True if `originals` changed."""
-        self.wanted = wanted
-        self.problems = {path: text for path, text in self.problems.items() if path in wanted}
-        unwanted = [path for path in self.originals if path not in wanted]
+        self.minimums = minimums
+        self.problems = {path: text for path, text in self.problems.items() if path in minimums}
+        unwanted = [path for path in self.originals if path not in minimums]
         for path in unwanted:
-            was, raised = self.originals.pop(path)
-            if read(path) == raised and (problem := write(path, was)):
+            original, raised = self.originals.pop(path)
+            if read(path) == raised and (problem := write(path, original)):
                 log.error("%s", problem)
-        return self.repair(wanted) or bool(unwanted)
+        return self.repair(minimums) or bool(unwanted)
 
     def repair(self, paths: Iterable[str]) -> bool:
         """Raise those of these wanted sysctls that are too low. True if `originals` changed."""
-        known = len(self.originals)
+        count = len(self.originals)
         for path in paths:
-            have, least, logged = read(path), self.wanted[path], self.problems.pop(path, "")
-            if have is None or have >= least:
+            current, minimum, logged = read(path), self.minimums[path], self.problems.pop(path, "")
+            if current is None or current >= minimum:
                 continue
-            if problem := write(path, least):
+            if problem := write(path, minimum):
                 self.problems[path] = problem
                 if problem != logged:
                     log.error("%s", problem)
             else:
-                self.originals.setdefault(path, (have, least))
-        return len(self.originals) != known
+                self.originals.setdefault(path, (current, minimum))
+        return len(self.originals) != count
 
 
 def read(path: str) -> int | None:

@@ -133,7 +133,7 @@ class Raised:
     interface: str
 
 
-Thing = Union[Address, Route, Rule, Device, Raised]
+KernelObject = Union[Address, Route, Rule, Device, Raised]
 """An object that a virtual router sets as MASTER, or that exists as long as the agent runs."""
 
 
@@ -173,7 +173,7 @@ class Interface:
     @cached_property
     def packed(self) -> frozenset[bytes]:
         """Its addresses, for searching."""
-        return frozenset(held.address for held in self.addresses)
+        return frozenset(address.address for address in self.addresses)
 
 
 @dataclass(frozen=True)
@@ -288,10 +288,10 @@ def apply(links: Links, message: LinkEvent) -> dict[int, Interface]:
         changed.pop(message.index, None)
     elif old is not None and isinstance(message, (AddressSeen, AddressGone)):
         key = _key(message.held) if isinstance(message, AddressSeen) else (message.address, message.prefixlen)
-        position = next((at for at, held in enumerate(old.addresses) if _key(held) == key), None)
+        position = next((at for at, address in enumerate(old.addresses) if _key(address) == key), None)
         addresses = old.addresses
         if isinstance(message, AddressGone):
-            addresses = tuple(held for held in addresses if _key(held) != key)
+            addresses = tuple(address for address in addresses if _key(address) != key)
         elif position is None:
             addresses = (*addresses, message.held)
         else:  # keep the kernel's order, because the first one is the primary address
@@ -300,8 +300,8 @@ def apply(links: Links, message: LinkEvent) -> dict[int, Interface]:
     return changed
 
 
-def _key(held: KernelAddress) -> tuple[bytes, int]:
-    return held.address, held.prefixlen
+def _key(address: KernelAddress) -> tuple[bytes, int]:
+    return address.address, address.prefixlen
 
 
 def named(links: Links, name: str) -> Interface | None:
@@ -316,19 +316,19 @@ def places(links: Links, addresses: Iterable[Address] = ()) -> dict[str, int]:
     indexes = {interface.name: interface.index for interface in links.values()}
     for address in addresses:
         if address.interface not in indexes:
-            held = (address.address, address.prefixlen)
+            present = (address.address, address.prefixlen)
             for interface in links.values():
-                if not interface.flags & IFF_LOOPBACK and held in map(_key, interface.addresses):
+                if not interface.flags & IFF_LOOPBACK and present in map(_key, interface.addresses):
                     indexes[address.interface] = interface.index
     return indexes
 
 
 def is_device_present(links: Links, device: Device) -> bool:
     """Whether our own interface exists with the right kind, base and MAC."""
-    have, base = named(links, device.name), named(links, device.base)
-    if have is None or base is None or (have.kind, have.base) != (device.kind, base.index):
+    current, base = named(links, device.name), named(links, device.base)
+    if current is None or base is None or (current.kind, current.base) != (device.kind, base.index):
         return False
-    return not device.mac or have.mac == device.mac
+    return not device.mac or current.mac == device.mac
 
 
 def vrf_of(links: Links, interface: Interface) -> int:
@@ -340,10 +340,10 @@ def vrf_of(links: Links, interface: Interface) -> int:
 def has_address(links: Links, address: bytes) -> bool:
     """Whether an interface has this address, and it can be used."""
     return any(
-        held.address == address and not held.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
+        present.address == address and not present.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
         for interface in links.values()
         if address in interface.packed
-        for held in interface.addresses
+        for present in interface.addresses
     )
 
 
@@ -352,12 +352,12 @@ def primary(interface: Interface, family: int, virtual: AbstractSet[bytes]) -> b
 
     IPv4: the first one that is not secondary. IPv6: a usable link-local one. None if there is none.
     """
-    for held in interface.addresses:
-        if held.address in virtual or len(held.address) != (4 if family == 4 else 16):
+    for address in interface.addresses:
+        if address.address in virtual or len(address.address) != (4 if family == 4 else 16):
             continue
-        if family == 4 and not held.flags & IFA_F_SECONDARY:
-            return held.address
-        usable = not held.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
-        if family == 6 and held.address[0] == 0xFE and held.address[1] & 0xC0 == 0x80 and usable:
-            return held.address
+        if family == 4 and not address.flags & IFA_F_SECONDARY:
+            return address.address
+        usable = not address.flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE)
+        if family == 6 and address.address[0] == 0xFE and address.address[1] & 0xC0 == 0x80 and usable:
+            return address.address
     return None

@@ -35,18 +35,18 @@ log = logging.getLogger("lvs-agent")
 
 DEFAULT_USER = "keepalived_script"
 """keepalived's default user for scripts, if it exists; else root."""
-TERM_PATIENCE = 2.0
-HELD_UP = 30.0
+TERM_GRACE = 2.0
+QUEUE_GRACE = 30.0
 """Seconds that a script may continue while the next one of its queue waits."""
-LEAVE = 5.0
+STOP_GRACE = 5.0
 """Seconds that scripts may continue after the owner has announced its end."""
-LOST = 60.0
+ORPHAN_GRACE = 60.0
 """The same after the owner was killed; a new owner has no access to these scripts."""
 TIMED_OUT = -1000
 NOT_STARTED = -1001
-MOST = 180_000
+MAX_MESSAGE_SIZE = 180_000
 """The most bytes in one message, slightly less than the kernel's default socket buffer."""
-MOST_WAITING = 10_000
+MAX_WAITING = 10_000
 """The most scripts that may wait in all queues; each queue always keeps its latest one."""
 FAREWELL = b"farewell"
 PING = b"ping"
@@ -62,7 +62,7 @@ class Job:
     """One run of one script. `timeout`: in seconds, 0 for none. `ident`: identifies the returned exit status; '' for
     none. `queue`: wait for the previous script of this queue; '' to start at once. `secure`: as root, run only what
     nobody but root can have changed. `keep`: it runs as long as its owner. `mail`: send this instead of running a
-    script. `trouble`: why it cannot run, reported as for any script that was not started.
+    script. `error`: why it cannot run, reported as for any script that was not started.
     """
 
     argv: tuple[str, ...]
@@ -74,7 +74,7 @@ class Job:
     keep: bool = False
     mail: Mail | None = None
     queue: str = ""
-    trouble: str = ""
+    error: str = ""
 
 
 @dataclass
@@ -86,7 +86,7 @@ class _Running:
 
 
 class Helper:
-    """The helper process: `live` runs until its owner has ended."""
+    """The helper process: `run` runs until its owner has ended."""
 
     def __init__(self, owner: socket.socket, forbidden: Forbidden) -> None:
         self._owner, self._forbidden = owner, forbidden
@@ -107,7 +107,7 @@ class Helper:
             signal.signal(number, lambda _number, _frame: None)
         signal.set_wakeup_fd(wakeup.fileno(), warn_on_full_buffer=False)
 
-    def live(self) -> None:
+    def run(self) -> None:
         """Run until the owner and all scripts have ended."""
         poll = select.poll()
         poll.register(self._owner, select.POLLIN)
@@ -125,20 +125,20 @@ class Helper:
     def _receive(self) -> bool:
         """Handle one message from the owner; False after its last one."""
         try:
-            data = self._owner.recv(MOST)
+            data = self._owner.recv(MAX_MESSAGE_SIZE)
         except ConnectionError:  # the owner left a result unread; its last jobs can still be read after this error
-            data = self._owner.recv(MOST)
+            data = self._owner.recv(MAX_MESSAGE_SIZE)
         if data == PING:
             with contextlib.suppress(OSError):
                 self._owner.send(PING)
             return True
         if data and data != FAREWELL:
-            self._take(pickle.loads(data))  # noqa: S301 - from our own parent
+            self._accept_job(pickle.loads(data))  # noqa: S301 - from our own parent
             return True
-        self._leave(LEAVE if data else LOST)
+        self._begin_shutdown(STOP_GRACE if data else ORPHAN_GRACE)
         return False
 
-    def _take(self, job: Job) -> None:
+    def _accept_job(self, job: Job) -> None:
         if job.mail is not None:
             self._outbox.put(job.mail)
             return
@@ -151,13 +151,13 @@ class Helper:
         if len(queue) == 1:
             self._next(job.queue)
         elif len(queue) == 2:
-            self._limit(job.queue, HELD_UP)
-        elif self._behind > MOST_WAITING:  # the latest state has to be notified, earlier ones may be skipped
+            self._limit(job.queue, QUEUE_GRACE)
+        elif self._behind > MAX_WAITING:  # the latest state has to be notified, earlier ones may be skipped
             del queue[1]
             self._behind -= 1
             self._dropped += 1
             if self._dropped == 1:
-                log.error("%d scripts wait for others to end: the oldest are dropped", MOST_WAITING)
+                log.error("%d scripts wait for others to end: the oldest are dropped", MAX_WAITING)
 
     def _next(self, name: str) -> None:
         """Start the next script of a queue; those that cannot be started are skipped."""
@@ -176,7 +176,7 @@ class Helper:
         if not queue:
             del self._queues[name]
         elif len(queue) > 1:
-            self._limit(name, HELD_UP if self._open else _SOON)
+            self._limit(name, QUEUE_GRACE if self._open else _SOON)
 
     def _limit(self, name: str, seconds: float) -> None:
         """Limit the remaining time of a queue's running script."""
@@ -188,7 +188,7 @@ class Helper:
             running.deadline = moment
             heapq.heappush(self._deadlines, (moment, pid))
 
-    def _leave(self, seconds: float) -> None:
+    def _begin_shutdown(self, seconds: float) -> None:
         """Prepare the end after the owner has gone: end scripts with `keep` or `ident`, and limit the others."""
         self._open = False
         self._outbox.close()
@@ -201,8 +201,8 @@ class Helper:
 
     def _start(self, job: Job) -> bool:
         try:
-            if job.trouble:
-                raise OSError(job.trouble)
+            if job.error:
+                raise OSError(job.error)
             identity = _identity(job.user, job.group, secure=job.secure)
             reason = self._forbidden(job.argv[0]) if job.secure and os.geteuid() == 0 and not identity else None
             if reason is not None:
@@ -260,7 +260,7 @@ class Helper:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(pid, signal.SIGKILL if running.is_signalled else signal.SIGTERM)
             running.is_signalled, running.deadline = True, float("inf")
-            self._set_deadline(pid, now + (TERM_PATIENCE if self._open else _KILL_SOON))
+            self._set_deadline(pid, now + (TERM_GRACE if self._open else _KILL_SOON))
 
     def _poll_timeout(self) -> float | None:
         """Milliseconds until the next time limit, None without one."""
@@ -272,9 +272,12 @@ class Helper:
                 self._owner.send(pickle.dumps((job.ident, status)))
 
 
-def environment(ours: Mapping[str, str]) -> dict[str, str]:
+def environment(agent_environment: Mapping[str, str]) -> dict[str, str]:
     """The part of the agent's environment that scripts get."""
-    return {"PATH": SEARCH_PATH, **{name: value for name, value in ours.items() if name not in _NOT_INHERITED}}
+    return {
+        "PATH": SEARCH_PATH,
+        **{name: value for name, value in agent_environment.items() if name not in _NOT_INHERITED},
+    }
 
 
 def _identity(user: str | None, group: str | None, *, secure: bool) -> dict[str, Any]:

@@ -27,16 +27,16 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-MOST_WAITING = 1000
+MAX_WAITING = 1000
 """The most mails that may wait for a slow server; more are dropped and counted."""
-TOGETHER = 100
+MAX_MAILS_PER_CONNECTION = 100
 """The most mails over one connection."""
 _MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec"
-LONGEST, USUAL = 998, 78
+MAX_LINE_LENGTH, RECOMMENDED_LINE_LENGTH = 998, 78
 """The maximum and the recommended number of characters in a line (RFC 5322, 2.1.1)."""
-HERE = "\0"
+HOST_PLACEHOLDER = "\0"
 """A placeholder for this host's canonical name. Resolving it may take long, so only the sending process does it."""
-SESSION = 60
+SESSION_TIMEOUT = 60
 """Seconds for one connection, plus the server's own time limit for every ten mails."""
 
 
@@ -70,9 +70,9 @@ def message(mail: Mail, date: str) -> bytes:
     lines = (
         f"Date: {date}",
         f"From: {mail.sender}",
-        folded(f"Subject: {mail.subject}", LONGEST),
+        fold_line(f"Subject: {mail.subject}", MAX_LINE_LENGTH),
         "X-Mailer: Keepalived",
-        folded(f"To: {', '.join(mail.recipients)}", USUAL),
+        fold_line(f"To: {', '.join(mail.recipients)}", RECOMMENDED_LINE_LENGTH),
         "",
         mail.body,
         "",
@@ -81,22 +81,25 @@ def message(mail: Mail, date: str) -> bytes:
     return octets("\r\n".join(lines))
 
 
-def folded(line: str, most: int) -> str:
-    """Fold a header line at blanks into lines of at most `most` characters, if possible (RFC 5322, 2.2.3)."""
+def fold_line(line: str, width: int) -> str:
+    """Fold a header line at blanks into lines of at most `width` characters, if possible (RFC 5322, 2.2.3)."""
     lines: list[str] = []
-    for word in line.split(" ") if len(line) > most else [line]:
-        if lines and len(lines[-1]) + 1 + len(word) <= most:
+    for word in line.split(" ") if len(line) > width else [line]:
+        if lines and len(lines[-1]) + 1 + len(word) <= width:
             lines[-1] += f" {word}"
         else:
             lines.append(f" {word}" if lines else word)
     return "\r\n".join(lines)
 
 
-def named(mail: Mail, host: str) -> Mail:
-    """The mail with HERE replaced by the host's name."""
-    server = replace(mail.server, helo=mail.server.helo.replace(HERE, host))
+def with_host_name(mail: Mail, host: str) -> Mail:
+    """The mail with HOST_PLACEHOLDER replaced by the host's name."""
+    server = replace(mail.server, helo=mail.server.helo.replace(HOST_PLACEHOLDER, host))
     return replace(
-        mail, server=server, sender=mail.sender.replace(HERE, host), subject=mail.subject.replace(HERE, host)
+        mail,
+        server=server,
+        sender=mail.sender.replace(HOST_PLACEHOLDER, host),
+        subject=mail.subject.replace(HOST_PLACEHOLDER, host),
     )
 
 
@@ -123,18 +126,18 @@ def deliver(mails: Sequence[tuple[Mail, float]]) -> dict[str, int]:
     Raises OSError, which includes smtplib's errors, if the session with the server fails.
     """
     refused: dict[str, int] = {}
-    if any(HERE in mail.server.helo + mail.sender + mail.subject for mail, _written in mails):
+    if any(HOST_PLACEHOLDER in mail.server.helo + mail.sender + mail.subject for mail, _written in mails):
         host = canonical_name()
-        mails = [(named(mail, host), written) for mail, written in mails]
+        mails = [(with_host_name(mail, host), written_at) for mail, written_at in mails]
     client = _connect(mails[0][0].server)
-    for number, (mail, written) in enumerate(mails):
+    for number, (mail, written_at) in enumerate(mails):
         try:
-            trouble = _one(client, mail, written)
+            refusal = _send_mail(client, mail, written_at)
         except OSError as error:
-            refused[legible(error)] = len(mails) - number
+            refused[describe_error(error)] = len(mails) - number
             break
-        if trouble:
-            refused[trouble] = refused.get(trouble, 0) + 1
+        if refusal:
+            refused[refusal] = refused.get(refusal, 0) + 1
     with contextlib.suppress(OSError):
         client.quit()
     return refused
@@ -175,21 +178,21 @@ def log_in(client: smtplib.SMTP, user: str, password: str) -> None:
         raise PermissionError(f"login: {_text(code, answer)}")
 
 
-def _one(client: smtplib.SMTP, mail: Mail, written: float) -> str:
+def _send_mail(client: smtplib.SMTP, mail: Mail, written_at: float) -> str:
     """Send one mail; return what the server refused, '' if nothing."""
     code, answer = client.mail(mail.sender)
-    taken = 0
-    trouble = "" if code == 250 else f"sender {mail.sender}: {_text(code, answer)}"
+    accepted = 0
+    refusal = "" if code == 250 else f"sender {mail.sender}: {_text(code, answer)}"
     for recipient in mail.recipients if code == 250 else ():
         code, answer = client.rcpt(recipient)
-        taken += code in (250, 251)
+        accepted += code in (250, 251)
         if code not in (250, 251):
-            trouble = f"recipient {recipient}: {_text(code, answer)}"
-    if taken:
-        code, answer = client.data(message(mail, date_of(written)))
-        return trouble if code == 250 else _text(code, answer)
+            refusal = f"recipient {recipient}: {_text(code, answer)}"
+    if accepted:
+        code, answer = client.data(message(mail, date_of(written_at)))
+        return refusal if code == 250 else _text(code, answer)
     client.rset()
-    return trouble or "nobody took it"
+    return refusal or "nobody took it"
 
 
 def _text(code: int, answer: bytes) -> str:
@@ -206,10 +209,10 @@ class Outbox:
 
     def put(self, mail: Mail) -> None:
         """Queue a mail; returns at once."""
-        if len(self._waiting) >= MOST_WAITING:
+        if len(self._waiting) >= MAX_WAITING:
             self._dropped += 1
             if self._dropped == 1:
-                log.error("%d mails wait for %s: newer ones are dropped", MOST_WAITING, mail.server.host)
+                log.error("%d mails wait for %s: newer ones are dropped", MAX_WAITING, mail.server.host)
             return
         self._waiting.append((mail, time.time()))
         self.start_next()
@@ -233,7 +236,7 @@ class Outbox:
 
     def _begin(self) -> None:
         server = self._waiting[0][0].server
-        batch = [each for each in self._waiting if each[0].server == server][:TOGETHER]
+        batch = [each for each in self._waiting if each[0].server == server][:MAX_MAILS_PER_CONNECTION]
         self._pid = os.fork()
         if self._pid == 0:
             try:
@@ -252,15 +255,15 @@ def _send_batch(batch: Sequence[tuple[Mail, float]]) -> None:
     os.closerange(3, 1 << 16)
     signal.set_wakeup_fd(-1)
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
-    signal.alarm(SESSION + max(1, server.timeout) * (1 + len(batch) // 10))
+    signal.alarm(SESSION_TIMEOUT + max(1, server.timeout) * (1 + len(batch) // 10))
     try:
-        for trouble, number in deliver(batch).items():
-            log.error("%d mails not taken by %s port %s: %s", number, server.host, server.port, trouble)
+        for refusal, number in deliver(batch).items():
+            log.error("%d mails not taken by %s port %s: %s", number, server.host, server.port, refusal)
     except (OSError, ValueError) as error:  # ValueError: text that cannot be sent as ASCII, or an invalid port
-        log.error("%d mails not sent by %s port %s: %s", len(batch), server.host, server.port, legible(error))
+        log.error("%d mails not sent by %s port %s: %s", len(batch), server.host, server.port, describe_error(error))
 
 
-def legible(error: Exception) -> str:
+def describe_error(error: Exception) -> str:
     """The text of an error, with the server's answer if there is one."""
     code, answer = getattr(error, "smtp_code", None), getattr(error, "smtp_error", b"")
     if code is None:

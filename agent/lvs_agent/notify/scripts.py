@@ -20,11 +20,11 @@ from ..system import processes_io
 from .helper import (
     DEFAULT_USER,
     FAREWELL,
-    LEAVE,
-    MOST,
-    MOST_WAITING,
+    MAX_MESSAGE_SIZE,
+    MAX_WAITING,
     NOT_STARTED,
     PING,
+    STOP_GRACE,
     TIMED_OUT,
     Forbidden,
     Helper,
@@ -62,29 +62,29 @@ class Scripts:
         """Counts the helper's answers to pings, and its replacements."""
         self.awaited: dict[str, Awaited] = {}
         self._pinged = False
-        self._unread: deque[bytes] = deque(maxlen=MOST_WAITING)  # notifications sent after the unanswered ping
+        self._unread: deque[bytes] = deque(maxlen=MAX_WAITING)  # notifications sent after the unanswered ping
         self._open_sockets()
         if not late:
             self.launch()
 
     def _open_sockets(self) -> None:
-        self._socket, self._theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        self._socket, self._helper_socket = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self._socket.setblocking(False)
 
     def launch(self) -> None:
         """Fork the helper."""
-        theirs = self._theirs
+        helper_socket = self._helper_socket
         self.pid = os.fork()
         if self.pid == 0:
             try:
-                _close_all_but(theirs.fileno())
-                Helper(theirs, self._forbidden).live()
+                _close_all_but(helper_socket.fileno())
+                Helper(helper_socket, self._forbidden).run()
             except Exception:
                 log.exception("the helper that runs scripts broke")
                 os._exit(1)
             finally:  # the owner's code must never continue in the fork
                 os._exit(0)
-        theirs.close()
+        helper_socket.close()
 
     def revive(self) -> None:
         """Replace a helper that has ended; the results of its running jobs are lost."""
@@ -122,16 +122,16 @@ class Scripts:
     def start(self, job: Job) -> None:
         """Queue a job; never blocks. Jobs whose result is awaited are never dropped: there is at most one of each."""
         data = pickle.dumps(job)
-        if len(data) > MOST and job.mail is not None:
-            log.error("a mail of %d bytes is not sent: %d are the most", len(data), MOST)
+        if len(data) > MAX_MESSAGE_SIZE and job.mail is not None:
+            log.error("a mail of %d bytes is not sent: %d are the most", len(data), MAX_MESSAGE_SIZE)
             return
-        if len(data) > MOST:
-            trouble = f"with its words it has {len(data)} bytes, {MOST} are the most"
-            data = pickle.dumps(replace(job, argv=job.argv[:1], trouble=trouble))
+        if len(data) > MAX_MESSAGE_SIZE:
+            error = f"with its words it has {len(data)} bytes, {MAX_MESSAGE_SIZE} are the most"
+            data = pickle.dumps(replace(job, argv=job.argv[:1], error=error))
         if job.ident and job.timeout:
             self.awaited[job.ident] = Awaited(job.argv[0], job.timeout)
         self._waiting.append((data, bool(job.ident)))
-        if len(self._waiting) > MOST_WAITING:
+        if len(self._waiting) > MAX_WAITING:
             self._drop_one()
         self.flush()
 
@@ -143,7 +143,7 @@ class Scripts:
         del self._waiting[oldest]
         self._dropped += 1
         if self._dropped == 1:
-            log.error("%d scripts wait for their start: the oldest are dropped", MOST_WAITING)
+            log.error("%d scripts wait for their start: the oldest are dropped", MAX_WAITING)
 
     def flush(self) -> None:
         """Send as many waiting jobs as the helper accepts now."""
@@ -172,7 +172,7 @@ class Scripts:
         with contextlib.suppress(BlockingIOError):
             while True:
                 try:
-                    data = self._socket.recv(MOST)
+                    data = self._socket.recv(MAX_MESSAGE_SIZE)
                 except ConnectionError:
                     data = b""
                 if not data:
@@ -195,12 +195,12 @@ class Scripts:
 
     def wait(self) -> None:
         """After `close`, wait until the helper and its scripts have ended."""
-        processes_io.wait_for_end(self.pid, LEAVE + 3.0)
+        processes_io.wait_for_end(self.pid, STOP_GRACE + 3.0)
 
 
-def _close_all_but(kept: int) -> None:
+def _close_all_but(spared_fd: int) -> None:
     """Close inherited descriptors in the fork, so that the owner's sockets are closed when the owner ends."""
     for name in os.listdir("/proc/self/fd"):
-        if int(name) > 2 and int(name) != kept:
+        if int(name) > 2 and int(name) != spared_fd:
             with contextlib.suppress(OSError):
                 os.close(int(name))

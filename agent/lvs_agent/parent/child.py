@@ -111,7 +111,7 @@ class Child:
     ) -> None:
         """Fork the process, in which this never returns. first: messages that it finds when it starts."""
         ours, theirs = pair(document)
-        theirs.kept = handover_path
+        theirs.handover_path = handover_path
         ours.alive = True  # a child that got no ping yet counts as alive
         for message in first:
             ours.send(message)

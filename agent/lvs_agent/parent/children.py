@@ -137,7 +137,7 @@ def _has_bfd_alone(document: model.Document, options: Options) -> bool:
         return False
     from ..plan import bfd as plan_bfd  # noqa: PLC0415 - seldom wanted
 
-    return plan_bfd.alone(document, vrrp=options.vrrp, checkers=options.checkers)
+    return plan_bfd.needs_own_process(document, vrrp=options.vrrp, checkers=options.checkers)
 
 
 def _has_track_checks(document: model.Document, options: Options) -> bool:
@@ -145,7 +145,7 @@ def _has_track_checks(document: model.Document, options: Options) -> bool:
 
 
 def _has_peers(document: model.Document, options: Options) -> bool:
-    return options.vrrp and plan_peers.wanted(document)
+    return options.vrrp and plan_peers.is_configured(document)
 
 
 def _has_segment_watch(document: model.Document, _options: Options) -> bool:
@@ -153,7 +153,7 @@ def _has_segment_watch(document: model.Document, _options: Options) -> bool:
 
 
 def _has_snmp(document: model.Document, options: Options) -> bool:
-    return plan_snmp.snmp_settings(document, option=options.snmp).anything
+    return plan_snmp.snmp_settings(document, option=options.snmp).any_enabled
 
 
 def _has_dbus(document: model.Document, options: Options) -> bool:

@@ -306,11 +306,11 @@ class Parent:
             self._stop_children(lambda kind: kind.fills_table)
 
     def _stop_children(self, which: Callable[[ChildKind], bool]) -> None:
-        """Children that do not end in time (`life.patience`) are killed."""
+        """Children that do not end in time (`stop_timeout`) are killed."""
         for child in self.children.values():
             if which(child.kind):
                 self.supervisor.stop(child, keep=child.name in self.options.keep)
-        self.loop.wake("patience", self.loop.now() + self.life.patience, lambda _now: self._kill())
+        self.loop.wake("patience", self.loop.now() + self.life.stop_timeout, lambda _now: self._kill())
 
     def _kill(self) -> None:
         for child in self.children.values():

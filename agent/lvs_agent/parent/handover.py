@@ -98,7 +98,7 @@ class Handover:
         serving = dict(self._orphans)
         for each in self._children.values():
             if each.pid:
-                serving[each.name] = handover_file.Orphan(each.pid, handover_file.born(each.pid), each.states)
+                serving[each.name] = handover_file.Orphan(each.pid, handover_file.start_time(each.pid), each.states)
         self._write(serving)
 
     def write_kept(self, keep: Collection[str]) -> None:

@@ -29,7 +29,9 @@ _STEP = 50
 def sample(file: TextIO) -> tuple[transfer.Key, ...]:
     """The keys of some established connections."""
     with file:
-        found = (one for one in connections.read(islice(file, connections.QUICK)) if one.state == "ESTABLISHED")
+        found = (
+            one for one in connections.read(islice(file, connections.MAX_QUICK_LINES)) if one.state == "ESTABLISHED"
+        )
         return tuple(map(transfer.key, islice(found, MOST)))
 
 

@@ -197,7 +197,7 @@ class SharedAddress:
             leader_at=self.leader_at,
             unlinked_claim=starting or any(each.claims for each in unlinked),
             unlinked_master=any(each.master and each.name not in others for each in self.find_beacons(BEACON_TTL)),
-            election_timeout=self.plan.patience,
+            election_timeout=self.plan.master_timeout,
             broken=bool(self.error),
             starting=starting,
         )

@@ -185,7 +185,9 @@ class ConnectionReceiver:
             rest = list(sync.datagrams(syncid, lacking.values(), LENGTH))
             for datagram in rest:
                 self.take(datagram)
-            if number > max(connections.QUICK, 10 * len(lacking)):  # a long list skips so many in every reading
+            if number > max(
+                connections.MAX_QUICK_LINES, 10 * len(lacking)
+            ):  # a long list skips so many in every reading
                 self.when_in(lambda: done(0))
             else:
                 self.when_in(lambda: self.compare(iter(rest), done, tries - 1))

@@ -20,32 +20,32 @@ _FOREVER = 0xFFFFFFFF
 def address(item: model.VirtualAddress, interface: str) -> Address:
     """The address to set on `interface`."""
     packed = ip_address(item.address).packed
-    six = len(packed) == 16
-    whole = len(packed) * 8
-    far, length = peer(item)
-    prefixlen = item.prefixlen if far is None else length  # as in keepalived: the peer's prefix length counts
-    prefixlen = whole if prefixlen is None else prefixlen
+    is_ipv6 = len(packed) == 16
+    address_bits = len(packed) * 8
+    peer_address, length = peer(item)
+    prefixlen = item.prefixlen if peer_address is None else length  # as in keepalived: the peer's prefix length counts
+    prefixlen = address_bits if prefixlen is None else prefixlen
     flags = (
         _HOME * item.home
         | _MNGTMPADDR * item.mngtmpaddr
         | _NOPREFIXROUTE * item.noprefixroute
         | _AUTOJOIN * item.autojoin
         # duplicate detection could leave a VIP unusable after a split brain; `-nodad` enables it
-        | _NODAD * (six and not item.nodad)
+        | _NODAD * (is_ipv6 and not item.nodad)
     )
     preferred = item.preferred_lft
-    if preferred is None and six and prefixlen == whole:
+    if preferred is None and is_ipv6 and prefixlen == address_bits:
         preferred = 0  # as in keepalived: deprecated, so that it is not chosen as a source address
     return Address(
         address=packed,
         prefixlen=prefixlen,
         interface=interface,
-        scope=0 if six else _scope(item.scope),
-        label="" if six else item.label or "",
+        scope=0 if is_ipv6 else _scope(item.scope),
+        label="" if is_ipv6 else item.label or "",
         broadcast=_broadcast(item.brd, packed, prefixlen),
-        peer=far,
+        peer=peer_address,
         flags=flags,
-        preferred=preferred if six and preferred is not None and 0 <= preferred < _FOREVER else None,
+        preferred=preferred if is_ipv6 and preferred is not None and 0 <= preferred < _FOREVER else None,
     )
 
 
@@ -73,5 +73,5 @@ def _broadcast(text: str | None, packed: bytes, prefixlen: int) -> bytes | None:
     if not text or len(packed) == 16:
         return None
     network = ip_interface((packed, prefixlen)).network
-    named = {"+": network.broadcast_address, "-": network.network_address}
-    return (named[text] if text in named else ip_address(text)).packed
+    by_symbol = {"+": network.broadcast_address, "-": network.network_address}
+    return (by_symbol[text] if text in by_symbol else ip_address(text)).packed

@@ -52,17 +52,19 @@ def _metric(states: list[tuple[bool, bool]]) -> int:
     return LAST_RESORT if any(quorum or sorry for quorum, sorry in states) else 0
 
 
-def entries(table: int, wanted: Mapping[str, int]) -> frozenset[Entry]:
+def entries(table: int, metrics_by_address: Mapping[str, int]) -> frozenset[Entry]:
     """The routes for these metrics: a local one for every address, and one in the table for each that is announced."""
-    announced = (Entry(address, table, metric) for address, metric in wanted.items() if metric)
-    return frozenset((*(Entry(address, LOCAL_TABLE) for address in wanted), *announced))
+    announced = (Entry(address, table, metric) for address, metric in metrics_by_address.items() if metric)
+    return frozenset((*(Entry(address, LOCAL_TABLE) for address in metrics_by_address), *announced))
 
 
-def steps(have: Iterable[Entry], want: Iterable[Entry]) -> tuple[tuple[Entry, ...], tuple[Entry, ...]]:
+def steps(current: Iterable[Entry], desired_table: Iterable[Entry]) -> tuple[tuple[Entry, ...], tuple[Entry, ...]]:
     """The routes to add, and those to remove afterwards: an address whose metric changes is never without a route."""
-    present, wanted = frozenset(have), frozenset(want)
+    present, desired_set = frozenset(current), frozenset(desired_table)
     # local routes first: a packet that follows an announcement must find its address
-    return tuple(sorted(wanted - present, key=_order)), tuple(sorted(present - wanted, key=_order, reverse=True))
+    return tuple(sorted(desired_set - present, key=_order)), tuple(
+        sorted(present - desired_set, key=_order, reverse=True)
+    )
 
 
 def _order(entry: Entry) -> tuple[bool, Entry]:

@@ -36,7 +36,7 @@ class BfdPeer:
         return self.ttl or _TTL
 
     @property
-    def least_ttl(self) -> int:
+    def min_ttl(self) -> int:
         """The smallest TTL to accept (RFC 5881 5); keepalived sends IPv6 with a hop limit of 64."""
         sent = self.ttl or (_KEEPALIVED_HOP_LIMIT if ":" in self.neighbour else _TTL)
         return 0 if self.max_hops < 0 else sent - self.max_hops
@@ -58,7 +58,7 @@ def checked(document: model.Document) -> frozenset[str]:
     return frozenset(check.name for check in checks if isinstance(check, model.BfdCheck) and check.name is not None)
 
 
-def alone(document: model.Document, *, vrrp: bool, checkers: bool) -> bool:
+def needs_own_process(document: model.Document, *, vrrp: bool, checkers: bool) -> bool:
     """Whether a separate BFD process is needed. vrrp, checkers: whether these processes run."""
     return checkers and bool(checked(document)) and not (vrrp and bool(tracked(document)))
 

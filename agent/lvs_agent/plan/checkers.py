@@ -44,9 +44,9 @@ RUN = (
     model.BfdCheck,
     model.OwnCheck,
 )
-HOLD = 5
+HOLD_REQUESTS = 5
 """The number of unanswered requests for which an agent's last answer counts."""
-MOST_PATIENCE = 5.0
+MAX_AGENT_TIMEOUT = 5.0
 """The longest time for an agent's answer in seconds; the interval, if that is shorter."""
 _FILE_SCHEDULE = Schedule(track_file.POLL_INTERVAL, track_file.POLL_INTERVAL, 0, 0.0)
 
@@ -133,8 +133,8 @@ def _schedule(real: Real, declared: model.Check) -> Schedule:
 
 def _bfd_schedule(real: Real, declared: model.BfdCheck) -> Schedule:
     """The schedule of a BFD_CHECK: no interval or retries, because states are reported."""
-    given = (each.alpha for each in (declared, real.server, real.block))
-    alpha = next((each for each in given if each is not None), False)
+    alphas = (each.alpha for each in (declared, real.server, real.block))
+    alpha = next((each for each in alphas if each is not None), False)
     return _make_schedule(0.0, 0.0, 0, 0.0, alpha)
 
 
@@ -154,11 +154,11 @@ def _agent(real: Real) -> AgentCheck | None:
         return None
     pause, request = effective.agent_interval(real.block), b""
     if real.block.agent_send:
-        from .own_checks import unescaped  # noqa: PLC0415 - see _check
+        from .own_checks import unescape  # noqa: PLC0415 - see _check
 
-        request = unescaped(real.block.agent_send)
-    end = Endpoint(real.server.address, port, min(pause, MOST_PATIENCE))
-    return AgentCheck(end, request, HOLD * pause, bool(real.block.agent_dry_run))
+        request = unescape(real.block.agent_send)
+    end = Endpoint(real.server.address, port, min(pause, MAX_AGENT_TIMEOUT))
+    return AgentCheck(end, request, HOLD_REQUESTS * pause, bool(real.block.agent_dry_run))
 
 
 def _parts(declared: model.Check) -> Iterator[model.Check]:

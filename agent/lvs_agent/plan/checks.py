@@ -25,7 +25,7 @@ from ..ipvs import table as ipvs
 from ..pool import state as pool_state
 from ..pool import weights
 from . import services as plan_paths
-from .checkers import HOLD, CheckKey, Real, checks_of, unsupported_settings
+from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
 from .real_servers import with_shared
 from .services import forwarding, kernel_services, mark_family
 
@@ -58,7 +58,7 @@ class Service:
         return self.name if self.block.fwmark is None else service_name(self.block)
 
     @property
-    def awaits(self) -> frozenset[str]:
+    def suspend_addresses(self) -> frozenset[str]:
         """ha_suspend: the checks run only while one of these addresses is on this host; empty: always."""
         if not self.block.ha_suspend or any(place.key.fwmark for place in self.services):
             return frozenset()
@@ -84,7 +84,7 @@ class ServicePlan(NamedTuple):
 class Plan:
     """The checker child's plan of a document.
 
-    basis, made: for reuse by the next plan: the document without virtual servers, and the result for each of these.
+    basis, by_block: for reuse by the next plan: the document without virtual servers, and the result for each of these.
     """
 
     services: Mapping[str, Service]
@@ -106,18 +106,18 @@ def plan(
     False plans only the table that results when all servers are up, which is faster.
     """
     basis = (replace(document, virtual_servers=()), script_user, with_checks)
-    known = before.by_block if before is not None and before.basis == basis else {}
+    reusable = before.by_block if before is not None and before.basis == basis else {}
     planned: dict[str, ServicePlan] = {}
     services: dict[str, Service] = {}
     checks: Checks = {}
-    taken: set[ipvs.ServiceKey] = set()
+    used_keys: set[ipvs.ServiceKey] = set()
     marks: set[int] = set()
-    named: dict[str, list[model.VirtualServer]] = {}
+    by_name: dict[str, list[model.VirtualServer]] = {}
     for number, block in zip(service_numbers(document), document.virtual_servers):
         if block.real_servers:
-            named.setdefault(service_name(block, number), []).append(block)
-    for name, blocks in named.items():
-        previous = known.get(name) if len(blocks) == 1 else None
+            by_name.setdefault(service_name(block, number), []).append(block)
+    for name, blocks in by_name.items():
+        previous = reusable.get(name) if len(blocks) == 1 else None
         # with private services it is made again, because their marks depend on those already taken
         if previous is None or previous.service.block is not blocks[0] or previous.service.paths:
             own_checks: Checks = {}
@@ -131,10 +131,10 @@ def plan(
         # After the test above: a virtual server that is left out must not have checks.
         checks.update(previous.checks)
         # A kernel service belongs to the first virtual_server that names it.
-        own = tuple(place for place in service.services if place.key not in taken)
-        taken.update(place.key for place in own)
-        whole = len(own) == len(service.services)
-        services[service.name] = service if whole else replace(service, services=own)
+        own = tuple(place for place in service.services if place.key not in used_keys)
+        used_keys.update(place.key for place in own)
+        owns_all = len(own) == len(service.services)
+        services[service.name] = service if owns_all else replace(service, services=own)
     return Plan(services, checks, basis, planned)
 
 
@@ -176,7 +176,7 @@ def starting_states(planned: Plan) -> dict[str, pool_state.State]:
 
 
 def known_up(
-    service: Service, have: ipvs.Table, out: Callable[[str, int], bool | None] = lambda _address, _port: None
+    service: Service, current: ipvs.Table, out: Callable[[str, int], bool | None] = lambda _address, _port: None
 ) -> dict[str, bool] | None:
     """By server, whether it was up according to the kernel's table, to adopt that state. None if the table does not
     have the virtual server, or only servers that the file does not name: then it starts as a new one, so that it is not
@@ -186,59 +186,59 @@ def known_up(
     (out: as Drains.is_expired) the table does not show this, because it has weight 0 or, after its deadline, is
     missing. It counts as up, as it did for the quorum.
     """
-    places = [place for place in service.services if place.key in have]
+    places = [place for place in service.services if place.key in current]
     if not places:
         return None
     key = places[0].key
-    there = {destination.key: destination.weight for destination in have[key].destinations}
-    known: dict[str, bool] = {}
-    named = False
+    weights_in_table = {destination.key: destination.weight for destination in current[key].destinations}
+    is_up: dict[str, bool] = {}
+    has_configured_server = False
     for server in service.pool.servers:
-        wanted = placed(service, key, str(server.key))
-        weight = there.get(wanted.key)
-        drained = out(wanted.address, wanted.port)
-        serves = weight is not None and (weight > 0 or drained is False or not server.inhibit or not wanted.weight)
-        known[str(server.key)] = serves or bool(drained)
-        named = named or weight is not None
-    return known if named or not there or sorry_stands(service, have) else None
+        expected = destination_in(service, key, str(server.key))
+        weight = weights_in_table.get(expected.key)
+        drained = out(expected.address, expected.port)
+        serves = weight is not None and (weight > 0 or drained is False or not server.inhibit or not expected.weight)
+        is_up[str(server.key)] = serves or bool(drained)
+        has_configured_server = has_configured_server or weight is not None
+    return is_up if has_configured_server or not weights_in_table or is_sorry_active(service, current) else None
 
 
 def has_agent(service: Service, server: str) -> bool:
-    """Whether a load agent on this server is asked."""
+    """Whether this server has an agent_check."""
     real = service.real_servers.get(server)
     return real is not None and (real.agent_check or service.block.agent_check) is not None
 
 
-def known_shares(service: Service, have: ipvs.Table) -> dict[str, int]:
+def known_shares(service: Service, current: ipvs.Table) -> dict[str, int]:
     """The weights of servers with agents in the kernel's table, in percent of the configured ones, to adopt them; 0 for
     a server that gets no new connections. Without those that have their full weight.
     """
-    place = next((place.key for place in service.services if place.key in have), None)
+    place = next((place.key for place in service.services if place.key in current), None)
     if place is None or service.pool.load_settings is None or service.pool.load_settings.dry_run:
         return {}
-    there = {destination.key: destination.weight for destination in have[place].destinations}
+    weights_in_table = {destination.key: destination.weight for destination in current[place].destinations}
     destination = (
-        (str(each.key), each.weight, there.get(placed(service, place, str(each.key)).key))
+        (str(each.key), each.weight, weights_in_table.get(destination_in(service, place, str(each.key)).key))
         for each in service.pool.servers
         if has_agent(service, str(each.key))
     )
     return {
-        name: max(min(1, now), round(100 * now / whole))
-        for name, whole, now in destination
-        if now is not None and now < whole
+        name: max(min(1, now), round(100 * now / full_weight))
+        for name, full_weight, now in destination
+        if now is not None and now < full_weight
     }
 
 
-def sorry_stands(service: Service, have: ipvs.Table) -> bool:
+def is_sorry_active(service: Service, current: ipvs.Table) -> bool:
     """Whether the kernel's table has the sorry server in use, which means that the quorum was lost."""
-    key = next((place.key for place in service.services if place.key in have), None)
+    key = next((place.key for place in service.services if place.key in current), None)
     if key is None or service.pool.sorry is None:
         return False
-    wanted = placed(service, key, f"sorry {service.pool.sorry}").key
-    return any(destination.key == wanted and destination.weight > 0 for destination in have[key].destinations)
+    expected = destination_in(service, key, f"sorry {service.pool.sorry}").key
+    return any(destination.key == expected and destination.weight > 0 for destination in current[key].destinations)
 
 
-def placed(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.Destination:
+def destination_in(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.Destination:
     """A server's destination in one kernel service. In a group, DR and TUN servers have the port of that service."""
     destination = service.destinations[server]
     if service.block.group is not None and destination.forward is not ipvs.Forward.MASQ:
@@ -248,7 +248,7 @@ def placed(service: Service, key: ipvs.ServiceKey, server: str) -> ipvs.Destinat
 
 def _destination(service: Service, key: ipvs.ServiceKey, entry: pool_state.PoolEntry) -> ipvs.Destination:
     name = f"sorry {entry.server}" if entry.sorry else str(entry.server)
-    destination = placed(service, key, name)
+    destination = destination_in(service, key, name)
     if entry.max_connections:
         upper = min(entry.max_connections, destination.upper or entry.max_connections)
         destination = replace(destination, upper=upper, lower=min(destination.lower, upper))
@@ -305,26 +305,26 @@ def _service(
         bool(effective.global_defs(document).rs_init_notifies),
         block.floor or 0,
         block.slow_start or 0.0,
-        next(filter(None, map(_following, blocks)), None),
+        next(filter(None, map(_load_settings, blocks)), None),
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 
 
-def _following(block: model.VirtualServer) -> weights.LoadSettings | None:
+def _load_settings(block: model.VirtualServer) -> weights.LoadSettings | None:
     """How weights follow the load agents; None if the block has none."""
     if block.agent_check is None and all(real.agent_check is None for real in block.real_servers):
         return None
-    known = weights.LoadSettings()
+    defaults = weights.LoadSettings()
 
     def or_default(value: int | None, default: int) -> int:
         return default if value is None else value
 
     return weights.LoadSettings(
-        or_default(block.agent_damping, known.damping),
-        or_default(block.agent_step, known.step),
-        or_default(block.agent_floor, known.floor),
-        or_default(block.agent_threshold, known.threshold),
-        HOLD * effective.agent_interval(block),
+        or_default(block.agent_damping, defaults.damping),
+        or_default(block.agent_step, defaults.step),
+        or_default(block.agent_floor, defaults.floor),
+        or_default(block.agent_threshold, defaults.threshold),
+        HOLD_REQUESTS * effective.agent_interval(block),
         bool(block.agent_dry_run),
     )
 
@@ -350,13 +350,13 @@ def service_name(block: model.VirtualServer, number: int = 0) -> str:
 
 def server_name(block: model.VirtualServer, address: str, port: int) -> str:
     """A server's name as keepalived logs it: [192.0.2.1]:tcp:80."""
-    shown = ip_address(address) if ":" in address else address  # IPv4 is already in canonical form
-    return f"[{shown}]:{(effective.protocol(block) or 'none').lower()}:{port}"
+    canonical = ip_address(address) if ":" in address else address  # IPv4 is already in canonical form
+    return f"[{canonical}]:{(effective.protocol(block) or 'none').lower()}:{port}"
 
 
-def failed_checks(service: Service, known: Mapping[str, bool]) -> dict[Hashable, frozenset[Hashable]]:
+def failed_checks(service: Service, is_up: Mapping[str, bool]) -> dict[Hashable, frozenset[Hashable]]:
     """The failed checks for an adopted state: all checks of a server that was down; one without checks is always up."""
-    return {item.key: frozenset() if known[str(item.key)] else item.checks for item in service.pool.servers}
+    return {item.key: frozenset() if is_up[str(item.key)] else item.checks for item in service.pool.servers}
 
 
 def unsupported(document: model.Document, path: str) -> list[Finding]:
@@ -370,16 +370,16 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
         if item.init_file is not None and item.name not in own_devices
     )
     for block in document.virtual_servers:
-        sound = None
+        valid_block = None
         for real_server in block.real_servers:
             settings = real_server.settings()
-            if settings == sound:
+            if settings == valid_block:
                 continue
             place = f"virtual_server {service_name(block)}, real_server {real_server.address}"
             real = Real(document, block, real_server, None)
             reasons = [text for declared in real_server.checks for text in unsupported_settings(real, declared)]
             findings += (_finding(path, ERROR, f"{place}: {text}") for text in reasons)
-            sound = sound if reasons else settings
+            valid_block = valid_block if reasons else settings
     return findings
 
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..link.state import IPVLAN_BRIDGE, IPVLAN_PRIVATE, IPVLAN_VEPA, Address, Device, Raised, Thing
+from ..link.state import IPVLAN_BRIDGE, IPVLAN_PRIVATE, IPVLAN_VEPA, Address, Device, KernelObject, Raised
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -29,13 +29,13 @@ _NODAD = 0x02
 class Own:
     """The interfaces of one instance. `vmac` is the source MAC of its adverts, b"" for the interface's own.
 
-    `by_place` gives the interface for an address, by (interface, family), where family 0 means any. `hears`: the
-    interfaces on which adverts may arrive. `holds`: objects that exist as long as the instance, `raises`: interfaces
-    that are up while it is MASTER.
+    `by_place` gives the interface for an address, by (interface, family), where family 0 means any.
+    `advert_interfaces`: the interfaces on which adverts may arrive. `holds`: objects that exist as long as the
+    instance, `raises`: interfaces that are up while it is MASTER.
     """
 
-    hears: tuple[str, ...] = ()
-    holds: tuple[Thing, ...] = ()
+    advert_interfaces: tuple[str, ...] = ()
+    holds: tuple[KernelObject, ...] = ()
     raises: tuple[Raised, ...] = ()
     vmac: bytes = b""
     by_place: tuple[tuple[tuple[str, int], str], ...] = ()
@@ -44,18 +44,18 @@ class Own:
 
 def own(document: model.Document) -> Mapping[str, Own]:
     """By the name of the instance."""
-    taken = {name for block in document.vrrp_instances for name in _configured_names(block)}
-    given: set[str] = set()
+    used_names = {name for block in document.vrrp_instances for name in _configured_names(block)}
+    assigned_names: set[str] = set()
     owned = {}
     for block in document.vrrp_instances:
-        owned[block.name] = _own(document, _with_default_names(block, given), taken)
-        given.update(_configured_names(block))
+        owned[block.name] = _own(document, _with_default_names(block, assigned_names), used_names)
+        assigned_names.update(_configured_names(block))
     return owned
 
 
-def _with_default_names(block: model.VrrpInstance, given: set[str]) -> model.VrrpInstance:
+def _with_default_names(block: model.VrrpInstance, assigned_names: set[str]) -> model.VrrpInstance:
     """Use the default name if another instance already has the configured one, as in keepalived."""
-    if given.isdisjoint(_configured_names(block)):
+    if assigned_names.isdisjoint(_configured_names(block)):
         return block
     vmac, ipvlan = block.use_vmac, block.use_ipvlan
     return replace(
@@ -81,17 +81,17 @@ def group(text: str | None) -> int:
     return 0 if text in (None, "default") else int(text or "", 0)
 
 
-def _own(document: model.Document, block: model.VrrpInstance, taken: set[str]) -> Own:
+def _own(document: model.Document, block: model.VrrpInstance, used_names: set[str]) -> Own:
     base, family, vrid = block.interface or block.vrf or "", effective.family(block), block.virtual_router_id or 0
     prefix = effective.global_defs(document).vmac_prefix or "vrrp"
     usual = f"{prefix}{'6' if family == 6 else ''}.{vrid}"
     if block.use_ipvlan is not None:
-        return _ipvlan(block.use_ipvlan, base, block.use_ipvlan.name or _free(usual, prefix, vrid, taken))
+        return _ipvlan(block.use_ipvlan, base, block.use_ipvlan.name or _free(usual, prefix, vrid, used_names))
     places: dict[tuple[str, int], Device] = {}
     line = block.use_vmac
     macs = {4: virtual_mac(4, vrid), 6: virtual_mac(6, vrid)}
     if line is not None:
-        name = line.name or _free(usual, prefix, vrid, taken)
+        name = line.name or _free(usual, prefix, vrid, used_names)
         if line.mac and not effective.strict(document, block):
             macs[family] = _mac(line.mac, vrid)
         places[base, 0] = Device(name, base, macs[family], group=group(line.group))
@@ -100,11 +100,11 @@ def _own(document: model.Document, block: model.VrrpInstance, taken: set[str]) -
         kind, on = 6 if ":" in item.address else 4, item.dev or base
         other = on != base or kind != family or line is None
         if other and (item.use_vmac or (block.use_vmac_addr and line is not None)) and (on, kind) not in places:
-            places[on, kind] = Device(_free("", elsewhere, vrid, taken), on, macs[kind])
+            places[on, kind] = Device(_free("", elsewhere, vrid, used_names), on, macs[kind])
     first = places.get((base, 0))
     unicast = bool(block.unicast_peer)
     return Own(
-        hears=(base, first.name) if first is not None and not unicast else (base,),
+        advert_interfaces=(base, first.name) if first is not None and not unicast else (base,),
         holds=tuple(places.values()),
         raises=tuple(Raised(device.name) for device in places.values()),
         vmac=first.mac if first is not None and not unicast and not _from_base(document, block) else b"",
@@ -118,13 +118,13 @@ def _from_base(document: model.Document, block: model.VrrpInstance) -> bool:
 
 def _ipvlan(line: model.UseIpvlan, base: str, name: str) -> Own:
     device = Device(name, base, b"", _IPVLAN[line.mode or "bridge"], group(line.group))
-    holds: tuple[Thing, ...] = (device, Raised(name))
+    holds: tuple[KernelObject, ...] = (device, Raised(name))
     source = None
     if line.address:
         where = ip_interface(line.address)
         source = where.ip.packed
         holds += (Address(source, where.network.prefixlen, name, flags=_NODAD * (where.version == 6)),)
-    return Own(hears=(name,), holds=holds, by_place=(((base, 0), name),), source=source)
+    return Own(advert_interfaces=(name,), holds=holds, by_place=(((base, 0), name),), source=source)
 
 
 def place(own: Own, item: model.VirtualAddress, interface: str) -> str:
@@ -134,11 +134,11 @@ def place(own: Own, item: model.VirtualAddress, interface: str) -> str:
     return places.get((on, kind)) or places.get((on, 0)) or on
 
 
-def _free(usual: str, prefix: str, vrid: int, taken: set[str]) -> str:
+def _free(usual: str, prefix: str, vrid: int, used_names: set[str]) -> str:
     """The default name, or the first unused numbered one."""
     counted = (f"{prefix}{number}.{vrid}" for number in itertools.count(1))
-    name = next(each for each in itertools.chain([usual] if usual else [], counted) if each not in taken)
-    taken.add(name)
+    name = next(each for each in itertools.chain([usual] if usual else [], counted) if each not in used_names)
+    used_names.add(name)
     return name
 
 
@@ -156,4 +156,4 @@ def settings(owns: Iterable[Own]) -> Mapping[str, int]:
     devices = (each for own in owns for each in own.holds if isinstance(each, Device) and each.mac)
     words = (("arp_ignore", 1), ("arp_announce", 2))
     bases = sorted({device.base for device in devices})
-    return {f"ipv4/conf/{base}/{word}": least for base in bases for word, least in words}
+    return {f"ipv4/conf/{base}/{word}": minimum for base in bases for word, minimum in words}

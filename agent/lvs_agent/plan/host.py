@@ -23,7 +23,7 @@ from . import routes as plan_routes
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..link.state import Thing
+    from ..link.state import KernelObject
 
 _DEFAULT_INTERFACE = "eth0"
 FILTER = "packet filter"
@@ -35,7 +35,7 @@ def default_interface(document: model.Document) -> str:
     return effective.global_defs(document).default_interface or _DEFAULT_INTERFACE
 
 
-def static(document: model.Document) -> tuple[Thing, ...]:
+def static(document: model.Document) -> tuple[KernelObject, ...]:
     """static_ipaddress, static_routes, static_rules."""
     where = default_interface(document)
     addresses = (plan_address.address(line, line.dev or where) for line in document.static_ipaddress)
@@ -44,20 +44,22 @@ def static(document: model.Document) -> tuple[Thing, ...]:
     return tuple(dict.fromkeys((*addresses, *routes, *rules)))
 
 
-def lasting(document: model.Document) -> frozenset[Address]:
+def restored_addresses(document: model.Document) -> frozenset[Address]:
     """The static addresses that are restored when another program removes them."""
-    kept = tuple(line for line in document.static_ipaddress if not line.no_track)
-    return frozenset(each for each in static(replace(document, static_ipaddress=kept)) if isinstance(each, Address))
+    tracked_lines = tuple(line for line in document.static_ipaddress if not line.no_track)
+    return frozenset(
+        each for each in static(replace(document, static_ipaddress=tracked_lines)) if isinstance(each, Address)
+    )
 
 
-def lasting_routes(document: model.Document) -> tuple[Thing, ...]:
+def restored_routes(document: model.Document) -> tuple[KernelObject, ...]:
     """The static routes and rules that are restored when another program removes them."""
     routes = (plan_routes.route(line) for line in document.static_routes if not line.no_track)
     rules = (plan_routes.rule(line) for line in document.static_rules if not line.no_track)
     return tuple(dict.fromkeys((*routes, *rules)))
 
 
-def leans_on(document: model.Document, instance: str) -> tuple[str, ...]:
+def track_group_interfaces(document: model.Document, instance: str) -> tuple[str, ...]:
     """Interfaces whose loss is a fault of this instance: as in keepalived, those of its track_groups' objects."""
     groups = {group.name for group in document.track_groups if instance in (group.group or ())}
     where = default_interface(document)

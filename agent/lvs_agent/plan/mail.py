@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..checks.protocols.misc import TIMEOUT_TEXT
-from ..notify.mail import HERE, Mail, Server
+from ..notify.mail import HOST_PLACEHOLDER, Mail, Server
 from ..pool import events
 from ..vrrp.events import Notice
 
@@ -69,34 +69,34 @@ class MailPlan:
     faults: bool = True
     checks: bool = True
 
-    def mail(self, what: str, words: Words) -> Mail:
-        """Make a mail about `what` in keepalived's format."""
-        return Mail(self.server, self.sender, self.recipients, f"[{self.router}] {what} - {words[0]}", words[1])
+    def mail(self, subject: str, words: Words) -> Mail:
+        """Make a mail about `subject` in keepalived's format."""
+        return Mail(self.server, self.sender, self.recipients, f"[{self.router}] {subject} - {words[0]}", words[1])
 
 
 @dataclass(frozen=True)
 class VrrpMail:
     """The mail settings, and the names of the virtual routers and sync groups whose changes are mailed."""
 
-    office: MailPlan | None = None
+    settings: MailPlan | None = None
     instances: frozenset[str] = frozenset()
     groups: frozenset[str] = frozenset()
 
     def instance(self, name: str, notice: Notice) -> Mail | None:
         """The mail about a virtual router's change, if any."""
-        return self._mail(f"VRRP Instance {name}", _INSTANCE.get(notice), notice, wanted=name in self.instances)
+        return self._mail(f"VRRP Instance {name}", _INSTANCE.get(notice), notice, enabled=name in self.instances)
 
     def group(self, name: str, notice: Notice) -> Mail | None:
         """The mail about a sync group's change, if any."""
-        return self._mail(f"VRRP Group {name}", _GROUP.get(notice), notice, wanted=name in self.groups)
+        return self._mail(f"VRRP Group {name}", _GROUP.get(notice), notice, enabled=name in self.groups)
 
-    def _mail(self, what: str, words: Words | None, notice: Notice, *, wanted: bool) -> Mail | None:
-        if self.office is None or words is None or not wanted:
+    def _mail(self, subject: str, words: Words | None, notice: Notice, *, enabled: bool) -> Mail | None:
+        if self.settings is None or words is None or not enabled:
             return None
-        return self.office.mail(what, words) if self.office.faults or notice is not Notice.FAULT else None
+        return self.settings.mail(subject, words) if self.settings.faults or notice is not Notice.FAULT else None
 
 
-def office(document: model.Document) -> MailPlan | None:
+def plan_mail(document: model.Document) -> MailPlan | None:
     """The mail settings of the document; None without recipients or server."""
     glob = effective.global_defs(document)
     if not glob.notification_email or glob.smtp_server is None:
@@ -104,7 +104,7 @@ def office(document: model.Document) -> MailPlan | None:
     server = Server(
         glob.smtp_server.host,
         glob.smtp_server.port or "25",
-        glob.smtp_helo_name or HERE,
+        glob.smtp_helo_name or HOST_PLACEHOLDER,
         30 if glob.smtp_connect_timeout is None else glob.smtp_connect_timeout,
         bool(glob.smtp_starttls),
         glob.smtp_ca_file or "",
@@ -113,8 +113,8 @@ def office(document: model.Document) -> MailPlan | None:
     )
     return MailPlan(
         server,
-        glob.router_id or HERE,
-        glob.notification_email_from or f"{_user()}@{HERE}",
+        glob.router_id or HOST_PLACEHOLDER,
+        glob.notification_email_from or f"{_user()}@{HOST_PLACEHOLDER}",
         tuple(glob.notification_email),
         not glob.no_email_faults,
         not glob.no_checker_emails,
@@ -128,16 +128,16 @@ def _user() -> str:
         return "root"
 
 
-def mailing(document: model.Document) -> VrrpMail:
+def plan_vrrp_mail(document: model.Document) -> VrrpMail:
     """The VRRP process's mail plan."""
     return VrrpMail(
-        office(document),
+        plan_mail(document),
         frozenset(b.name for b in document.vrrp_instances if effective.vrrp_smtp_alert(document, b)),
         frozenset(b.name for b in document.vrrp_sync_groups if effective.vrrp_smtp_alert(document, b)),
     )
 
 
-def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Mail | None:
+def quorum(settings: MailPlan, service: Service, effect: events.Effect) -> Mail | None:
     """The mail about a gained or lost quorum; None for other changes."""
     if not isinstance(effect, (events.QuorumUp, events.QuorumDown)):
         return None
@@ -149,24 +149,24 @@ def quorum(post: MailPlan, service: Service, effect: events.Effect) -> Mail | No
     body = f"=> {event} {pool.quorum}+{pool.hysteresis}={effect.threshold} <= {effect.sum} <="
     if isinstance(effect, events.QuorumDown) and effect.at_stop:
         body = "=> Shutting down <="
-    return post.mail(f"Virtualserver {service.keepalived_name}", ("UP" if up else "DOWN", body))
+    return settings.mail(f"Virtualserver {service.keepalived_name}", ("UP" if up else "DOWN", body))
 
 
-def check(post: MailPlan, service: str, server: str, name: str, text: str, *, up: bool, alive: bool) -> Mail | None:
+def check(settings: MailPlan, service: str, server: str, name: str, text: str, *, up: bool, alive: bool) -> Mail | None:
     """The mail about a check that came up or down. alive: whether its real server is up."""
     own = f"{name.replace('_', ' ')} {{}} on service"
     words = _CHECKS.get(name, (f"=> {own.format('succeed')} <=", f"=> {own.format('failed')} <="))
     if name == "FILE_CHECK":
         return None
     if name == "MISC_CHECK" and TIMEOUT_TEXT in text and not up:
-        return _server(post, service, server, "=> MISC CHECK timed out on service <=", up=alive)
-    return _server(post, service, server, words[not up].replace("{text}", text), up=alive)
+        return _server(settings, service, server, "=> MISC CHECK timed out on service <=", up=alive)
+    return _server(settings, service, server, words[not up].replace("{text}", text), up=alive)
 
 
-def removed(post: MailPlan, service: str, server: str, *, stopping: bool) -> Mail:
+def removed(settings: MailPlan, service: str, server: str, *, stopping: bool) -> Mail:
     """The mail about a real server that goes down because of a stop or a reload."""
-    return _server(post, service, server, "=> Shutting down <=" if stopping else "=> Removing <=", up=False)
+    return _server(settings, service, server, "=> Shutting down <=" if stopping else "=> Removing <=", up=False)
 
 
-def _server(post: MailPlan, service: str, server: str, body: str, *, up: bool) -> Mail:
-    return post.mail(f"Realserver {server} of virtual server {service}", ("UP" if up else "DOWN", body))
+def _server(settings: MailPlan, service: str, server: str, body: str, *, up: bool) -> Mail:
+    return settings.mail(f"Realserver {server} of virtual server {service}", ("UP" if up else "DOWN", body))

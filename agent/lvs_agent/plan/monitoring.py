@@ -26,7 +26,7 @@ class SnmpSettings(NamedTuple):
     socket: str = SNMP_SOCKET
 
     @property
-    def anything(self) -> bool:
+    def any_enabled(self) -> bool:
         """Whether any MIB is enabled."""
         return self.vrrp or self.checker or self.rfcv2 or self.rfcv3
 

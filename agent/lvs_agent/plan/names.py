@@ -12,7 +12,7 @@ import os
 from collections.abc import Iterator, Mapping
 
 _FOLDERS = ("/usr/share/iproute2", "/etc/iproute2")  # the latter has precedence
-_KNOWN: Mapping[str, dict[str, int]] = {
+_BUILTIN_NAMES: Mapping[str, dict[str, int]] = {
     "rt_tables": {"default": 253, "main": 254, "local": 255},
     "rt_scopes": {"global": 0, "universe": 0, "site": 200, "link": 253, "host": 254, "nowhere": 255},
     "rt_protos": {"kernel": 2, "boot": 3, "static": 4, "ra": 9, "zebra": 11, "bird": 12, "keepalived": 18},
@@ -22,22 +22,27 @@ _KNOWN: Mapping[str, dict[str, int]] = {
 }
 
 
-def number(text: str, what: str) -> int:
-    """The number for a name or number. what: the file, such as rt_tables. Raises ValueError for an unknown name."""
-    if text in _KNOWN[what]:
-        return _KNOWN[what][text]
+def number(text: str, file_name: str) -> int:
+    """The number for a name or number. file_name: the file, such as rt_tables. Raises ValueError for an
+    unknown name.
+    """
+    if text in _BUILTIN_NAMES[file_name]:
+        return _BUILTIN_NAMES[file_name][text]
     try:
         return int(text, 0)
     except ValueError:
-        numbers = dict(_read(what))
+        numbers = dict(_read(file_name))
     if text not in numbers:
-        raise ValueError(f"{text} is not in /etc/iproute2/{what}: write its number")
+        raise ValueError(f"{text} is not in /etc/iproute2/{file_name}: write its number")
     return numbers[text]
 
 
-def _read(what: str) -> Iterator["tuple[str, int]"]:  # noqa: UP037 - Python 3.9
+def _read(file_name: str) -> Iterator["tuple[str, int]"]:  # noqa: UP037 - Python 3.9
     for folder in _FOLDERS:
-        for path in (os.path.join(folder, what), *sorted(glob.glob(os.path.join(folder, f"{what}.d", "*.conf")))):
+        for path in (
+            os.path.join(folder, file_name),
+            *sorted(glob.glob(os.path.join(folder, f"{file_name}.d", "*.conf"))),
+        ):
             try:
                 with open(path, encoding="ascii", errors="replace") as file:
                     lines = file.read().splitlines()

@@ -28,17 +28,17 @@ if TYPE_CHECKING:
     from ..checks.runner_io import Check
 
 _ESCAPE = re.compile(r"\\(?:([rnt\\])|x([0-9a-fA-F]{2}))")
-_MEANT = {"r": "\r", "n": "\n", "t": "\t", "\\": "\\"}
+_ESCAPED_CHARACTERS = {"r": "\r", "n": "\n", "t": "\t", "\\": "\\"}
 
 
-def unescaped(text: str) -> bytes:
+def unescape(text: str) -> bytes:
     r"""Replace the escapes \r, \n, \t, \\ and \xNN; any other backslash is kept."""
 
-    def meant(match: re.Match[str]) -> str:
+    def decode_escape(match: re.Match[str]) -> str:
         letter, digits = match.groups()
-        return _MEANT[letter] if letter else bytes.fromhex(digits).decode("ascii", "surrogateescape")
+        return _ESCAPED_CHARACTERS[letter] if letter else bytes.fromhex(digits).decode("ascii", "surrogateescape")
 
-    return octets(_ESCAPE.sub(meant, text))
+    return octets(_ESCAPE.sub(decode_escape, text))
 
 
 def own_check(block: model.VirtualServer, declared: model.OwnCheck, end: Endpoint) -> Check:
@@ -64,7 +64,7 @@ def _sip(block: model.VirtualServer, declared: model.SipCheck, end: Endpoint) ->
 
 
 def _simpletcp(declared: model.SimpletcpCheck, end: Endpoint) -> Check:
-    return SimpletcpCheck(end, unescaped(declared.request or ""), Expression(declared.receive or ""), _tls(declared))
+    return SimpletcpCheck(end, unescape(declared.request or ""), Expression(declared.receive or ""), _tls(declared))
 
 
 def _ftp(declared: model.FtpCheck, end: Endpoint) -> Check:

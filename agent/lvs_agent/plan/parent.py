@@ -27,8 +27,8 @@ _FORMS = {8: "%H:%M:%S", 17: "%y-%m-%d %H:%M:%S", 19: "%Y-%m-%d %H:%M:%S"}
 class ParentSettings:
     """startup, shutdown: scripts, with their time limits in seconds. reload_file: exists while the configuration is
     read. timetable: the file with the time of the next reload (reload_time_file); repeat: keep that file. report: the
-    file for the findings of a reload. patience: seconds for the children to stop. pid_name: the prefix of pid files in
-    RUN, None for no such files. name: the parent's process name.
+    file for the findings of a reload. stop_timeout: seconds for the children to stop. pid_name: the prefix of pid files
+    in RUN, None for no such files. name: the parent's process name.
     """
 
     startup: model.Script | None = None
@@ -39,7 +39,7 @@ class ParentSettings:
     timetable: str = ""
     repeat: bool = False
     report: str = ""
-    patience: float = STOP_TIMEOUT
+    stop_timeout: float = STOP_TIMEOUT
     pid_name: str | None = None
     name: str = "lvs-agent"
     ipvs_optional: bool = False
@@ -70,7 +70,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
         timetable=glob.reload_time_file or "",
         repeat=bool(glob.reload_repeat),
         report=glob.reload_check_config or "",
-        patience=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob),
+        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob),
         pid_name=instance if own_folder else None,
         name=glob.process_name or "lvs-agent",
         ipvs_optional=bool(glob.ipvs_optional),

@@ -54,7 +54,7 @@ class Plan:
     """Whether peer_wait is the default, which a transfer that makes progress extends."""
 
 
-def wanted(document: model.Document) -> bool:
+def is_configured(document: model.Document) -> bool:
     """Whether the file configures the link."""
     glob = effective.global_defs(document)
     return bool(glob.peers and glob.peer_key and document.vrrp_instances)
@@ -62,7 +62,7 @@ def wanted(document: model.Document) -> bool:
 
 def read_key(document: model.Document) -> tuple[bytes, str]:
     """The key and '', or b'' and why it is unusable."""
-    from .hmac_keys import key_bytes  # noqa: PLC0415 - the parent asks `wanted` at each start
+    from .hmac_keys import key_bytes  # noqa: PLC0415 - the parent asks `is_configured` at each start
 
     try:
         return key_bytes("peer_key", effective.global_defs(document).peer_key or ""), ""
@@ -72,7 +72,7 @@ def read_key(document: model.Document) -> tuple[bytes, str]:
 
 def plan(document: model.Document) -> Plan:
     """Make the plan; it reads the key file."""
-    from . import shares as plan_shares  # noqa: PLC0415 - the parent asks `wanted` at each start
+    from . import shares as plan_shares  # noqa: PLC0415 - the parent asks `is_configured` at each start
 
     glob = effective.global_defs(document)
     peers = tuple((str(ip_address(one.address)), one.port or PORT) for one in glob.peers)

@@ -34,24 +34,24 @@ def encap(line: model.Encap | None) -> tuple[int, bytes] | None:
         return _MPLS, attribute(1, _labels(line.labels or ""))
     if line.type == "ila":
         return _ILA, attribute(1, _locator(line.labels or ""))
-    six = line.type == "ip6"
+    is_ipv6 = line.type == "ip6"
     packed = b""
     if line.id is not None:
         packed += attribute(1, _packed_tunnel_address("!Q", line.id))
     for kind, text in ((2, line.dst), (3, line.src)):
         if text is not None:
             address = ip_address(text)
-            if (address.version == 6) is not six:
+            if (address.version == 6) is not is_ipv6:
                 raise ValueError(f"encap {line.type} has no address {text}")
             packed += attribute(kind, address.packed)
-    hops, service = (line.hoplimit, line.tc) if six else (line.ttl, line.tos)
+    hops, service = (line.hoplimit, line.tc) if is_ipv6 else (line.ttl, line.tos)
     if hops is not None:
         packed += attribute(4, _packed_tunnel_address("B", hops))
     if service is not None:
         packed += attribute(5, struct.pack("B", number(service, "rt_dsfield")))
     if line.flags is not None:
         packed += attribute(6, _packed_tunnel_address("=H", line.flags))
-    return _IP6 if six else _IP, packed
+    return _IP6 if is_ipv6 else _IP, packed
 
 
 def _packed_tunnel_address(form: str, text: str) -> bytes:
@@ -100,18 +100,18 @@ _METRICS = {
 }
 _LOCK_BITS = {"mtu": 2, "rtt": 4, "rttvar": 5, "ssthresh": 6, "cwnd": 7, "advmss": 8, "reordering": 9, "rto_min": 13}
 _LOCK_BITS.update(congctl=16)  # RTAX_*, linux/rtnetlink.h
-_LEAST, _MOST = 200, 120000
+_MIN_TIME_MS, _MAX_TIME_MS = 200, 120000
 """Milliseconds; as in keepalived, times of routes are raised or lowered to these."""
 _SCALE = {"rtt": 8, "rttvar": 4}  # for times with a unit: the kernel's units are eighths and quarters of a millisecond
 _FIRST_PREFERENCE = 16384
 _PREFERENCES = {"medium": 0, "high": 1, "low": 3}  # RFC 4191 2.1
-_UNDONE_ROUTE = ("as_", "vrf", "ttl_propagate", "fastopen_no_cookie", "placing")
+_UNSUPPORTED_ROUTE_WORDS = ("as_", "vrf", "ttl_propagate", "fastopen_no_cookie", "placing")
 
 
 def route(line: model.Route) -> Route:
     """Translate one line of virtual_routes. Raises ValueError for an unknown name."""
-    six = _is_six(line.family, line.to, line.via, line.src, *(hop.via for hop in line.nexthops))
-    destination, prefixlen = _network(line.to, six=six)
+    is_ipv6 = _is_ipv6(line.family, line.to, line.via, line.src, *(hop.via for hop in line.nexthops))
+    destination, prefixlen = _network(line.to, is_ipv6=is_ipv6)
     if line.nexthops:
         hops = tuple(
             Hop(_packed(hop.via), hop.dev or "", hop.weight or 1, hop.onlink, _realms(hop.realms), encap(hop.encap))
@@ -123,10 +123,10 @@ def route(line: model.Route) -> Route:
         hops = (Hop(_packed(line.via), line.dev or "", 1, line.onlink, encap=encap(line.encap)),)
     else:
         hops = ()
-    if any(hop.gateway and len(hop.gateway) != (16 if six else 4) for hop in hops):
+    if any(hop.gateway and len(hop.gateway) != (16 if is_ipv6 else 4) for hop in hops):
         raise ValueError(f"a gateway is of another family than {line.to}")
     for word, other in (("src", line.src), ("from", line.from_)):
-        if other and (":" in other) is not six:
+        if other and (":" in other) is not is_ipv6:
             raise ValueError(f"{word} {other} is of another family than {line.to}")
     return Route(
         destination=destination,
@@ -143,15 +143,15 @@ def route(line: model.Route) -> Route:
         realms=_realms(line.realms),
         expires=line.expires,
         preference=None if line.pref is None else _preference(line.pref),
-        sources=_network(line.from_, six=six) if line.from_ else None,
+        sources=_network(line.from_, is_ipv6=is_ipv6) if line.from_ else None,
     )
 
 
 def _metrics(line: model.Route) -> tuple[tuple[str, int | str], ...]:
     """The metrics by pyroute2's names. RTAX_LOCK has those that the kernel must not change."""
-    given = {word: getattr(line, word) for word in _METRICS if getattr(line, word) is not None}
-    metrics = [(_METRICS[word], _metric(word, value)) for word, value in given.items()]
-    locked = sum(1 << _LOCK_BITS[word] for word, value in given.items() if getattr(value, "lock", False))
+    configured = {word: getattr(line, word) for word in _METRICS if getattr(line, word) is not None}
+    metrics = [(_METRICS[word], _metric(word, value)) for word, value in configured.items()]
+    locked = sum(1 << _LOCK_BITS[word] for word, value in configured.items() if getattr(value, "lock", False))
     if line.rto_min is not None:
         locked |= 1 << _LOCK_BITS["rto_min"]  # otherwise the kernel would replace it, see ip-route(8)
     return (*metrics, ("RTAX_LOCK", locked)) if locked else tuple(metrics)
@@ -167,7 +167,7 @@ def _metric(word: str, value: object) -> int | str:
         return int(value is True)
     if word in ("rtt", "rttvar", "rto_min"):
         scale = _SCALE.get(word, 1)
-        return max(_LEAST * scale, min(_time(text, scale), _MOST * scale))
+        return max(_MIN_TIME_MS * scale, min(_time(text, scale), _MAX_TIME_MS * scale))
     return int(text, 0)
 
 
@@ -194,14 +194,14 @@ def _realms(text: str | None) -> int | None:
 def rule(line: model.Rule) -> Rule:
     """Translate one line of virtual_rules, after with_preferences. Raises ValueError for an unknown name."""
     low, _dash, high = (line.uidrange or "").partition("-")
-    six = _is_six(line.family, line.from_, line.to)
+    is_ipv6 = _is_ipv6(line.family, line.from_, line.to)
     return Rule(
-        family=6 if six else 4,
+        family=6 if is_ipv6 else 4,
         priority=line.preference or 0,
         table=_rule_table(line),
         action=_ACTIONS["goto" if line.goto is not None else "nop" if line.nop else line.type or "table"],
-        source=_network(line.from_, six=six) if line.from_ and line.from_ != "all" else None,
-        destination=_network(line.to, six=six) if line.to and line.to != "all" else None,
+        source=_network(line.from_, is_ipv6=is_ipv6) if line.from_ and line.from_ != "all" else None,
+        destination=_network(line.to, is_ipv6=is_ipv6) if line.to and line.to != "all" else None,
         iif=line.iif or "",
         oif=line.oif or "",
         mark=_mark(line.fwmark),
@@ -233,7 +233,7 @@ def with_preferences(document: model.Document) -> model.Document:
 
     def numbered(lines: tuple[model.Rule, ...]) -> tuple[model.Rule, ...]:
         return tuple(
-            replace(line, preference=next(following[6 if _is_six(line.family, line.from_, line.to) else 4]))
+            replace(line, preference=next(following[6 if _is_ipv6(line.family, line.from_, line.to) else 4]))
             if line.preference is None
             else line
             for line in lines
@@ -249,16 +249,16 @@ def with_preferences(document: model.Document) -> model.Document:
 
 def leftover_words(line: object) -> tuple[str, ...]:
     """The unsupported words of a line of virtual_routes or virtual_rules."""
-    return tuple(word.rstrip("_") for word in _UNDONE_ROUTE if getattr(line, word, None) is not None)
+    return tuple(word.rstrip("_") for word in _UNSUPPORTED_ROUTE_WORDS if getattr(line, word, None) is not None)
 
 
-def _is_six(family: str | None, *texts: str | None) -> bool:
+def _is_ipv6(family: str | None, *texts: str | None) -> bool:
     return family == "inet6" or any(text is not None and ":" in text for text in texts)
 
 
-def _network(text: str, *, six: bool) -> tuple[bytes, int]:
+def _network(text: str, *, is_ipv6: bool) -> tuple[bytes, int]:
     if text in ("default", "default6", "any", "all"):
-        return bytes(16 if six or text == "default6" else 4), 0
+        return bytes(16 if is_ipv6 or text == "default6" else 4), 0
     network = ip_network(text, strict=False)
     return network.network_address.packed, network.prefixlen
 

@@ -33,18 +33,24 @@ _STATES = ("notify", "notify_master", "notify_backup", "notify_fault", "notify_s
 _INSTANCE = (*_STATES, "notify_deleted", "notify_master_rx_lower_pri")
 
 
-def only(document: Document, machine: Machine) -> tuple[Document, tuple[str, ...]]:
+def filter_runnable(document: Document, machine: Machine) -> tuple[Document, tuple[str, ...]]:
     """The document with runnable scripts only, with full program paths; and a text for each removed script."""
     checker = _Scripts(document, machine)
-    glob = None if document.global_defs is None else checker.held(document.global_defs, _PROCESS)
-    kept = tuple(block for block in (checker.held(each, ("script",)) for each in document.vrrp_scripts) if block.script)
-    gone = frozenset(each.name for each in document.vrrp_scripts if each.script) - {each.name for each in kept}
+    glob = None if document.global_defs is None else checker.filter_block(document.global_defs, _PROCESS)
+    runnable = tuple(
+        block for block in (checker.filter_block(each, ("script",)) for each in document.vrrp_scripts) if block.script
+    )
+    removed = frozenset(each.name for each in document.vrrp_scripts if each.script) - {each.name for each in runnable}
     changed: dict[str, Any] = {
         "global_defs": glob,
-        "vrrp_scripts": kept,
-        "vrrp_instances": tuple(_untracked(checker.held(each, _INSTANCE), gone) for each in document.vrrp_instances),
-        "vrrp_sync_groups": tuple(_untracked(checker.held(each, _STATES), gone) for each in document.vrrp_sync_groups),
-        "virtual_servers": tuple(checker.served(each) for each in document.virtual_servers),
+        "vrrp_scripts": runnable,
+        "vrrp_instances": tuple(
+            _untracked(checker.filter_block(each, _INSTANCE), removed) for each in document.vrrp_instances
+        ),
+        "vrrp_sync_groups": tuple(
+            _untracked(checker.filter_block(each, _STATES), removed) for each in document.vrrp_sync_groups
+        ),
+        "virtual_servers": tuple(checker.filter_virtual_server(each) for each in document.virtual_servers),
     }
     replaced = {name: value for name, value in changed.items() if not _unchanged(value, getattr(document, name))}
     return (replace(document, **replaced) if replaced else document), tuple(checker.refused)
@@ -52,7 +58,7 @@ def only(document: Document, machine: Machine) -> tuple[Document, tuple[str, ...
 
 def without_unrunnable_scripts(document: Document, log: Callable[[str, str], None]) -> Document:
     """The document with the scripts that run on this host. log: a logger's method, called for each removed script."""
-    document, refused = only(document, Machine())
+    document, refused = filter_runnable(document, Machine())
     if effective.global_defs(document).set_supplementary_groups:
         document = grouped(document)
     for each in refused:
@@ -74,9 +80,9 @@ def grouped(block: object) -> Any:
     return replace(block, **changed) if changed else block  # type: ignore[type-var]
 
 
-def _unchanged(one: Any, other: Any) -> bool:
-    if isinstance(one, tuple):
-        return len(one) == len(other) and all(mine is theirs for mine, theirs in zip(one, other))
+def _unchanged(one: object, other: object) -> bool:
+    if isinstance(one, tuple) and isinstance(other, tuple):
+        return len(one) == len(other) and all(item is other_item for item, other_item in zip(one, other))
     return one is other
 
 
@@ -86,9 +92,9 @@ class _Scripts:
     def __init__(self, document: Document, machine: Machine) -> None:
         self.refused: list[str] = []
         self._glob, self._machine = effective.global_defs(document), machine
-        self._known: dict[tuple[Script, model.UserGroup | None], Script | Refusal] = {}
+        self._cache: dict[tuple[Script, model.UserGroup | None], Script | Refusal] = {}
 
-    def held(self, block: Block, words: tuple[str, ...]) -> Block:
+    def filter_block(self, block: Block, words: tuple[str, ...]) -> Block:
         """The block with the scripts of these keywords replaced by runnable ones, or removed."""
         by_name: dict[str, Script | None] = {}
         for word in words:
@@ -104,24 +110,26 @@ class _Scripts:
         return replace(block, **by_name) if by_name else block  # type: ignore[type-var]
 
     def _runs(self, script: Script, owner: model.UserGroup | None) -> Script | Refusal:
-        known = self._known.get((script, owner))
-        if known is None:
-            known = self._machine.runs(script, owner, secure=bool(self._glob.enable_script_security))
-            self._known[script, owner] = known
-        return known
+        cached = self._cache.get((script, owner))
+        if cached is None:
+            cached = self._machine.runs(script, owner, secure=bool(self._glob.enable_script_security))
+            self._cache[script, owner] = cached
+        return cached
 
-    def served(self, block: model.VirtualServer) -> model.VirtualServer:
+    def filter_virtual_server(self, block: model.VirtualServer) -> model.VirtualServer:
         """A virtual server and its real servers with runnable scripts only."""
-        block = self.held(block, ("quorum_up", "quorum_down"))
+        block = self.filter_block(block, ("quorum_up", "quorum_down"))
         servers = tuple(self._server(each) for each in block.real_servers)
         return block if _unchanged(servers, block.real_servers) else replace(block, real_servers=servers)
 
     def _server(self, block: model.RealServer) -> model.RealServer:
         if block.notify_up is not None or block.notify_down is not None:
-            block = self.held(block, ("notify_up", "notify_down"))
+            block = self.filter_block(block, ("notify_up", "notify_down"))
         if not any(check.__class__ is model.MiscCheck for check in block.checks):
             return block
-        checks = tuple(self.held(c, ("misc_path",)) if isinstance(c, model.MiscCheck) else c for c in block.checks)
+        checks = tuple(
+            self.filter_block(c, ("misc_path",)) if isinstance(c, model.MiscCheck) else c for c in block.checks
+        )
         checks = tuple(c for c in checks if not isinstance(c, model.MiscCheck) or c.misc_path is not None)
         return block if _unchanged(checks, block.checks) else replace(block, checks=checks)
 
@@ -131,7 +139,7 @@ def _name(block: object) -> str:
     return f"{name}: " if name else ""
 
 
-def _untracked(block: Tracker, gone: frozenset[str]) -> Tracker:
-    if not any(track.name in gone for track in block.track_script):
+def _untracked(block: Tracker, removed: frozenset[str]) -> Tracker:
+    if not any(track.name in removed for track in block.track_script):
         return block
-    return replace(block, track_script=tuple(track for track in block.track_script if track.name not in gone))
+    return replace(block, track_script=tuple(track for track in block.track_script if track.name not in removed))

@@ -27,8 +27,10 @@ def routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
     by_interface: dict[str, list[Router]] = {}
     for instance in plan_vrrp.plan(document).instances.values():
         peers = tuple(str(ip_address(address)) for address in instance.advertised)
-        here = [each for each in instance.addresses if each.interface == instance.interface]
-        others = tuple(str(ip_address(each.address)) for each in here if each.address not in instance.advertised)
+        on_interface = [each for each in instance.addresses if each.interface == instance.interface]
+        others = tuple(
+            str(ip_address(each.address)) for each in on_interface if each.address not in instance.advertised
+        )
         if peers and instance.interface:
             by_interface.setdefault(instance.interface, []).append(Router(instance.settings.vrid, peers, others))
     return {interface: tuple(every) for interface, every in by_interface.items()}

@@ -144,10 +144,10 @@ DATA_PATH_MARK_BASE = 0x4C000000
 _BITS = 0xFFFFFF
 
 
-def data_path_mark(service: str, server: str, taken: Collection[int]) -> int:
+def data_path_mark(service: str, server: str, used_marks: Collection[int]) -> int:
     """The mark for a server of a virtual server: always the same for the same names, unless it is taken."""
     number = zlib.crc32(octets(f"{service} {server}")) & _BITS
-    while DATA_PATH_MARK_BASE + number in taken:
+    while DATA_PATH_MARK_BASE + number in used_marks:
         number = (number + 1) & _BITS
     return DATA_PATH_MARK_BASE + number
 

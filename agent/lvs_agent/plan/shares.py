@@ -18,21 +18,21 @@ if TYPE_CHECKING:
 
     from ..link.state import Address
 
-_ELECTION = 4
+_ELECTION_INTERVALS = 4
 """Advert intervals in which a new MASTER is elected."""
-_SPARE = 3.0
+_PROPAGATION_TIME = 3.0
 """Seconds that its news may take to the others."""
 
 
 @dataclass(frozen=True)
 class Shared:
-    """One virtual router. `instance`: its name in the file; `patience`: seconds without a MASTER after which this
+    """One virtual router. `instance`: its name in the file; `master_timeout`: seconds without a MASTER after which this
     director counts as cut off.
     """
 
     instance: str
     weight: int
-    patience: float
+    master_timeout: float
     rules: Rules
     addresses: tuple[Address, ...]
 
@@ -52,7 +52,11 @@ def _shared(document: model.Document, block: model.VrrpInstance) -> Shared:
     lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
     addresses = tuple(dict.fromkeys(plan_address.address(line, interface) for line in lines))
     texts = tuple(str(ip_address(each.address)) for each in addresses)
-    patience = _ELECTION * effective.advert_int(document, block) + _SPARE
+    master_timeout = _ELECTION_INTERVALS * effective.advert_int(document, block) + _PROPAGATION_TIME
     return Shared(
-        block.name, block.active_active or 1, patience, Rules(block.virtual_router_id or 0, interface, texts), addresses
+        block.name,
+        block.active_active or 1,
+        master_timeout,
+        Rules(block.virtual_router_id or 0, interface, texts),
+        addresses,
     )

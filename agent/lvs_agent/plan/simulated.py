@@ -18,7 +18,7 @@ from ..ipvs import table as ipvs
 from ..network import format_endpoint
 from ..pool import state as pool_state
 from ..simulate import outcome, servers
-from .checks import Service, entries_of, placed, server_name
+from .checks import Service, destination_in, entries_of, server_name
 
 _EVERYWHERE: dict[int, str] = {AF_INET: "0.0.0.0/0", AF_INET6: "2000::/3"}
 _FIRST_PORT, _PORTS = 32768, 28232
@@ -69,7 +69,7 @@ class _Simulation:
         self.drained: set[str] = set()
         self.notes: list[str] = []
 
-    def take(self, event: Event) -> bool:
+    def apply_event(self, event: Event) -> bool:
         """Apply one event; False if it does not concern this virtual server."""
         if event.kind == "add":
             before, self.service = self.service, _with_server(self.service, event)
@@ -88,7 +88,7 @@ class _Simulation:
             if self.service.pool.by_key[key].checks:
                 self.failed.append(key)
             else:
-                server = shown(self.service.destinations[key])
+                server = format_server(self.service.destinations[key])
                 self.notes.append(f"{server} has no check, so it stays in the table and its clients get no answer")
 
     def after(self, before: pool_state.State) -> pool_state.State:
@@ -103,23 +103,23 @@ def change(service: Service, events: Sequence[Event]) -> Changed | None:
     if not service.services:
         return None
     key = service.services[0].key
-    service = replace(service, destinations={name: placed(service, key, name) for name in service.destinations})
+    service = replace(service, destinations={name: destination_in(service, key, name) for name in service.destinations})
     before, _effects = pool_state.initial_state(service.pool, {})
-    course = _Simulation(service)
-    taken = tuple([event for event in events if course.take(event)])
-    if events and not taken:
+    simulation = _Simulation(service)
+    applied = tuple([event for event in events if simulation.apply_event(event)])
+    if events and not applied:
         return None
-    after = course.after(before)
+    after = simulation.after(before)
     if after.sorry_in and not before.sorry_in:
-        course.notes.append("the quorum is lost: all clients go to the sorry server")
-    have = servers.changed((), _wanted(service, before, ()))
-    want = servers.changed(have, _wanted(course.service, after, course.drained))
+        simulation.notes.append("the quorum is lost: all clients go to the sorry server")
+    current = servers.update_list((), _desired_servers(service, before, ()))
+    desired_table = servers.update_list(current, _desired_servers(simulation.service, after, simulation.drained))
     return Changed(
         service,
-        outcome.Table(have, _counted(service, drained=False)),
-        outcome.Table(want, _counted(service, drained=bool(course.drained))),
-        taken,
-        (*course.notes, *_notes(service)),
+        outcome.Table(current, _counted(service, drained=False)),
+        outcome.Table(desired_table, _counted(service, drained=bool(simulation.drained))),
+        applied,
+        (*simulation.notes, *_notes(service)),
     )
 
 
@@ -135,12 +135,12 @@ def _with_server(service: Service, event: Event) -> Service:
     pool = replace(
         service.pool, servers=(*service.pool.servers, pool_state.Server(name, event.weight, checks=_CHECKED))
     )
-    known = next(iter(service.real_servers.values()))
+    template = next(iter(service.real_servers.values()))
     return replace(
         service,
         pool=pool,
         destinations={**service.destinations, name: new},
-        real_servers={**service.real_servers, name: known},
+        real_servers={**service.real_servers, name: template},
     )
 
 
@@ -149,20 +149,20 @@ def _with_weights(service: Service, weights: dict[str, int]) -> Service:
     return replace(service, pool=replace(service.pool, servers=tuple(changed)))
 
 
-def _wanted(service: Service, state: pool_state.State, drained: Iterable[str]) -> list[servers.Wanted]:
+def _desired_servers(service: Service, state: pool_state.State, drained: Iterable[str]) -> list[servers.DesiredServer]:
     place = service.services[0]
     out = {service.destinations[key].key for key in drained}
     family = 6 if place.key.family == AF_INET6 else 4
     entry = next(each for each in entries_of(service, state) if each.service == place)
     return [
-        servers.Wanted(
-            shown(each), servers.fold(each.address, family), each.port, 0 if each.key in out else each.weight
+        servers.DesiredServer(
+            format_server(each), servers.fold(each.address, family), each.port, 0 if each.key in out else each.weight
         )
         for each in entry.destinations
     ]
 
 
-def shown(destination: ipvs.Destination) -> str:
+def format_server(destination: ipvs.Destination) -> str:
     """A server as text: 10.0.0.1:80."""
     return format_endpoint(destination.address, destination.port)
 
@@ -190,16 +190,18 @@ def clients(kernel: ipvs.Service, count: int, network: str | None = None) -> lis
     of the other family.
     """
     family = kernel.key.family
-    whole = ip_network(_EVERYWHERE[family])
-    origin = whole if network is None else ip_network(network, strict=False)
-    if origin.version != whole.version:
-        origin = whole
-    drawn = random.Random(0)  # noqa: S311 - no secret, and the same ones each time
-    asked = servers.fold(kernel.key.address) if kernel.key.address else None
+    network_of_clients = ip_network(_EVERYWHERE[family])
+    origin = network_of_clients if network is None else ip_network(network, strict=False)
+    if origin.version != network_of_clients.version:
+        origin = network_of_clients
+    generator = random.Random(0)  # noqa: S311 - no secret, and the same ones each time
+    virtual_address = servers.fold(kernel.key.address) if kernel.key.address else None
     first, bits = int(origin.network_address), origin.max_prefixlen - origin.prefixlen
     result = []
     for _number in range(count):
-        address = servers.folded(first + (drawn.getrandbits(bits) if bits else 0))
-        port = _FIRST_PORT + drawn.getrandbits(32) % _PORTS
-        result.append(servers.Client(address, port, drawn.getrandbits(32) if asked is None else asked))
+        address = servers.folded(first + (generator.getrandbits(bits) if bits else 0))
+        port = _FIRST_PORT + generator.getrandbits(32) % _PORTS
+        result.append(
+            servers.Client(address, port, generator.getrandbits(32) if virtual_address is None else virtual_address)
+        )
     return result

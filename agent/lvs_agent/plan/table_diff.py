@@ -51,7 +51,7 @@ class Running:
 
 
 def changes(
-    document: model.Document, have: Table, running: Running, planned: plan_checks.Plan | None = None
+    document: model.Document, current: Table, running: Running, planned: plan_checks.Plan | None = None
 ) -> list[str]:
     """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
     (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
@@ -60,16 +60,16 @@ def changes(
     planned = planned or plan_checks.plan(document)
     states: dict[str, state.State] = {}
     for name, service in planned.services.items():
-        known = plan_checks.known_up(service, have)
+        adopted = plan_checks.known_up(service, current)
         failed = state.alpha_failed(service.pool.servers)
-        if known is not None:
-            up = {server: alive or _is_new(service, server, running) for server, alive in known.items()}
+        if adopted is not None:
+            up = {server: alive or _is_new(service, server, running) for server, alive in adopted.items()}
             failed = {**plan_checks.failed_checks(service, up)}
-        kept = known is not None and not plan_checks.sorry_stands(service, have)
-        states[name], _effects = state.initial_state(service.pool, failed, had_quorum=kept)
-    want = plan_checks.desired(planned, states)
-    ours = {key: entry for key, entry in have.items() if key in want or key in running.services}
-    return [change.describe() for change in diff(ours, want)]
+        had_quorum = adopted is not None and not plan_checks.is_sorry_active(service, current)
+        states[name], _effects = state.initial_state(service.pool, failed, had_quorum=had_quorum)
+    desired_table = plan_checks.desired(planned, states)
+    owned = {key: entry for key, entry in current.items() if key in desired_table or key in running.services}
+    return [change.describe() for change in diff(owned, desired_table)]
 
 
 def _is_new(service: plan_checks.Service, server: str, running: Running) -> bool:

@@ -95,6 +95,6 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
 
 
 def _service_names(document: model.Document, words: tuple[str, ...]) -> tuple[str, ...]:
-    wanted = track_check.virtual_servers(document, words)
+    blocks = track_check.virtual_servers(document, words)
     numbered = zip(service_numbers(document), document.virtual_servers)
-    return tuple(dict.fromkeys(service_name(each, number) for number, each in numbered if each in wanted))
+    return tuple(dict.fromkeys(service_name(each, number) for number, each in numbered if each in blocks))

@@ -88,13 +88,13 @@ def _track_file(block: model.TrackFile) -> TrackFile:
 
 
 def _track_process(block: model.VrrpTrackProcess) -> TrackProcess:
-    most = block.quorum_max
-    least = block.quorum if block.quorum is not None else 0 if most == 0 else 1
+    maximum = block.quorum_max
+    minimum = block.quorum if block.quorum is not None else 0 if maximum == 0 else 1
     fork = block.delay if block.fork_delay is None else block.fork_delay
     end = block.delay if block.terminate_delay is None else block.terminate_delay
     return TrackProcess(
         Pattern(block.process or ("",), block.param_match or "", bool(block.full_command)),
-        Quorum(least, most, fork or 0.0, end or 0.0),
+        Quorum(minimum, maximum, fork or 0.0, end or 0.0),
     )
 
 
@@ -118,15 +118,18 @@ def _track_script(document: model.Document, block: model.VrrpScript) -> TrackScr
 
 
 def with_carriers(
-    tracked: tuple[Tracked, ...], block: model.VrrpInstance, ours: AbstractSet[str], others: tuple[str, ...] = ()
+    tracked: tuple[Tracked, ...],
+    block: model.VrrpInstance,
+    own_interfaces: AbstractSet[str],
+    others: tuple[str, ...] = (),
 ) -> tuple[Tracked, ...]:
     """Add the interfaces of the instance's addresses, routes and rules. As in keepalived the loss of one is a fault,
     whatever its weight in track_interface. Excluded are the instance's own interface, which is always tracked, and our
-    own interfaces (`ours`), which are up only while it is MASTER. others: the interfaces of static objects in its
-    track_groups.
+    own interfaces (`own_interfaces`), which are up only while it is MASTER. others: the interfaces of static objects in
+    its track_groups.
     """
     others = tuple(name for name in others if block.dont_track_primary or name != block.interface)
-    carriers = [name for name in dict.fromkeys((*_carriers(block), *others)) if name not in ours]
+    carriers = [name for name in dict.fromkeys((*_carriers(block), *others)) if name not in own_interfaces]
     weighted = tuple(each for each in tracked if each.kind != "interface" or each.name not in carriers)
     return (*weighted, *(Tracked("interface", name, 0) for name in carriers))
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.guard import Guard
-from ..link.state import Address, Device, Raised, Route, Rule, Thing
+from ..link.state import Address, Device, KernelObject, Raised, Route, Rule
 from ..vrrp import ah, packet, trailer
 from ..vrrp.events import Notice
 from ..vrrp.router import OWNER, Settings
@@ -91,7 +91,7 @@ class Instance:
     old_checksum: bool | None = None
     track_source: bool = False
     needs_peer: bool = False
-    untracked: frozenset[Thing] = frozenset()
+    untracked: frozenset[KernelObject] = frozenset()
     receive_buffer: int = 0
     notify_deleted: bool = False
     accepts: bool = True
@@ -99,10 +99,10 @@ class Instance:
     @property
     def identity(self) -> tuple[object, ...]:
         """Settings that a reload cannot change in a running instance: with others it is another virtual router."""
-        return self.interface, self.family, self.settings.vrid, self.own.hears, self.own.vmac
+        return self.interface, self.family, self.settings.vrid, self.own.advert_interfaces, self.own.vmac
 
     @property
-    def brings(self) -> tuple[Thing, ...]:
+    def master_objects(self) -> tuple[KernelObject, ...]:
         """The addresses, routes and rules that are set while it is MASTER, and its own interfaces that are up then."""
         return tuple(each for each in self.settings.addresses if isinstance(each, (Address, Route, Rule, Raised)))
 
@@ -112,7 +112,7 @@ class Instance:
         return tuple(each for each in self.settings.addresses if isinstance(each, Address))
 
     @cached_property
-    def routes(self) -> tuple[Thing, ...]:
+    def routes(self) -> tuple[KernelObject, ...]:
         """The routes and rules that are restored when another program removes them."""
         addresses = (each for each in self.settings.addresses if isinstance(each, (Route, Rule)))
         return tuple(each for each in addresses if each not in self.untracked)
@@ -141,18 +141,18 @@ class Group:
 class Plan:
     """The VRRP child's plan. `groups` are disjoint; an instance may be in none of them.
 
-    `stands`: objects that are in the kernel in every VRRP state; `lasting`, `lasting_routes`: those of them that are
-    restored when another program removes them. `settings`: minimum values of sysctls below /proc/sys/net. `delays` (of
-    state changes) and `paces` (of announcements) are by interface.
+    `static_objects`: objects that are in the kernel in every VRRP state; `restored_addresses`, `restored_routes`: those
+    of them that are restored when another program removes them. `settings`: minimum values of sysctls below
+    /proc/sys/net. `delays` (of state changes) and `paces` (of announcements) are by interface.
     """
 
     instances: Mapping[str, Instance] = field(default_factory=dict)
     groups: tuple[Group, ...] = ()
     tracking: plan_tracking.Tracks = field(default_factory=plan_tracking.Tracks)
     process: plan_process.Process = field(default_factory=plan_process.Process)
-    stands: tuple[Thing, ...] = ()
-    lasting: frozenset[Address] = frozenset()
-    lasting_routes: tuple[Thing, ...] = ()
+    static_objects: tuple[KernelObject, ...] = ()
+    restored_addresses: frozenset[Address] = frozenset()
+    restored_routes: tuple[KernelObject, ...] = ()
     settings: Mapping[str, int] = field(default_factory=dict)
     guard: Guard = field(default_factory=Guard)
     delays: Mapping[str, Delay] = field(default_factory=dict)
@@ -170,7 +170,7 @@ class Plan:
     @property
     def has_routes(self) -> bool:
         """Whether the plan has routes or rules, so that their removal has to be noticed."""
-        return bool(self.lasting_routes) or any(instance.routes for instance in self.instances.values())
+        return bool(self.restored_routes) or any(instance.routes for instance in self.instances.values())
 
 
 def plan(document: model.Document) -> Plan:
@@ -180,24 +180,28 @@ def plan(document: model.Document) -> Plan:
     blocks = {block.name: block for block in document.vrrp_sync_groups}
     sync = {name: blocks[group.name] for group in groups for name in group.members}
     own = plan_devices.own(document)
-    ours = frozenset(thing.name for each in own.values() for thing in each.holds if isinstance(thing, Device))
+    own_interfaces = frozenset(
+        kernel_object.name for each in own.values() for kernel_object in each.holds if isinstance(kernel_object, Device)
+    )
     instances = {
-        block.name: _instance(document, block, sync.get(block.name), own[block.name], ours)
+        block.name: _instance(document, block, sync.get(block.name), own[block.name], own_interfaces)
         for block in document.vrrp_instances
         if block.virtual_router_id
     }
     used = frozenset((each.kind, each.name) for instance in instances.values() for each in instance.tracked)
     owns = [instance.own for instance in instances.values()]
-    stands = dict.fromkeys((*(thing for each in owns for thing in each.holds), *plan_host.static(document)))
+    static_objects = dict.fromkeys(
+        (*(kernel_object for each in owns for kernel_object in each.holds), *plan_host.static(document))
+    )
     interfaces = {address.interface for instance in instances.values() for address in instance.addresses}
     return Plan(
         instances=instances,
         groups=groups,
         tracking=plan_tracking.plan(document, used),
-        process=plan_process.plan(effective.global_defs(document), plan_mail.mailing(document)),
-        stands=tuple(stands),
-        lasting=plan_host.lasting(document),
-        lasting_routes=plan_host.lasting_routes(document),
+        process=plan_process.plan(effective.global_defs(document), plan_mail.plan_vrrp_mail(document)),
+        static_objects=tuple(static_objects),
+        restored_addresses=plan_host.restored_addresses(document),
+        restored_routes=plan_host.restored_routes(document),
         settings=plan_host.settings(document, owns),
         guard=plan_host.guard(document, (a for one in instances.values() if not one.accepts for a in one.addresses)),
         delays=plan_host.delays(document),
@@ -222,7 +226,7 @@ def _instance(
     block: model.VrrpInstance,
     group: model.VrrpSyncGroup | None,
     own: plan_devices.Own,
-    ours: frozenset[str],
+    own_interfaces: frozenset[str],
 ) -> Instance:
     interface, family = block.interface or block.vrf or "", effective.family(block)
     lines = (block.virtual_ipaddress, block.virtual_ipaddress_excluded)
@@ -243,7 +247,9 @@ def _instance(
         # objects tracked by the group itself may have weights, as in keepalived
         members = in_group(tracked, weights=bool(group.sync_group_tracking_weight))
         tracked = tuple(dict.fromkeys((*members, *plan_tracking.tracked(document, group))))
-    tracked = plan_tracking.with_carriers(tracked, block, ours, plan_host.leans_on(document, block.name))
+    tracked = plan_tracking.with_carriers(
+        tracked, block, own_interfaces, plan_host.track_group_interfaces(document, block.name)
+    )
     if not effective.accept(document, block):
         tracked += (Tracked(plan_host.FILTER, "no_accept", 0),)  # it must not be MASTER before the rules are set
     return Instance(
@@ -292,7 +298,7 @@ def _ttls(block: model.VrrpInstance) -> Mapping[bytes, tuple[int, int]]:
     }
 
 
-def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> frozenset[Thing]:
+def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> frozenset[KernelObject]:
     lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
     addresses = (
         plan_address.address(line, plan_devices.place(own, line, block.interface or ""))
@@ -304,7 +310,7 @@ def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> frozenset[Th
     return frozenset((*addresses, *routes, *rules))
 
 
-def _virtual_objects(block: model.VrrpInstance, addresses: tuple[Address, ...]) -> tuple[Thing, ...]:
+def _virtual_objects(block: model.VrrpInstance, addresses: tuple[Address, ...]) -> tuple[KernelObject, ...]:
     """The objects in the order in which to set them: addresses, then the routes and rules that may need them."""
     routes = tuple(plan_routes.route(line) for line in block.virtual_routes)
     rules = tuple(plan_routes.rule(line) for line in block.virtual_rules)
@@ -320,7 +326,7 @@ def _notifies_priority(document: model.Document, block: model.VrrpInstance) -> b
 def _settings(
     document: model.Document,
     block: model.VrrpInstance,
-    addresses: tuple[Thing, ...],
+    addresses: tuple[KernelObject, ...],
     own: plan_devices.Own,
     *,
     sync: bool,
@@ -363,14 +369,14 @@ def _settings(
 
 
 def _extra_garp_addresses(
-    block: model.VrrpInstance, things: tuple[Thing, ...], own: plan_devices.Own, extra: model.GarpExtraIf
-) -> tuple[Thing, ...]:
+    block: model.VrrpInstance, kernel_objects: tuple[KernelObject, ...], own: plan_devices.Own, extra: model.GarpExtraIf
+) -> tuple[KernelObject, ...]:
     """The addresses for garp_extra_if: on macvlans, or with `all` on any interface, except the one whose MAC the
     adverts already keep in the switches' tables.
     """
     macvlans = [each.name for each in own.holds if isinstance(each, Device) and each.mac]
-    kept = next(iter(macvlans)) if own.vmac else block.interface
-    addresses = (each for each in things if isinstance(each, Address) and each.interface != kept)
+    advert_interface = next(iter(macvlans)) if own.vmac else block.interface
+    addresses = (each for each in kernel_objects if isinstance(each, Address) and each.interface != advert_interface)
     return tuple(each for each in addresses if extra.all or each.interface in macvlans)
 
 
@@ -382,7 +388,7 @@ def _late_stands_by(block: model.VrrpInstance, priority: int) -> bool:
 
 def _scripts(block: model.VrrpInstance | model.VrrpSyncGroup) -> Scripts:
     """The notify scripts of a vrrp_instance or vrrp_sync_group."""
-    named = {
+    by_notice = {
         Notice.MASTER: block.notify_master,
         Notice.BACKUP: block.notify_backup,
         Notice.FAULT: block.notify_fault,
@@ -390,7 +396,7 @@ def _scripts(block: model.VrrpInstance | model.VrrpSyncGroup) -> Scripts:
         Notice.DELETED: _deleted(block),
         Notice.MASTER_RX_LOWER_PRI: getattr(block, "notify_master_rx_lower_pri", None),
     }
-    return Scripts({notice: script for notice, script in named.items() if script is not None}, block.notify)
+    return Scripts({notice: script for notice, script in by_notice.items() if script is not None}, block.notify)
 
 
 def _deleted(block: model.VrrpInstance | model.VrrpSyncGroup) -> model.Script | None:

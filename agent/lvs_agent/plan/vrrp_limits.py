@@ -23,8 +23,8 @@ from .hmac_keys import hmac_keys
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-_COMFORT = ("ttl_propagate", "fastopen_no_cookie", "placing")  # without these, packets take the same path
-_NAME = 15  # IFNAMSIZ - 1
+_OPTIONAL_WORDS = ("ttl_propagate", "fastopen_no_cookie", "placing")  # without these, packets take the same path
+_MAX_NAME_LENGTH = 15  # IFNAMSIZ - 1
 
 
 def unsupported(document: model.Document, path: str) -> list[Finding]:
@@ -81,8 +81,11 @@ def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator
 def _long_names(document: model.Document) -> Iterator[tuple[str, str]]:
     for own in plan_devices.own(document).values():
         for device in own.holds:
-            if isinstance(device, Device) and len(device.name) > _NAME:
-                yield ERROR, f"interface name {device.name} has more than {_NAME} characters: shorten its prefix"
+            if isinstance(device, Device) and len(device.name) > _MAX_NAME_LENGTH:
+                yield (
+                    ERROR,
+                    f"interface name {device.name} has more than {_MAX_NAME_LENGTH} characters: shorten its prefix",
+                )
 
 
 def _own_interfaces(block: model.VrrpInstance, family: int) -> Iterator[tuple[str, str]]:
@@ -109,7 +112,7 @@ def _static(document: model.Document) -> Iterator[tuple[str, str]]:
 
 def _line(line: object, translate: Callable[[], object]) -> Iterator[tuple[str, str]]:
     for word in plan_routes.leftover_words(line):
-        yield WARNING if word in _COMFORT else ERROR, f"{word} of a route or rule is not done by this version"
+        yield WARNING if word in _OPTIONAL_WORDS else ERROR, f"{word} of a route or rule is not done by this version"
     try:
         translate()
     except (ValueError, KeyError) as error:

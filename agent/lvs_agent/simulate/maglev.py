@@ -47,7 +47,7 @@ def _pick(slots: Sequence[Server], number: int, fallback: bool) -> str | None:
 
 def table(servers: Sequence[Server]) -> list[Server]:
     """The server of each slot. Drained servers keep their slots by their last weights, not all of which may be 0."""
-    taken: list[Server | None] = [None] * SLOTS
+    slots: list[Server | None] = [None] * SLOTS
     shares = turns([server.last_weight for server in servers])
     places = [_hash((server.address + server.port) & WORD, _PLACE) % SLOTS for server in servers]
     strides = [_hash((server.address + server.port) & WORD, _STRIDE) % (SLOTS - 1) + 1 for server in servers]
@@ -55,11 +55,11 @@ def table(servers: Sequence[Server]) -> list[Server]:
     while free:
         for number, server in enumerate(servers):
             for _turn in range(min(shares[number], free)):
-                while taken[places[number]] is not None:
+                while slots[places[number]] is not None:
                     places[number] = (places[number] + strides[number]) % SLOTS
-                taken[places[number]] = server
+                slots[places[number]] = server
                 free -= 1
-    return [server for server in taken if server is not None]
+    return [server for server in slots if server is not None]
 
 
 def turns(weights: Sequence[int]) -> list[int]:
@@ -84,12 +84,12 @@ def _hash(number: int, key: int) -> int:
 def _round(a: int, b: int, c: int, d: int) -> tuple[int, int, int, int]:
     a = (a + b) & _LONG
     c = (c + d) & _LONG
-    b = _rotated(b, 13) ^ a
-    d = _rotated(d, 16) ^ c
-    a = (_rotated(a, 32) + d) & _LONG
+    b = _rotate(b, 13) ^ a
+    d = _rotate(d, 16) ^ c
+    a = (_rotate(a, 32) + d) & _LONG
     c = (c + b) & _LONG
-    return a, _rotated(b, 17) ^ c, _rotated(c, 32), _rotated(d, 21) ^ a
+    return a, _rotate(b, 17) ^ c, _rotate(c, 32), _rotate(d, 21) ^ a
 
 
-def _rotated(number: int, bits: int) -> int:
+def _rotate(number: int, bits: int) -> int:
     return (number << bits | number >> (64 - bits)) & _LONG

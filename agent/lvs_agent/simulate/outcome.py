@@ -52,10 +52,10 @@ class Table(NamedTuple):
 def outcome(scheduler: str, before: Table, after: Table, clients: Sequence[Client]) -> Outcome:
     """The effect of the change from one table to the other with this scheduler."""
     choose = SCHEDULERS[scheduler]
-    had = choose(before.servers, clients, before.service)
-    get = choose(after.servers, clients, after.service) if after != before else had
+    old_choices = choose(before.servers, clients, before.service)
+    new_choices = choose(after.servers, clients, after.service) if after != before else old_choices
     serving = {server.name for server in after.servers if server.weight > 0}
-    moved = [old for old, new in zip(had, get) if old is not None and new is not None and old != new]
-    refused = sum(old is not None and new is None for old, new in zip(had, get))
-    loads = [Counter(name for name in names if name is not None) for names in (had, get)]
+    moved = [old for old, new in zip(old_choices, new_choices) if old is not None and new is not None and old != new]
+    refused = sum(old is not None and new is None for old, new in zip(old_choices, new_choices))
+    loads = [Counter(name for name in names if name is not None) for names in (old_choices, new_choices)]
     return Outcome(len(moved), sum(name in serving for name in moved), refused, *loads)

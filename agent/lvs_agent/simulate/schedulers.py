@@ -36,7 +36,7 @@ def source(servers: Sequence[Server], clients: Sequence[Client], service: Servic
     """sh: the server of each client by its source address; None if the client is refused."""
     if not any(server.weight > 0 for server in servers):
         return [None] * len(clients)
-    buckets = dealt(servers)
+    buckets = assign_buckets(servers)
     return [_pick(buckets, _bucket(each.address + each.port * service.port), service.fallback) for each in clients]
 
 
@@ -50,11 +50,11 @@ def destination(servers: Sequence[Server], clients: Sequence[Client], _service: 
     """dh: the server of each client by its destination address. Weights have no effect, but 0 refuses clients."""
     if not servers:
         return [None] * len(clients)
-    chosen = [servers[_bucket(client.destination) % len(servers)] for client in clients]
-    return [server.name if server.weight > 0 else None for server in chosen]
+    choices = [servers[_bucket(client.destination) % len(servers)] for client in clients]
+    return [server.name if server.weight > 0 else None for server in choices]
 
 
-def dealt(servers: Sequence[Server]) -> list[Server]:
+def assign_buckets(servers: Sequence[Server]) -> list[Server]:
     """The server of each bucket for sh: in turn each server gets as many buckets as its weight, at least one."""
     buckets: list[Server] = []
     while len(buckets) < BUCKETS:
@@ -96,16 +96,16 @@ def _choose(load: Load, servers: Sequence[Server], clients: Sequence[Client], se
     able = [server for server in servers if server.weight > 0]
     if not able:
         return [None] * len(clients)
-    whole = lcm(*(server.weight for server in able))
-    parts = [whole // server.weight for server in able]
+    common_multiple = lcm(*(server.weight for server in able))
+    parts = [common_multiple // server.weight for server in able]
     heap = [(load(0, part, service.active), place, 0) for place, part in enumerate(parts)]
     heapify(heap)
-    chosen: list[str | None] = []
+    choices: list[str | None] = []
     for _client in clients:
         _load, place, count = heap[0]
-        chosen.append(able[place].name)
+        choices.append(able[place].name)
         heapreplace(heap, (load(count + 1, parts[place], service.active), place, count + 1))
-    return chosen
+    return choices
 
 
 connections = partial(_choose, _connections)

@@ -48,7 +48,7 @@ class Service(NamedTuple):
     active: bool = True
 
 
-class Wanted(NamedTuple):
+class DesiredServer(NamedTuple):
     """A server wanted in the table."""
 
     name: str
@@ -71,16 +71,16 @@ def folded(number: int) -> int:
     return (number >> 96 ^ number >> 64 ^ number >> 32 ^ number) & WORD
 
 
-def changed(have: Sequence[Server], want: Iterable[Wanted]) -> tuple[Server, ...]:
+def update_list(current: Sequence[Server], desired: Iterable[DesiredServer]) -> tuple[Server, ...]:
     """The kernel's list after it is changed to these servers one by one: existing ones keep their positions, new ones
     are inserted at the front, others are removed.
     """
-    wanted: dict[tuple[int, int], Wanted] = {(each.address, each.port): each for each in want}
-    known = {(each.address, each.port) for each in have}
-    new = [Server(*each, each.weight) for key, each in wanted.items() if key not in known]
+    by_endpoint: dict[tuple[int, int], DesiredServer] = {(each.address, each.port): each for each in desired}
+    existing = {(each.address, each.port) for each in current}
+    new = [Server(*each, each.weight) for key, each in by_endpoint.items() if key not in existing]
     stay: list[Server] = []
-    for server in have:
-        now = wanted.get((server.address, server.port))
+    for server in current:
+        now = by_endpoint.get((server.address, server.port))
         if now is not None:
             stay.append(server._replace(weight=now.weight, last_weight=now.weight or server.last_weight))
     return (*reversed(new), *stay)

@@ -19,7 +19,7 @@ Value = Union[int, bytes, Oid, None]
 """A number, octets or an object identifier, depending on the kind."""
 
 HEADER = struct.Struct("!BBBBIIII")
-LONGEST = 1 << 20
+MAX_MESSAGE_SIZE = 1 << 20
 """The longest accepted message in bytes; snmpd sends a few thousand."""
 _INTERNET = (1, 3, 6, 1)
 _NETWORK_ORDER, _OTHER_CONTEXT = 0x10, 0x08
@@ -108,7 +108,7 @@ def split(data: bytes) -> tuple[list[Message], bytes]:
         version, kind, flags, _reserved = data[at : at + 4]
         order = "!" if flags & _NETWORK_ORDER else "<"
         session, transaction, packet, length = struct.unpack_from(f"{order}IIII", data, at + 4)
-        if version != 1 or length > LONGEST or length % 4:
+        if version != 1 or length > MAX_MESSAGE_SIZE or length % 4:
             raise WrongMessageError(f"no AgentX: version {version}, {length} bytes")
         end = at + HEADER.size + length
         if len(data) < end:

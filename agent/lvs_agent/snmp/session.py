@@ -29,7 +29,7 @@ class Session:
         self._identity, self._text, self._subtrees = identity, text, subtrees
         self._number, self._packet = 0, 0
         self._inbox = b""
-        self._asked: dict[int, Oid] = {}
+        self._pending: dict[int, Oid] = {}
         """Unanswered registrations by packet number; () for OPEN, PING and NOTIFY."""
         self.opened = False
         self.refused: dict[Oid, int] = {}
@@ -38,7 +38,7 @@ class Session:
     @property
     def serves(self) -> bool:
         """Whether every registration was answered."""
-        return self.opened and not any(self._asked.values())
+        return self.opened and not any(self._pending.values())
 
     def begin(self) -> bytes:
         """Open the session."""
@@ -51,9 +51,9 @@ class Session:
     @property
     def silent(self) -> bool:
         """Whether an answer from the master is missing."""
-        return bool(self._asked)
+        return bool(self._pending)
 
-    def again(self) -> bytes:
+    def retry_registrations(self) -> bytes:
         """Repeat the refused registrations."""
         subtrees, self.refused = tuple(self.refused), {}
         return b"".join(self._request(Pdu.REGISTER, agentx.registration(each), each) for each in subtrees)
@@ -74,7 +74,7 @@ class Session:
         replies, requests = [], []
         for message in messages:
             if message.kind == Pdu.RESPONSE:
-                replies.append(self._answered(message))
+                replies.append(self._on_response(message))
             elif message.kind == Pdu.CLOSE:
                 raise LostError("it closed the session")
             elif message.kind in _READS:
@@ -90,8 +90,8 @@ class Session:
     def _reply(self, message: Message, body: bytes) -> bytes:
         return agentx.encode(Message(Pdu.RESPONSE, message.session, message.transaction, message.packet, body))
 
-    def _answered(self, message: Message) -> bytes:
-        subtree, error = self._asked.pop(message.packet, ()), agentx.error(message)
+    def _on_response(self, message: Message) -> bytes:
+        subtree, error = self._pending.pop(message.packet, ()), agentx.error(message)
         if not self.opened:
             if error:
                 raise LostError(f"it opens no session: error {error}")
@@ -104,5 +104,5 @@ class Session:
     def _request(self, kind: Pdu, body: bytes, about: Oid) -> bytes:
         self._packet += 1
         if kind is not Pdu.CLOSE:
-            self._asked[self._packet] = about
+            self._pending[self._packet] = about
         return agentx.encode(Message(kind, self._number, 0, self._packet, body))

@@ -9,13 +9,14 @@ of their indexes.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Callable, NamedTuple, Union
 
 from .agentx import Binding, Kind, Oid, Pdu, Range, Value
 
-Read = Callable[[Any], Union[Value, str, bool]]
+Reading = Union[Value, str, bool]
+Read = Callable[[Any], Reading]
 """Returns a row's value, None if it has none. A bool becomes a TruthValue: 1 or 2."""
 
 
@@ -32,7 +33,7 @@ class Rows:
     """The rows of one table: the indexes in ascending order, and the objects that the columns read from."""
 
     indexes: Sequence[Oid]
-    values: Sequence[Any]
+    values: Sequence[object]
 
 
 def numbered(values: Iterable[object]) -> Rows:
@@ -41,13 +42,13 @@ def numbered(values: Iterable[object]) -> Rows:
     return Rows([(number,) for number in range(1, len(rows) + 1)], rows)
 
 
-def nested(groups: Iterable[Iterable[Any]], first: int = 1) -> Rows:
+def nested(groups: Iterable[Iterable[object]], first: int = 1) -> Rows:
     """Rows numbered within groups, which are numbered from `first`."""
     pairs = [((outer, inner), row) for outer, rows in enumerate(groups, first) for inner, row in enumerate(rows, 1)]
     return Rows([index for index, _row in pairs], [row for _index, row in pairs])
 
 
-def keyed(rows: dict[Oid, Any]) -> Rows:
+def keyed(rows: Mapping[Oid, object]) -> Rows:
     """Rows by their indexes."""
     indexes = sorted(rows)
     return Rows(indexes, [rows[index] for index in indexes])
@@ -81,43 +82,49 @@ class Tree:
             return Binding(name, Kind.NO_INSTANCE)
         return _binding(name, column, rows.values[row]) or Binding(name, Kind.NO_INSTANCE)
 
-    def following(self, wanted: Range) -> Binding:
+    def following(self, search_range: Range) -> Binding:
         """The first value in the range (GETNEXT)."""
-        place = max(bisect_right(self._names, wanted.start) - 1, 0)
+        place = max(bisect_right(self._names, search_range.start) - 1, 0)
         for number in range(place, len(self._names)):
-            binding = self._in_column(number, wanted)
+            binding = self._in_column(number, search_range)
             if binding is not None:
-                return binding if not wanted.end or binding.name < wanted.end else Binding(wanted.start, Kind.END)
-        return Binding(wanted.start, Kind.END)
+                return (
+                    binding
+                    if not search_range.end or binding.name < search_range.end
+                    else Binding(search_range.start, Kind.END)
+                )
+        return Binding(search_range.start, Kind.END)
 
-    def _in_column(self, number: int, wanted: Range) -> Binding | None:
+    def _in_column(self, number: int, search_range: Range) -> Binding | None:
         above, (column, rows) = self._names[number], self._parts[number]
         begin = 0
-        if wanted.start > above:
-            if wanted.start[: len(above)] != above:
+        if search_range.start > above:
+            if search_range.start[: len(above)] != above:
                 return None
-            bisect = bisect_left if wanted.include else bisect_right
-            begin = bisect(rows.indexes, wanted.start[len(above) :])
+            bisect = bisect_left if search_range.include else bisect_right
+            begin = bisect(rows.indexes, search_range.start[len(above) :])
         for row in range(begin, len(rows.indexes)):
             binding = _binding((*above, *rows.indexes[row]), column, rows.values[row])
             if binding is not None:
                 return binding
         return None
 
-    def answer(self, kind: int, single: int, often: int, asked: Sequence[Range]) -> list[Binding]:
+    def answer(self, kind: int, non_repeaters: int, repetitions: int, ranges: Sequence[Range]) -> list[Binding]:
         """The answer to GET, GET_NEXT or GET_BULK (RFC 2741 7.2.3)."""
         if kind == Pdu.GET:
-            return [self.get(each.start) for each in asked]
+            return [self.get(each.start) for each in ranges]
         if kind == Pdu.GET_NEXT:
-            return [self.following(each) for each in asked]
-        bindings = [self.following(each) for each in asked[:single]]
-        repeated = list(asked[single:])
-        for _round in range(often):
+            return [self.following(each) for each in ranges]
+        bindings = [self.following(each) for each in ranges[:non_repeaters]]
+        repeated = list(ranges[non_repeaters:])
+        for _round in range(repetitions):
             row = [self.following(each) for each in repeated]
             bindings += row
             if all(each.kind is Kind.END for each in row):
                 break
-            repeated = [Range(each.name, include=False, end=wanted.end) for each, wanted in zip(row, repeated)]
+            repeated = [
+                Range(each.name, include=False, end=search_range.end) for each, search_range in zip(row, repeated)
+            ]
         return bindings
 
 

@@ -15,12 +15,13 @@ from ..ipvs.table import F_SCHED1, F_SCHED2, F_SCHED3
 from ..monitoring.keepalived_text import last_address, script_command, script_path, weight
 from ..monitoring.traffic import of_server, of_service
 from ..snmp.agentx import Kind, Oid
-from ..snmp.tree import Column, Rows, nested, numbered, scalar
+from ..snmp.tree import Column, Reading, Rows, nested, numbered, scalar
 from .snapshot import KEEPALIVED, family, packed
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from .. import status_types
     from ..ipvs.stats import Counters
     from ..plan.checks import Service
     from .snapshot import Snapshot
@@ -37,9 +38,9 @@ _MILLION = 1000000
 class Virtual(NamedTuple):
     """A virtual server: its plan and its part of the status."""
 
-    world: Snapshot
+    snapshot: Snapshot
     service: Service
-    now: Mapping[str, Any]
+    status: status_types.Service
 
     @property
     def block(self) -> model.VirtualServer:
@@ -49,7 +50,7 @@ class Virtual(NamedTuple):
     @property
     def counted(self) -> Counters:
         """Its IPVS counters."""
-        return of_service(self.world.counted, self.service)
+        return of_service(self.snapshot.counted, self.service)
 
 
 class Real(NamedTuple):
@@ -57,7 +58,7 @@ class Real(NamedTuple):
 
     virtual: Virtual
     block: model.RealServer | None
-    now: Mapping[str, Any]
+    status: Mapping[str, Any]
 
     @property
     def method(self) -> model.Forwarding:
@@ -76,23 +77,23 @@ class Real(NamedTuple):
     @property
     def counted(self) -> tuple[Counters, int, int, int]:
         """What the kernel counts."""
-        name = self.now["name"] if self.block is not None else f"sorry {self.now['name']}"
-        return of_server(self.virtual.world.counted, self.virtual.service, name)
+        name = self.status["name"] if self.block is not None else f"sorry {self.status['name']}"
+        return of_server(self.virtual.snapshot.counted, self.virtual.service, name)
 
 
-def _without_sorry(read: Callable[[Real, model.RealServer], Any]) -> Callable[[Real], Any]:
+def _without_sorry(read: Callable[[Real, model.RealServer], Reading]) -> Callable[[Real], Reading]:
     """A reader for columns that a sorry server does not have."""
     return lambda r: None if r.block is None else read(r, r.block)
 
 
-def _tunnel(method: model.Forwarding, what: str) -> int | None:
+def _tunnel(method: model.Forwarding, part: str) -> int | None:
     """The tunnel's type, port or checksum, None if it has none."""
     kind = method.tunnel_type or "ipip"
     if method.method != "TUN":
         return None
-    if what == "type":
+    if part == "type":
         return _TUNNELS[kind]
-    if what == "port":
+    if part == "port":
         return method.tunnel_port if kind == "gue" else None
     return None if kind == "ipip" else _CHECKSUMS[method.checksum or "nocsum"]
 
@@ -159,7 +160,7 @@ def _flag(bit: int) -> Callable[[Virtual], bool]:
 
 
 def _persistence(v: Virtual) -> int:
-    return effective.persistence_timeout(v.block, v.world.document.virtual_server_groups)
+    return effective.persistence_timeout(v.block, v.snapshot.document.virtual_server_groups)
 
 
 def _microseconds(seconds: float | None) -> int:
@@ -190,13 +191,13 @@ VIRTUAL = (
     Column(17, Kind.INTEGER, lambda v: bool(v.block.ha_suspend)),
     Column(18, Kind.INTEGER, lambda v: bool(v.block.alpha)),
     Column(19, Kind.INTEGER, lambda v: bool(v.block.omega)),
-    Column(20, Kind.GAUGE, lambda v: len(v.now["servers"])),
-    Column(21, Kind.GAUGE, lambda v: sum(bool(server["alive"]) for server in v.now["servers"])),
-    Column(22, Kind.GAUGE, lambda v: v.now["quorum"]),
-    Column(23, Kind.INTEGER, lambda v: bool(v.now["quorum_up"])),
+    Column(20, Kind.GAUGE, lambda v: len(v.status["servers"])),
+    Column(21, Kind.GAUGE, lambda v: sum(bool(server["alive"]) for server in v.status["servers"])),
+    Column(22, Kind.GAUGE, lambda v: v.status["quorum"]),
+    Column(23, Kind.INTEGER, lambda v: bool(v.status["quorum_up"])),
     Column(24, Kind.OCTETS, lambda v: script_command(v.block.quorum_up)),
     Column(25, Kind.OCTETS, lambda v: script_command(v.block.quorum_down)),
-    Column(26, Kind.GAUGE, lambda v: v.now["hysteresis"]),
+    Column(26, Kind.GAUGE, lambda v: v.status["hysteresis"]),
     *_numbers(_counts(conns=27, packets=28, rates=32, wide=38, wide_rates=74), lambda v: v.counted),
     Column(37, Kind.INTEGER, lambda v: bool(v.block.ops)),
     Column(
@@ -213,7 +214,7 @@ VIRTUAL = (
     Column(58, Kind.GAUGE, lambda v: int(v.block.delay_before_retry or 0)),
     Column(59, Kind.GAUGE, lambda v: int(v.block.warmup or 0)),
     Column(60, Kind.INTEGER, lambda v: v.block.weight or 1),
-    Column(61, Kind.INTEGER, lambda v: effective.virtual_server_smtp_alert(v.world.document, v.block)),
+    Column(61, Kind.INTEGER, lambda v: effective.virtual_server_smtp_alert(v.snapshot.document, v.block)),
     Column(62, Kind.INTEGER, _flag(F_SCHED1)),
     Column(63, Kind.INTEGER, _flag(F_SCHED2)),
     Column(64, Kind.GAUGE, lambda v: _microseconds(v.block.delay_loop or 60)),
@@ -231,7 +232,7 @@ VIRTUAL = (
 
 def _failed(r: Real, *, run: bool) -> int:
     """The number of failed checks; with run=False that of the checks which have not run yet."""
-    return sum(not check["up"] if run else not check["has_run"] for check in r.now["checks"])
+    return sum(not check["up"] if run else not check["has_run"] for check in r.status["checks"])
 
 
 def _inherited(name: str, otherwise: object) -> Callable[[Real], Any]:
@@ -255,11 +256,11 @@ REAL = (
     Column(3, Kind.INTEGER, lambda r: family(r.place[0])),
     Column(4, Kind.OCTETS, lambda r: packed(r.place[0])),
     Column(5, Kind.GAUGE, lambda r: r.place[1]),
-    Column(6, Kind.INTEGER, _without_sorry(lambda r, _b: bool(r.now["alive"]))),
+    Column(6, Kind.INTEGER, _without_sorry(lambda r, _b: bool(r.status["alive"]))),
     Column(
         7,
         Kind.INTEGER,
-        _without_sorry(lambda r, _b: weight(r.now)),
+        _without_sorry(lambda r, _b: weight(r.status)),
     ),
     Column(8, Kind.GAUGE, _without_sorry(lambda _r, b: b.uthreshold or None)),
     Column(9, Kind.GAUGE, _without_sorry(lambda _r, b: b.lthreshold or None)),
@@ -281,7 +282,7 @@ REAL = (
     Column(
         47,
         Kind.INTEGER,
-        lambda r: bool(r.block and effective.real_server_smtp_alert(r.virtual.world.document, r.block)),
+        lambda r: bool(r.block and effective.real_server_smtp_alert(r.virtual.snapshot.document, r.block)),
     ),
     Column(48, Kind.GAUGE, lambda r: _microseconds(_PAUSE(r))),
     Column(49, Kind.GAUGE, lambda r: _microseconds(_WARMUP(r))),
@@ -309,8 +310,8 @@ MEMBERS = (
 GROUPS = (Column(2, Kind.OCTETS, lambda name: name),)
 
 
-def _daemon(read: Callable[[model.LvsSyncDaemon], Any]) -> Callable[[Snapshot], Any]:
-    def read_setting(w: Snapshot) -> Any:
+def _daemon(read: Callable[[model.LvsSyncDaemon], Reading]) -> Callable[[Snapshot], Reading]:
+    def read_setting(w: Snapshot) -> Reading:
         daemon = w.glob.lvs_sync_daemon
         return None if daemon is None else read(daemon)
 
@@ -335,29 +336,32 @@ TIMEOUTS = (
 )
 
 
-def virtual_servers(world: Snapshot) -> list[Virtual]:
+def virtual_servers(snapshot: Snapshot) -> list[Virtual]:
     """The running virtual servers, in the file's order."""
-    running = (world.status.get("checker") or {}).get("services") or ()
-    return [Virtual(world, world.services[now["name"]], now) for now in running if now["name"] in world.services]
+    checker = snapshot.status.get("checker")
+    running = (checker.get("services") if checker else None) or ()
+    return [
+        Virtual(snapshot, snapshot.services[now["name"]], now) for now in running if now["name"] in snapshot.services
+    ]
 
 
 def real_servers(virtual: Virtual) -> list[Real]:
     """The real servers, with the sorry server first."""
-    servers = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.now["servers"]]
-    sorry = virtual.now["sorry_server"]
+    servers = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.status["servers"]]
+    sorry = virtual.status["sorry_server"]
     return [Real(virtual, None, {**sorry, "checks": ()}), *servers] if sorry else servers
 
 
-def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
+def tables(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables for checkers."""
-    virtuals = virtual_servers(world)
-    groups = world.document.virtual_server_groups
+    virtuals = virtual_servers(snapshot)
+    groups = snapshot.document.virtual_server_groups
     marks_first = [sorted(group.members, key=lambda member: member.fwmark is None) for group in groups]
     return [
         ((*ROOT, 1, 1), GROUPS, numbered(group.name for group in groups)),
         ((*ROOT, 2, 1), MEMBERS, nested(marks_first)),
         ((*ROOT, 3, 1), VIRTUAL, numbered(virtuals)),
         ((*ROOT, 4, 1), REAL, nested(real_servers(each) for each in virtuals)),
-        ((*ROOT, 6), DAEMON, scalar(world)),
-        ((*ROOT, 7), TIMEOUTS, scalar(world)),
+        ((*ROOT, 6), DAEMON, scalar(snapshot)),
+        ((*ROOT, 7), TIMEOUTS, scalar(snapshot)),
     ]

@@ -12,9 +12,9 @@ import json
 import logging
 import os
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -30,42 +30,42 @@ from ..plan import monitoring as plan_snmp
 from ..plan import runnable
 from ..snmp import agentx
 from ..snmp.session import LostError, Session
-from ..snmp.tree import Tree
+from ..snmp.tree import Column, Rows, Tree
 from . import checker_tables, global_tables, notifications, rfc_tables, route_tables, tracking_tables, vrrp_tables
 from .host_io import links, master
-from .snapshot import KEEPALIVED, Snapshot
+from .snapshot import KEEPALIVED, Snapshot, StatusParts
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipc.channel import Channel
-    from ..ipc.events import Happened
+    from ..ipc.events import StateEvent
 
 log = logging.getLogger("lvs-agent")
 
-FRESH = 1.0
+STATUS_TTL = 1.0
 """Seconds for which a status answers requests; longer if getting it takes long."""
-SHARE = 10.0
-"""Getting the status may take at most 1/SHARE of the time."""
+STATUS_BACKOFF_FACTOR = 10.0
+"""Getting the status may take at most one part in so many of the time."""
 STATUS_TIMEOUT = 0.6
 """Seconds that a request waits for a new status before the old one is used. snmpd waits for a second."""
-PING = 15.0
+PING_INTERVAL = 15.0
 """Seconds between two pings to the master agent, and between two attempts for refused registrations."""
-LATE = 10.0
+NOTIFICATION_TIMEOUT = 10.0
 """Seconds that a notification waits for a connection to the master agent."""
-WAITING = 1000
+MAX_WAITING = 1000
 """The most waiting notifications."""
-Want = Callable[["model.Document"], plan_snmp.SnmpSettings]
+SettingsOf = Callable[["model.Document"], plan_snmp.SnmpSettings]
 
 
-def run(channel: Channel, document: model.Document, want: Want, planned: plan_checks.Plan | None) -> int:
+def run(channel: Channel, document: model.Document, settings_of: SettingsOf, planned: plan_checks.Plan | None) -> int:
     """Run the SNMP process until Stop, SIGTERM, or the parent's end."""
     loop = Loop()
-    subagent = Subagent(loop, channel.send, want)
+    subagent = Subagent(loop, channel.send, settings_of)
 
     handlers: Handlers = {
         messages.Status: lambda message: subagent.on_status(message.text),
-        messages.Event: lambda message: subagent.happened(message.what),
+        messages.Event: lambda message: subagent.on_event(message.what),
     }
     follow_parent(channel, loop, subagent.configure, handlers=handlers)
     subagent.configure(document, planned)
@@ -78,53 +78,53 @@ def run(channel: Channel, document: model.Document, want: Want, planned: plan_ch
 class Subagent:
     """Answers the master agent from the last status. `send` sends to the parent."""
 
-    def __init__(self, loop: Loop, send: messages.Send, want: Want) -> None:
-        self.loop, self._send_to_parent, self._want = loop, send, want
-        self.wanted = plan_snmp.SnmpSettings()
-        self.world: Snapshot | None = None
+    def __init__(self, loop: Loop, send: messages.Send, settings_of: SettingsOf) -> None:
+        self.loop, self._send_to_parent, self._settings_of = loop, send, settings_of
+        self.settings = plan_snmp.SnmpSettings()
+        self.snapshot: Snapshot | None = None
         self._plan: plan_checks.Plan | None = None
-        self._known: Mapping[str, plan_checks.Service] = {}
+        self._services: Mapping[str, plan_checks.Service] = {}
         """The virtual servers, including those that the last reload removed, for notifications about their end."""
         self._tree = Tree(())
-        self._connection = Connection(loop, "SNMP master agent", master, self._connected, self._take, self._lost)
+        self._connection = Connection(loop, "SNMP master agent", master, self._connected, self._on_data, self._lost)
         self._session: Session | None = None
         self._statistics = Statistics()
         self._requests: list[agentx.Message] = []
-        self._late: deque[tuple[float, Happened]] = deque(maxlen=WAITING)
+        self._late: deque[tuple[float, StateEvent]] = deque(maxlen=MAX_WAITING)
         self._asked_at, self._good_until = 0.0, float("-inf")
         self._last_report: Mapping[str, str] = {}
 
     def configure(self, document: model.Document, planned: plan_checks.Plan | None = None) -> None:
         """Use this document from now on."""
         document = runnable.without_unrunnable_scripts(document, lambda *_words: None)
-        self.document, before = document, self.wanted
-        gone = self._plan.services if self._plan else {}
+        self.document, before = document, self.settings
+        old_services = self._plan.services if self._plan else {}
         self._plan = plan_checks.plan(document, None, planned or self._plan) if document.virtual_servers else None
-        self.wanted = self._want(document)
-        self.world = self._world({}, Counted({}, {}))
-        self._known = {**gone, **self.world.services}
+        self.settings = self._settings_of(document)
+        self.snapshot = self._make_snapshot({}, Counted({}, {}))
+        self._services = {**old_services, **self.snapshot.services}
         self._good_until = float("-inf")
-        anew = before._replace(traps=False) != self.wanted._replace(traps=False)
-        self._connection.configure(self.wanted.socket, anew=anew)
+        reconnect = before._replace(traps=False) != self.settings._replace(traps=False)
+        self._connection.configure(self.settings.socket, reconnect=reconnect)
 
     # -- the master agent --------------------------------------------------------
 
     def _connected(self) -> None:
         self._session = Session(KEEPALIVED, "Keepalived", self._subtrees)
         self._connection.send(self._session.begin())
-        self.loop.wake("snmp ping", self.loop.now() + PING, self._ping)
+        self.loop.wake("snmp ping", self.loop.now() + PING_INTERVAL, self._ping)
 
     @property
     def _subtrees(self) -> tuple[agentx.Oid, ...]:
-        wanted = self.wanted
+        settings = self.settings
         parts = (
-            (wanted.vrrp or wanted.checker, global_tables.ROOT),
-            (wanted.vrrp, vrrp_tables.ROOT),
-            (wanted.checker, checker_tables.ROOT),
-            (wanted.rfcv2, rfc_tables.V2),
-            (wanted.rfcv3, rfc_tables.V3),
+            (settings.vrrp or settings.checker, global_tables.ROOT),
+            (settings.vrrp, vrrp_tables.ROOT),
+            (settings.checker, checker_tables.ROOT),
+            (settings.rfcv2, rfc_tables.V2),
+            (settings.rfcv3, rfc_tables.V3),
         )
-        return tuple(root for asked, root in parts if asked)
+        return tuple(root for enabled, root in parts if enabled)
 
     def _lost(self) -> None:
         self._session = None
@@ -138,10 +138,10 @@ class Subagent:
         if self._session.silent:
             self._connection.give_up("it does not answer")
             return
-        self._connection.send(self._session.again() or self._session.ping())
-        self.loop.wake("snmp ping", now + PING, self._ping)
+        self._connection.send(self._session.retry_registrations() or self._session.ping())
+        self.loop.wake("snmp ping", now + PING_INTERVAL, self._ping)
 
-    def _take(self, data: bytes) -> None:
+    def _on_data(self, data: bytes) -> None:
         if self._session is None:
             return
         served = self._session.serves
@@ -162,19 +162,19 @@ class Subagent:
             name = ".".join(map(str, subtree))
             log.error("the SNMP master agent refuses %s: error %d%s", name, error, _meaning(error))
         if not session.refused:
-            log.info("SNMP: registered with the master agent at %s", self.wanted.socket)
+            log.info("SNMP: registered with the master agent at %s", self.settings.socket)
         self._report()
-        waiting, self._late = list(self._late), deque(maxlen=WAITING)
-        for at, what in waiting:
-            if self.loop.now() - at < LATE:
-                self.happened(what)
+        waiting, self._late = list(self._late), deque(maxlen=MAX_WAITING)
+        for at, event in waiting:
+            if self.loop.now() - at < NOTIFICATION_TIMEOUT:
+                self.on_event(event)
 
     def _report(self) -> None:
         """Report the connection's state to the parent, for the status."""
         session = self._session
         refused = ", ".join(".".join(map(str, each)) for each in session.refused) if session is not None else ""
         state = "refused" if refused else "registered" if session is not None and session.serves else "away"
-        report = {"state": state, "where": self.wanted.socket, "trouble": refused or self._connection.trouble}
+        report = {"state": state, "where": self.settings.socket, "trouble": refused or self._connection.error}
         if report != self._last_report:
             self._last_report = report
             self._send_to_parent(messages.States(report))
@@ -205,43 +205,43 @@ class Subagent:
         glob, now = effective.global_defs(self.document), self.loop.now()
         oldest = min(glob.snmp_vs_stats_update_interval or 5.0, glob.snmp_rs_stats_update_interval or 5.0)
         statistics = self._statistics.read_counters(self.document.net_namespace_ipvs, now, oldest)
-        world = self._world(json.loads(status), statistics)
-        self.world, self._tree = world, Tree(self._parts(world))
-        took = self.loop.now() - (self._asked_at or now)
-        self._asked_at, self._good_until = 0.0, self.loop.now() + max(FRESH, took * SHARE)
+        snapshot = self._make_snapshot(json.loads(status), statistics)
+        self.snapshot, self._tree = snapshot, Tree(self._parts(snapshot))
+        duration = self.loop.now() - (self._asked_at or now)
+        self._asked_at, self._good_until = 0.0, self.loop.now() + max(STATUS_TTL, duration * STATUS_BACKOFF_FACTOR)
         self.loop.wake("snmp answer", None, lambda _now: None)
         self._send_answers()
 
-    def _world(self, status: Mapping[str, Any], statistics: Counted) -> Snapshot:
+    def _make_snapshot(self, status: StatusParts, statistics: Counted) -> Snapshot:
         services = self._plan.services if self._plan else {}
         return Snapshot(self.document, status, links(), services, KEEPALIVED_VERSION, os.uname().nodename, statistics)
 
-    def _parts(self, world: Snapshot) -> list[Any]:
-        wanted = self.wanted
-        parts: list[Any] = []
-        if wanted.vrrp or wanted.checker:
-            parts += global_tables.tables(world)
-        if wanted.vrrp:
-            parts += vrrp_tables.tables(world) + tracking_tables.tables(world) + route_tables.tables(world)
-        if wanted.checker:
-            parts += checker_tables.tables(world)
-        if wanted.rfcv2:
-            parts += rfc_tables.tables_v2(world)
-        if wanted.rfcv3:
-            parts += rfc_tables.tables_v3(world)
+    def _parts(self, snapshot: Snapshot) -> list[tuple[agentx.Oid, Sequence[Column], Rows]]:
+        settings = self.settings
+        parts: list[tuple[agentx.Oid, Sequence[Column], Rows]] = []
+        if settings.vrrp or settings.checker:
+            parts += global_tables.tables(snapshot)
+        if settings.vrrp:
+            parts += vrrp_tables.tables(snapshot) + tracking_tables.tables(snapshot) + route_tables.tables(snapshot)
+        if settings.checker:
+            parts += checker_tables.tables(snapshot)
+        if settings.rfcv2:
+            parts += rfc_tables.tables_v2(snapshot)
+        if settings.rfcv3:
+            parts += rfc_tables.tables_v3(snapshot)
         return parts
 
     # -- notifications -----------------------------------------------------------
 
-    def happened(self, what: Happened) -> None:
+    def on_event(self, event: StateEvent) -> None:
         """Handle a change: the last status is out of date, and notifications are sent if enabled."""
         self._good_until = float("-inf")
-        if not self.wanted.traps or self.world is None:
+        if not self.settings.traps or self.snapshot is None:
             return
         if self._session is None or not self._session.serves:
-            self._late.append((self.loop.now(), what))
+            self._late.append((self.loop.now(), event))
             return
-        for bindings in notifications.of(what, replace(self.world, services=self._known), self.wanted):
+        for bindings in notifications.for_event(event, replace(self.snapshot, services=self._services), self.settings):
             self._connection.send(self._session.notify(bindings))
 
     def close(self) -> None:

@@ -56,9 +56,9 @@ MAIL = (
 ADDRESSES = (Column(2, Kind.OCTETS, lambda address: address),)
 
 
-def _server(world: Snapshot) -> tuple[int, bytes, int]:
+def _server(snapshot: Snapshot) -> tuple[int, bytes, int]:
     """The mail server's address type, address and port; without one keepalived's values."""
-    server = world.glob.smtp_server
+    server = snapshot.glob.smtp_server
     try:
         where = packed(server.host) if server else None
     except ValueError:  # a name
@@ -69,10 +69,10 @@ def _server(world: Snapshot) -> tuple[int, bytes, int]:
     return family(server.host) or 0, where, int(port) if port.isdigit() else 25
 
 
-def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
+def tables(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The global tables."""
     return [
-        (ROOT, SCALARS, scalar(world)),
-        ((*ROOT, 3), MAIL, scalar(world)),
-        ((*ROOT, 3, 5, 1), ADDRESSES, numbered(world.glob.notification_email or ())),
+        (ROOT, SCALARS, scalar(snapshot)),
+        ((*ROOT, 3), MAIL, scalar(snapshot)),
+        ((*ROOT, 3, 5, 1), ADDRESSES, numbered(snapshot.glob.notification_email or ())),
     ]

@@ -21,22 +21,22 @@ def master(text: str) -> socket.socket:
     """Start a connection to the master agent. Raises OSError, and ValueError for an invalid address."""
     where = place(text)
     if isinstance(where.address, str):
-        return reconnecting.begin(where.address, socket.AF_UNIX)
+        return reconnecting.start_connection(where.address, socket.AF_UNIX)
     family = socket.AF_INET6 if where.kind == "tcp6" else socket.AF_INET
     addresses = socket.getaddrinfo(*where.address, family, socket.SOCK_STREAM)[0][-1]
-    return reconnecting.begin((str(addresses[0]), int(addresses[1])), family)
+    return reconnecting.start_connection((str(addresses[0]), int(addresses[1])), family)
 
 
 def links() -> dict[str, Link]:
     """The interfaces of this network namespace, by name."""
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as asker:
-        return {name: Link(index, _mac(asker, name)) for index, name in socket.if_nameindex()}
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
+        return {name: Link(index, _mac(sock, name)) for index, name in socket.if_nameindex()}
 
 
-def _mac(asker: socket.socket, name: str) -> bytes:
+def _mac(sock: socket.socket, name: str) -> bytes:
     """An interface's MAC; empty if it has none. /sys may show another network namespace, so netdevice(7) is asked."""
     try:
-        answer = fcntl.ioctl(asker, _SIOCGIFHWADDR, os.fsencode(name).ljust(_IFREQ, b"\0"))
+        answer = fcntl.ioctl(sock, _SIOCGIFHWADDR, os.fsencode(name).ljust(_IFREQ, b"\0"))
     except OSError:
         return b""
     return answer[18:24] if answer[16:18] == _ETHERNET else b""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..ipc.events import AdvertRefused, GroupMoved, Happened, InstanceMoved, QuorumMoved, ServerMoved
+from ..ipc.events import AdvertRefused, GroupMoved, InstanceMoved, QuorumMoved, ServerMoved, StateEvent
 from ..snmp.agentx import Binding, Kind, Oid, Value
 from . import checker_tables, rfc_tables, vrrp_tables
 from .snapshot import KEEPALIVED, family, packed, state
@@ -28,108 +28,108 @@ _VIRTUAL, _REAL = (*checker_tables.ROOT, 3, 1), (*checker_tables.ROOT, 4, 1)
 Notification = list[Binding]
 
 
-def of(what: Happened, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
+def for_event(event: StateEvent, snapshot: Snapshot, settings: SnmpSettings) -> list[Notification]:
     """The notifications for an event, by the enabled parts."""
-    if isinstance(what, InstanceMoved):
-        return _instance(what, world, wanted)
-    if isinstance(what, AdvertRefused):
-        return _refused(what, world, wanted)
-    if isinstance(what, GroupMoved):
-        if not wanted.vrrp:
+    if isinstance(event, InstanceMoved):
+        return _instance(event, snapshot, settings)
+    if isinstance(event, AdvertRefused):
+        return _refused(event, snapshot, settings)
+    if isinstance(event, GroupMoved):
+        if not settings.vrrp:
             return []
         entry = (*vrrp_tables.ROOT, 1, 1)
         return [
             [
-                _which((*vrrp_tables.ROOT, 10, 0, 1)),
-                Binding((*entry, 2), Kind.OCTETS, what.name.encode("utf-8", "surrogateescape")),
-                Binding((*entry, 3), Kind.INTEGER, _state(what.state)),
-                _router_id(world),
+                _trap_binding((*vrrp_tables.ROOT, 10, 0, 1)),
+                Binding((*entry, 2), Kind.OCTETS, event.name.encode("utf-8", "surrogateescape")),
+                Binding((*entry, 3), Kind.INTEGER, _state(event.state)),
+                _router_id(snapshot),
             ]
         ]
-    return _checker(what, world) if wanted.checker and what.service in world.services else []
+    return _checker(event, snapshot) if settings.checker and event.service in snapshot.services else []
 
 
-def _which(name: Oid) -> Binding:
+def _trap_binding(name: Oid) -> Binding:
     return Binding(TRAP, Kind.NAME, name)
 
 
-def _router_id(world: Snapshot) -> Binding:
-    return Binding((*KEEPALIVED, 1, 2, 0), Kind.OCTETS, world.router_id.encode("utf-8", "surrogateescape"))
+def _router_id(snapshot: Snapshot) -> Binding:
+    return Binding((*KEEPALIVED, 1, 2, 0), Kind.OCTETS, snapshot.router_id.encode("utf-8", "surrogateescape"))
 
 
 def _state(word: str) -> int:
     return _ENDS.get(word) or state(word)
 
 
-def _block(name: str, world: Snapshot) -> model.VrrpInstance | None:
-    return next((block for block in world.document.vrrp_instances if block.name == name), None)
+def _block(name: str, snapshot: Snapshot) -> model.VrrpInstance | None:
+    return next((block for block in snapshot.document.vrrp_instances if block.name == name), None)
 
 
-def _instance(what: InstanceMoved, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
-    block, bindings = _block(what.name, world), []
-    if wanted.vrrp:
+def _instance(event: InstanceMoved, snapshot: Snapshot, settings: SnmpSettings) -> list[Notification]:
+    block, bindings = _block(event.name, snapshot), []
+    if settings.vrrp:
         entry = (*vrrp_tables.ROOT, 3, 1)
-        begun = 1 if block is None else state(effective.state(block))
+        initial_state = 1 if block is None else state(effective.state(block))
         bindings.append(
             [
-                _which((*vrrp_tables.ROOT, 10, 0, 2)),
-                Binding((*entry, 2), Kind.OCTETS, what.name.encode("utf-8", "surrogateescape")),
-                Binding((*entry, 4), Kind.INTEGER, _state(what.state)),
-                Binding((*entry, 5), Kind.INTEGER, begun),
-                _router_id(world),
+                _trap_binding((*vrrp_tables.ROOT, 10, 0, 2)),
+                Binding((*entry, 2), Kind.OCTETS, event.name.encode("utf-8", "surrogateescape")),
+                Binding((*entry, 4), Kind.INTEGER, _state(event.state)),
+                Binding((*entry, 5), Kind.INTEGER, initial_state),
+                _router_id(snapshot),
             ]
         )
-    if what.state != "MASTER" or block is None or not block.virtual_ipaddress:
+    if event.state != "MASTER" or block is None or not block.virtual_ipaddress:
         return bindings
-    index, six = _index(block, world), effective.family(block) == 6
-    if wanted.rfcv2 and effective.version(world.document, block) == 2 and not six:
+    index, is_ipv6 = _index(block, snapshot), effective.family(block) == 6
+    if settings.rfcv2 and effective.version(snapshot.document, block) == 2 and not is_ipv6:
         name = (*rfc_tables.V2, 1, 3, 1, 7, *index)
-        bindings.append([_which((*rfc_tables.V2, 0, 1)), Binding(name, Kind.ADDRESS, what.source)])
-    if wanted.rfcv3:
-        index = (*index, 2 if six else 1)
-        reason = rfc_tables.REASONS.get(what.reason, 0)
+        bindings.append([_trap_binding((*rfc_tables.V2, 0, 1)), Binding(name, Kind.ADDRESS, event.source)])
+    if settings.rfcv3:
+        index = (*index, 2 if is_ipv6 else 1)
+        reason = rfc_tables.REASONS.get(event.reason, 0)
         bindings.append(
             [
-                _which((*rfc_tables.V3, 0, 1)),
-                Binding((*rfc_tables.V3, 1, 1, 1, 1, 3, *index), Kind.OCTETS, what.source),
+                _trap_binding((*rfc_tables.V3, 0, 1)),
+                Binding((*rfc_tables.V3, 1, 1, 1, 1, 3, *index), Kind.OCTETS, event.source),
                 Binding((*rfc_tables.V3, 1, 2, 5, 1, 2, *index), Kind.INTEGER, reason),
             ]
         )
     return bindings
 
 
-def _index(block: model.VrrpInstance, world: Snapshot) -> Oid:
-    return world.index(block.interface) or 0, block.virtual_router_id or 0
+def _index(block: model.VrrpInstance, snapshot: Snapshot) -> Oid:
+    return snapshot.index(block.interface) or 0, block.virtual_router_id or 0
 
 
-def _refused(what: AdvertRefused, world: Snapshot, wanted: SnmpSettings) -> list[Notification]:
-    block = _block(what.name, world)
+def _refused(event: AdvertRefused, snapshot: Snapshot, settings: SnmpSettings) -> list[Notification]:
+    block = _block(event.name, snapshot)
     if block is None or not block.virtual_ipaddress:
         return []
-    index, six = _index(block, world), effective.family(block) == 6
-    if what.cause in _AUTHENTICATION:
-        if not wanted.rfcv2 or six or effective.version(world.document, block) != 2:
+    index, is_ipv6 = _index(block, snapshot), effective.family(block) == 6
+    if event.cause in _AUTHENTICATION:
+        if not settings.rfcv2 or is_ipv6 or effective.version(snapshot.document, block) != 2:
             return []
         return [
             [
-                _which((*rfc_tables.V2, 0, 2)),
-                Binding((*rfc_tables.V2, 1, 5, *index), Kind.ADDRESS, what.source),
-                Binding((*rfc_tables.V2, 1, 6, *index), Kind.INTEGER, _AUTHENTICATION[what.cause]),
+                _trap_binding((*rfc_tables.V2, 0, 2)),
+                Binding((*rfc_tables.V2, 1, 5, *index), Kind.ADDRESS, event.source),
+                Binding((*rfc_tables.V2, 1, 6, *index), Kind.INTEGER, _AUTHENTICATION[event.cause]),
             ]
         ]
-    reason = rfc_tables.PROTOCOL_ERRORS.get(what.cause)
-    if not wanted.rfcv3 or reason is None:
+    reason = rfc_tables.PROTOCOL_ERRORS.get(event.cause)
+    if not settings.rfcv3 or reason is None:
         return []
-    name = (*rfc_tables.V3, 1, 2, 5, 1, 6, *index, 2 if six else 1)
-    return [[_which((*rfc_tables.V3, 0, 2)), Binding(name, Kind.INTEGER, reason)]]
+    name = (*rfc_tables.V3, 1, 2, 5, 1, 6, *index, 2 if is_ipv6 else 1)
+    return [[_trap_binding((*rfc_tables.V3, 0, 2)), Binding(name, Kind.INTEGER, reason)]]
 
 
-def _checker(what: ServerMoved | QuorumMoved, world: Snapshot) -> list[Notification]:
-    service = world.services[what.service]
+def _checker(event: ServerMoved | QuorumMoved, snapshot: Snapshot) -> list[Notification]:
+    service = snapshot.services[event.service]
     block = service.block
-    bindings = [_which((*checker_tables.ROOT, 5, 0, 1 if isinstance(what, ServerMoved) else 2))]
-    if isinstance(what, ServerMoved):
-        server = service.real_servers.get(what.server)
+    bindings = [_trap_binding((*checker_tables.ROOT, 5, 0, 1 if isinstance(event, ServerMoved) else 2))]
+    if isinstance(event, ServerMoved):
+        server = service.real_servers.get(event.server)
         if server is None:
             return []
         port = effective.real_server_port(block, server)
@@ -138,7 +138,7 @@ def _checker(what: ServerMoved | QuorumMoved, world: Snapshot) -> list[Notificat
             (3, Kind.INTEGER, family(server.address)),
             (4, Kind.OCTETS, packed(server.address)),
             (5, Kind.GAUGE, port),
-            (6, Kind.INTEGER, 1 if what.up else 2),
+            (6, Kind.INTEGER, 1 if event.up else 2),
         )
     kind = 3 if block.group is not None else 1 if block.fwmark is not None else 2
     bindings += _bound(_VIRTUAL, (2, Kind.INTEGER, kind))
@@ -154,11 +154,11 @@ def _checker(what: ServerMoved | QuorumMoved, world: Snapshot) -> list[Notificat
             (7, Kind.GAUGE, block.port or 0),
         )
     bindings += _bound(_VIRTUAL, (8, Kind.INTEGER, 1 if effective.protocol(block) == "TCP" else 2))
-    if isinstance(what, QuorumMoved):
-        met = 3 if what.stopping else 1 if what.up else 2
-        bindings += _bound(_VIRTUAL, (23, Kind.INTEGER, met), (22, Kind.GAUGE, service.pool.quorum))
-    bindings += _bound(_VIRTUAL, (21, Kind.GAUGE, what.servers_up), (20, Kind.GAUGE, what.servers))
-    return [[*bindings, _router_id(world)]]
+    if isinstance(event, QuorumMoved):
+        quorum_status = 3 if event.stopping else 1 if event.up else 2
+        bindings += _bound(_VIRTUAL, (23, Kind.INTEGER, quorum_status), (22, Kind.GAUGE, service.pool.quorum))
+    bindings += _bound(_VIRTUAL, (21, Kind.GAUGE, event.servers_up), (20, Kind.GAUGE, event.servers))
+    return [[*bindings, _router_id(snapshot)]]
 
 
 def _bound(entry: Oid, *columns: tuple[int, Kind, Value]) -> Sequence[Binding]:

@@ -8,7 +8,7 @@ The first has the virtual routers of VRRP version 2, the second has all, as in D
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -29,27 +29,27 @@ PROTOCOL_ERRORS = {"ttl": 1, "version": 2, "checksum": 3, "vrid": 4}
 
 def state(r: Router) -> int:
     """Initialize, backup or master; FAULT counts as initialize."""
-    return {"BACKUP": 2, "MASTER": 3}.get(r.now["state"], 1)
+    return {"BACKUP": 2, "MASTER": 3}.get(r.status["state"], 1)
 
 
 def _mac(r: Router) -> bytes | None:
-    return r.world.links[r.interface].mac if r.interface in r.world.links else None
+    return r.snapshot.links[r.interface].mac if r.interface in r.snapshot.links else None
 
 
 def _uptime(r: Router) -> int:
     """Hundredths of a second since it entered its state."""
-    return int(r.now["since_seconds"] * 100) if state(r) > 1 else 0
+    return int(r.status["since_seconds"] * 100) if state(r) > 1 else 0
 
 
 def _count(name: str) -> Callable[[Router], int]:
-    return lambda r: int((r.now.get("counters") or {}).get(name, 0))
+    return lambda r: int((r.status.get("counters") or {}).get(name, 0))
 
 
 def _discards(*causes: str) -> Callable[[Router], int]:
-    return lambda r: sum(int((r.now.get("discards") or {}).get(cause, 0)) for cause in causes)
+    return lambda r: sum(int((r.status.get("discards") or {}).get(cause, 0)) for cause in causes)
 
 
-def _whole(names: Sequence[str]) -> Callable[[Any], int]:
+def _total(names: Sequence[str]) -> Callable[[Sequence[Router]], int]:
     """A reader for the sum over all virtual routers."""
     return lambda routers: sum(_discards(*names)(each) for each in routers)
 
@@ -67,29 +67,29 @@ def _configured_authentication(r: Router) -> int:
 
 def master(r: Router) -> bytes:
     """The source address of the master's last advert."""
-    return packed(r.now["master"]) or bytes(16 if r.is_ipv6 else 4)
+    return packed(r.status["master"]) or bytes(16 if r.is_ipv6 else 4)
 
 
 def heard_from(r: Router) -> bytes:
     """The source address of the last advert that it received (RFC 2787), also while it is master itself."""
-    return packed(r.now.get("heard_from")) or bytes(4)
+    return packed(r.status.get("heard_from")) or bytes(4)
 
 
 def source(r: Router) -> bytes:
     """The source address of its adverts."""
-    return packed(r.now["source"]) or bytes(16 if r.is_ipv6 else 4)
+    return packed(r.status["source"]) or bytes(16 if r.is_ipv6 else 4)
 
 
 OPERATIONS_2 = (
     Column(2, Kind.OCTETS, _mac),
     Column(3, Kind.INTEGER, state),
     Column(4, Kind.INTEGER, lambda _r: 1),
-    Column(5, Kind.INTEGER, lambda r: r.now["priority"]),
+    Column(5, Kind.INTEGER, lambda r: r.status["priority"]),
     Column(6, Kind.INTEGER, lambda r: len(r.block.virtual_ipaddress)),
     Column(7, Kind.ADDRESS, heard_from),
     Column(8, Kind.ADDRESS, source),
     Column(9, Kind.INTEGER, _configured_authentication),
-    Column(11, Kind.INTEGER, lambda r: int(r.now["advert_int"])),
+    Column(11, Kind.INTEGER, lambda r: int(r.status["advert_int"])),
     Column(12, Kind.INTEGER, lambda r: not effective.nopreempt(r.block)),
     Column(13, Kind.TICKS, _uptime),
     Column(14, Kind.INTEGER, lambda _r: 1),
@@ -111,15 +111,15 @@ STATISTICS_2 = (
 )
 ROW = (Column(2, Kind.INTEGER, lambda _row: 1),)
 OPERATIONS_3 = (
-    Column(3, Kind.OCTETS, lambda r: source(r) if r.now["state"] == "MASTER" else master(r)),
+    Column(3, Kind.OCTETS, lambda r: source(r) if r.status["state"] == "MASTER" else master(r)),
     Column(4, Kind.OCTETS, source),
     Column(5, Kind.OCTETS, _mac),
     Column(6, Kind.INTEGER, state),
-    Column(7, Kind.GAUGE, lambda r: r.now["priority"]),
+    Column(7, Kind.GAUGE, lambda r: r.status["priority"]),
     Column(8, Kind.INTEGER, lambda r: len(r.block.virtual_ipaddress)),
-    Column(9, Kind.INTEGER, lambda r: round(r.now["advert_int"] * 100)),
+    Column(9, Kind.INTEGER, lambda r: round(r.status["advert_int"] * 100)),
     Column(10, Kind.INTEGER, lambda r: not effective.nopreempt(r.block)),
-    Column(11, Kind.INTEGER, lambda r: effective.accept(r.world.document, r.block)),
+    Column(11, Kind.INTEGER, lambda r: effective.accept(r.snapshot.document, r.block)),
     Column(12, Kind.TICKS, _uptime),
     Column(13, Kind.INTEGER, lambda _r: 1),
 )
@@ -127,7 +127,7 @@ OPERATIONS_3 = (
 
 def new_master(r: Router) -> int:
     """Why it last became master."""
-    return REASONS.get(r.now.get("master_reason") or "", 0)
+    return REASONS.get(r.status.get("master_reason") or "", 0)
 
 
 STATISTICS_3 = (
@@ -136,25 +136,25 @@ STATISTICS_3 = (
     Column(3, Kind.COUNTER64, _count("advert_received")),
     Column(4, Kind.COUNTER64, _INTERVALS),
     Column(5, Kind.COUNTER64, _discards("ttl")),
-    Column(6, Kind.INTEGER, lambda r: PROTOCOL_ERRORS.get(r.now.get("protocol_error") or "", 0)),
+    Column(6, Kind.INTEGER, lambda r: PROTOCOL_ERRORS.get(r.status.get("protocol_error") or "", 0)),
     Column(7, Kind.COUNTER64, _count("pri_zero_received")),
     Column(8, Kind.COUNTER64, _count("pri_zero_sent")),
     Column(9, Kind.COUNTER64, _discards("type")),
     Column(10, Kind.COUNTER64, _LISTS),
     Column(11, Kind.COUNTER64, _LENGTHS),
     Column(12, Kind.TICKS, lambda _r: 0),
-    Column(13, Kind.GAUGE, lambda r: round(r.now["advert_int"] * 1000)),
+    Column(13, Kind.GAUGE, lambda r: round(r.status["advert_int"] * 1000)),
 )
 
 
 def suits_v2(r: Router) -> bool:
     """Whether VRRP-MIB includes it: IPv4, version 2, and at least one address."""
-    return r.now["version"] == 2 and not r.is_ipv6 and bool(r.block.virtual_ipaddress)
+    return r.status["version"] == 2 and not r.is_ipv6 and bool(r.block.virtual_ipaddress)
 
 
 def index(r: Router) -> Oid:
     """Interface and virtual router; VRRPv3-MIB adds the family."""
-    return r.world.index(r.now["interface"]) or 0, r.now["virtual_router_id"]
+    return r.snapshot.index(r.status["interface"]) or 0, r.status["virtual_router_id"]
 
 
 def index_v3(r: Router) -> Oid:
@@ -162,7 +162,7 @@ def index_v3(r: Router) -> Oid:
     return (*index(r), 2 if r.is_ipv6 else 1)
 
 
-def _addresses(routers: dict[Oid, Router]) -> dict[Oid, Any]:
+def _addresses(routers: dict[Oid, Router]) -> dict[Oid, object]:
     return {
         (*above, *(packed(line.address) or b"")): line
         for above, router in routers.items()
@@ -170,15 +170,15 @@ def _addresses(routers: dict[Oid, Router]) -> dict[Oid, Any]:
     }
 
 
-def tables_v2(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
+def tables_v2(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """VRRP-MIB."""
-    routers = {index(each): each for each in world.instances if suits_v2(each)}
+    routers = {index(each): each for each in snapshot.instances if suits_v2(each)}
     node = (Column(1, Kind.INTEGER, lambda _w: 2), Column(2, Kind.INTEGER, lambda w: bool(w.glob.enable_traps)))
     errors = tuple(
-        Column(number, Kind.COUNTER, _whole(names)) for number, names in enumerate((_CHECKSUM, _VERSION, _VRID), 1)
+        Column(number, Kind.COUNTER, _total(names)) for number, names in enumerate((_CHECKSUM, _VERSION, _VRID), 1)
     )
     return [
-        ((*V2, 1), node, scalar(world)),
+        ((*V2, 1), node, scalar(snapshot)),
         ((*V2, 1, 3, 1), OPERATIONS_2, keyed(routers)),
         ((*V2, 1, 4, 1), ROW, keyed(_addresses(routers))),
         ((*V2, 2), errors, scalar(tuple(routers.values()))),
@@ -186,11 +186,11 @@ def tables_v2(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     ]
 
 
-def tables_v3(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
+def tables_v3(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """VRRPv3-MIB."""
-    routers = {index_v3(each): each for each in world.instances if each.block.virtual_ipaddress}
+    routers = {index_v3(each): each for each in snapshot.instances if each.block.virtual_ipaddress}
     errors = tuple(
-        Column(number, Kind.COUNTER64, _whole(names)) for number, names in enumerate((_CHECKSUM, _VERSION, _VRID), 1)
+        Column(number, Kind.COUNTER64, _total(names)) for number, names in enumerate((_CHECKSUM, _VERSION, _VRID), 1)
     )
     return [
         ((*V3, 1, 1, 1, 1), OPERATIONS_3, keyed(routers)),

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ..plan import routes
 from ..snmp.agentx import Kind, Oid, Value
@@ -22,25 +22,25 @@ if TYPE_CHECKING:
 class Route(NamedTuple):
     """A route: its line, its translation for the kernel, and whether it is set now."""
 
-    world: Snapshot
+    snapshot: Snapshot
     line: model.Route
     planned: link.Route
-    there: bool
+    is_set: bool
 
 
 class Rule(NamedTuple):
     """The same for a routing rule."""
 
-    world: Snapshot
+    snapshot: Snapshot
     line: model.Rule
     planned: link.Rule
-    there: bool
+    is_set: bool
 
 
 class Hop(NamedTuple):
     """One of several next hops of a route."""
 
-    world: Snapshot
+    snapshot: Snapshot
     planned: link.Hop
 
 
@@ -61,7 +61,7 @@ def _metric(name: str, divisor: int = 1) -> Callable[[Route], Value]:
     return read
 
 
-def _lock(word: str, bit: int) -> Callable[[Route], Any]:
+def _lock(word: str, bit: int) -> Callable[[Route], bool | None]:
     """A reader for whether the metric is locked; None if the line does not set the metric."""
 
     def read(r: Route) -> bool | None:
@@ -89,10 +89,10 @@ ROUTES = (
     Column(8, Kind.GAUGE, lambda r: r.planned.priority or 0),
     Column(9, Kind.INTEGER, lambda r: scope(r.line.scope)),
     Column(10, Kind.INTEGER, lambda r: 2 if _several(r) else _TYPES.get(r.planned.kind, 1)),
-    Column(11, Kind.INTEGER, lambda r: r.world.index(r.line.dev)),
+    Column(11, Kind.INTEGER, lambda r: r.snapshot.index(r.line.dev)),
     Column(12, Kind.OCTETS, lambda r: r.line.dev),
     Column(13, Kind.GAUGE, lambda r: r.planned.table),
-    Column(14, Kind.INTEGER, lambda r: r.there),
+    Column(14, Kind.INTEGER, lambda r: r.is_set),
     Column(15, Kind.OCTETS, lambda r: r.planned.sources[0] if r.planned.sources else None),
     Column(16, Kind.GAUGE, lambda r: r.planned.sources[1] if r.planned.sources else None),
     Column(17, Kind.GAUGE, lambda r: r.planned.tos if r.line.tos is not None else None),
@@ -130,7 +130,7 @@ ROUTES = (
 HOPS = (
     Column(2, Kind.INTEGER, lambda h: None if h.planned.gateway is None else 2 if len(h.planned.gateway) == 16 else 1),
     Column(3, Kind.OCTETS, lambda h: h.planned.gateway),
-    Column(4, Kind.INTEGER, lambda h: h.world.index(h.planned.interface)),
+    Column(4, Kind.INTEGER, lambda h: h.snapshot.index(h.planned.interface)),
     Column(5, Kind.OCTETS, lambda h: h.planned.interface or None),
     Column(6, Kind.GAUGE, lambda h: h.planned.weight),
     Column(7, Kind.INTEGER, lambda h: h.planned.onlink),
@@ -168,7 +168,7 @@ RULES = (
     Column(4, Kind.OCTETS, lambda r: (_end(r) or (None,))[0]),
     Column(5, Kind.GAUGE, lambda r: (_end(r) or (None, None))[1]),
     Column(6, Kind.GAUGE, _table),
-    Column(7, Kind.INTEGER, lambda r: r.there),
+    Column(7, Kind.INTEGER, lambda r: r.is_set),
     Column(8, Kind.INTEGER, lambda r: r.planned.invert),
     Column(9, Kind.INTEGER, lambda r: _type(r.planned.destination)),
     Column(10, Kind.OCTETS, lambda r: (r.planned.destination or (None,))[0]),
@@ -197,24 +197,26 @@ RULES = (
 )
 
 
-def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
+def tables(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables of routes and rules: first the static ones, then those of each virtual router."""
-    document = routes.with_preferences(world.document)
+    document = routes.with_preferences(snapshot.document)
     blocks = {block.name: block for block in document.vrrp_instances}
     owners = [(document.static_routes, document.static_rules, True)]
-    for one in world.instances:
+    for one in snapshot.instances:
         block = blocks[one.block.name]
-        owners.append((block.virtual_routes, block.virtual_rules, one.now["state"] == "MASTER"))
-    ways = [[Route(world, line, routes.route(line), there) for line in lines] for lines, _rules, there in owners]
-    rules = [[Rule(world, line, routes.rule(line), there) for line in lines] for _routes, lines, there in owners]
+        owners.append((block.virtual_routes, block.virtual_rules, one.status["state"] == "MASTER"))
+    route_groups = [
+        [Route(snapshot, line, routes.route(line), is_set) for line in lines] for lines, _rules, is_set in owners
+    ]
+    rules = [[Rule(snapshot, line, routes.rule(line), is_set) for line in lines] for _routes, lines, is_set in owners]
     hops: dict[Oid, Hop] = {
-        (owner, place, number): Hop(world, hop)
-        for owner, owned in enumerate(ways)
+        (owner, place, number): Hop(snapshot, hop)
+        for owner, owned in enumerate(route_groups)
         for place, way in enumerate(owned, 1)
         for number, hop in enumerate(way.planned.hops if _several(way) else (), 1)
     }
     return [
-        ((*ROOT, 7, 1), ROUTES, nested(ways, first=0)),
+        ((*ROOT, 7, 1), ROUTES, nested(route_groups, first=0)),
         ((*ROOT, 8, 1), RULES, nested(rules, first=0)),
         ((*ROOT, 11, 1), HOPS, keyed(hops)),
     ]

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -19,11 +19,19 @@ from ..plan import devices
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from .. import status_types
     from ..plan.checks import Service
     from ..plan.devices import Own
 
 KEEPALIVED = (1, 3, 6, 1, 4, 1, 9586, 100, 5)
 """The root of KEEPALIVED-MIB."""
+
+
+class StatusParts(TypedDict, total=False):
+    """The parts of the status that the tables read; none before the first status arrives."""
+
+    vrrp: status_types.Vrrp | None
+    checker: status_types.Checker | None
 
 
 class Link(NamedTuple):
@@ -38,7 +46,7 @@ class Snapshot:
     """The data at one time. status: as in `lvs-agent status --json`."""
 
     document: model.Document
-    status: Mapping[str, Any]
+    status: StatusParts
     links: Mapping[str, Link] = field(default_factory=dict)
     services: Mapping[str, Service] = field(default_factory=dict)
     version: str = ""
@@ -67,7 +75,8 @@ class Snapshot:
     @property
     def instances(self) -> list[Router]:
         """The running virtual routers, in the file's order."""
-        running = (self.status.get("vrrp") or {}).get("instances") or {}
+        vrrp = self.status.get("vrrp")
+        running = (vrrp.get("instances") if vrrp else None) or {}
         return [
             Router(self, block, running[block.name]) for block in self.document.vrrp_instances if block.name in running
         ]
@@ -75,21 +84,21 @@ class Snapshot:
     @property
     def tracking(self) -> Mapping[str, Any]:
         """The status of tracked objects, by kind and name."""
-        states: Mapping[str, Any] = (self.status.get("vrrp") or {}).get("tracking") or {}
-        return states
+        vrrp = self.status.get("vrrp")
+        return (vrrp.get("tracking") if vrrp else None) or {}
 
 
 class Router(NamedTuple):
     """A virtual router: its block and its part of the status."""
 
-    world: Snapshot
+    snapshot: Snapshot
     block: model.VrrpInstance
-    now: Mapping[str, Any]
+    status: status_types.Instance
 
     @property
     def interface(self) -> str:
         """Its interface, with use_vmac and use_ipvlan its own one."""
-        return keepalived_text.interface(self.world.owns[self.block.name], self.block)
+        return keepalived_text.interface(self.snapshot.owns[self.block.name], self.block)
 
     @property
     def is_ipv6(self) -> bool:

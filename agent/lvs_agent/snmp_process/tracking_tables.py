@@ -24,7 +24,7 @@ class Tracked(NamedTuple):
     """A tracked script, file, process or BFD session: its block and its present verdict."""
 
     block: Any
-    now: Mapping[str, Any]
+    status: Mapping[str, object]
 
     @property
     def weight(self) -> int:
@@ -39,9 +39,9 @@ class Tracked(NamedTuple):
 
 def _result(one: Tracked) -> int:
     """1: not known yet, 2: bad, 3: good, 5: bad since the start because of init_fail."""
-    verdict = one.now.get("verdict")
+    verdict = one.status.get("verdict")
     if verdict in ("up", "down"):
-        return 3 if verdict == "up" else 5 if one.block.init_fail and "last" not in one.now else 2
+        return 3 if verdict == "up" else 5 if one.block.init_fail and "last" not in one.status else 2
     return 1
 
 
@@ -61,13 +61,13 @@ SCRIPTS = (
 FILES = (
     Column(2, Kind.OCTETS, lambda t: t.block.name),
     Column(3, Kind.OCTETS, lambda t: t.block.file),
-    Column(4, Kind.INTEGER, lambda t: _whole(t.now.get("verdict"))),
+    Column(4, Kind.INTEGER, lambda t: _whole(t.status.get("verdict"))),
     Column(5, Kind.INTEGER, lambda t: t.weight if t.block.weight else 1),
     Column(6, Kind.INTEGER, lambda t: t.reverse),
 )
 SESSIONS = (
     Column(2, Kind.OCTETS, lambda t: t.block.name),
-    Column(3, Kind.INTEGER, lambda t: int(t.now.get("verdict") == "up")),
+    Column(3, Kind.INTEGER, lambda t: int(t.status.get("verdict") == "up")),
     Column(4, Kind.INTEGER, lambda t: t.weight),
     Column(5, Kind.INTEGER, lambda t: t.reverse),
 )
@@ -84,8 +84,8 @@ PROCESSES = (
     Column(10, Kind.GAUGE, lambda t: round((t.block.fork_delay or t.block.delay or 0) * _MILLION)),
     Column(11, Kind.GAUGE, lambda t: round((t.block.terminate_delay or t.block.delay or 0) * _MILLION)),
     Column(12, Kind.INTEGER, lambda t: bool(t.block.full_command)),
-    Column(13, Kind.INTEGER, lambda t: t.now.get("running", 0)),
-    Column(14, Kind.INTEGER, lambda t: t.now.get("verdict") == "up"),
+    Column(13, Kind.INTEGER, lambda t: t.status.get("running", 0)),
+    Column(14, Kind.INTEGER, lambda t: t.status.get("verdict") == "up"),
 )
 
 
@@ -128,23 +128,25 @@ _INTERFACES = tuple(column._replace(number=column.number - 1) for column in _USE
 """The columns for interfaces, where the name is the first one."""
 
 
-def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
+def tables(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     """The tables about tracking."""
-    document = world.document
-    things: Mapping[str, Sequence[Any]] = {
+    document = snapshot.document
+    blocks_by_kind: Mapping[str, Sequence[Any]] = {
         # as in keepalived, scripts and files that no virtual router tracks are left out
-        "script": [each for each in document.vrrp_scripts if f"script {each.name}" in world.tracking],
-        "file": [each for each in document.track_files if f"file {each.name}" in world.tracking],
+        "script": [each for each in document.vrrp_scripts if f"script {each.name}" in snapshot.tracking],
+        "file": [each for each in document.track_files if f"file {each.name}" in snapshot.tracking],
         "bfd": document.bfd_instances,
         "process": document.vrrp_track_processes,
     }
     own = {"script": (9, SCRIPTS), "file": (13, FILES), "bfd": (18, SESSIONS), "process": (21, PROCESSES)}
     result: list[tuple[Oid, Sequence[Column], Rows]] = []
     for kind, (number, columns) in own.items():
-        rows = numbered(Tracked(block, world.tracking.get(f"{kind} {block.name}", {})) for block in things[kind])
+        rows = numbered(
+            Tracked(block, snapshot.tracking.get(f"{kind} {block.name}", {})) for block in blocks_by_kind[kind]
+        )
         result.append(((*ROOT, number, 1), columns, rows))
-    routers = [each.block for each in world.instances]
-    members = [each.block for each in groups(world)]
+    routers = [each.block for each in snapshot.instances]
+    members = [each.block for each in groups(snapshot)]
     for kind, of_router, of_group in (
         ("interface", 4, 14),
         ("script", 5, 15),
@@ -153,7 +155,7 @@ def tables(world: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
         ("process", 20, 22),
     ):
         columns = _INTERFACES if kind == "interface" else _USES
-        blocks = {block.name: block for block in things.get(kind, ())}
+        blocks = {block.name: block for block in blocks_by_kind.get(kind, ())}
         by_line = kind in ("interface", "script")
         for number, trackers in ((of_router, routers), (of_group, members)):
             lines = (getattr(each, f"track_{kind}") for each in trackers)

@@ -24,9 +24,9 @@ def hmac(key: bytes, data: bytes) -> bytes:
 class Unavailable(ValueError):  # noqa: N818 - reads well in `raise` and `except`
     """The system does not compute MD5 at all."""
 
-    def __init__(self, what: str) -> None:
-        super().__init__(f"{what} needs MD5, which this system refuses (FIPS mode)")
-        self.what = what
+    def __init__(self, purpose: str) -> None:
+        super().__init__(f"{purpose} needs MD5, which this system refuses (FIPS mode)")
+        self.purpose = purpose
 
 
 def is_available() -> bool:
@@ -38,7 +38,7 @@ def is_available() -> bool:
     return True
 
 
-def require(what: str) -> None:
-    """Raise Unavailable, naming `what`, if this system does not compute MD5."""
+def require(purpose: str) -> None:
+    """Raise Unavailable, naming `purpose`, if this system does not compute MD5."""
     if not is_available():
-        raise Unavailable(what)
+        raise Unavailable(purpose)

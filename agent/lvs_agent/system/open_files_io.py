@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import resource
 
-WANTED = 65536
+TARGET_LIMIT = 65536
 
 
 def read_limit() -> int:
@@ -16,9 +16,9 @@ def read_limit() -> int:
 
 
 def raise_limit() -> None:
-    """Raise the limit to the hard one, and that to WANTED where the process may (CAP_SYS_RESOURCE)."""
+    """Raise the limit to the hard one, and that to TARGET_LIMIT where the process may (CAP_SYS_RESOURCE)."""
     hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    for limit in (max(hard, WANTED), hard):
+    for limit in (max(hard, TARGET_LIMIT), hard):
         with contextlib.suppress(OSError, ValueError):
             resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
             return

@@ -18,7 +18,7 @@ def run_program(words: Sequence[str], text: str = "") -> tuple[bool | None, str]
     known), and why not.
     """
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             words,
             input=text.encode(),
             stdout=subprocess.DEVNULL,
@@ -29,4 +29,4 @@ def run_program(words: Sequence[str], text: str = "") -> tuple[bool | None, str]
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return (False if isinstance(error, OSError) else None), str(error)
-    return not done.returncode, done.stderr.decode(errors="replace").strip()
+    return not process.returncode, process.stderr.decode(errors="replace").strip()

@@ -16,9 +16,9 @@ def run_as(user: str, group: str | None) -> dict[str, Any]:
     Raises KeyError for an unknown user or group.
     """
     entry = pwd.getpwuid(int(user)) if user.isdigit() else pwd.getpwnam(user)
-    gid, named = entry.pw_gid, (group or "").lstrip(":")
-    if named:
-        gid = int(named) if named.isdigit() else grp.getgrnam(named).gr_gid
+    gid, group_name = entry.pw_gid, (group or "").lstrip(":")
+    if group_name:
+        gid = int(group_name) if group_name.isdigit() else grp.getgrnam(group_name).gr_gid
     if (entry.pw_uid, gid) == (0, 0):
         return {}
     others = os.getgrouplist(entry.pw_name, entry.pw_gid) if (group or "").startswith(":") else []

@@ -23,21 +23,21 @@ class Title:
 
     def __init__(self) -> None:
         with open("/proc/self/cmdline", "rb") as file:
-            self._given = file.read()
-        self._shown = ""
+            self._original = file.read()
+        self._current_name = ""
 
     @property
     def words(self) -> list[bytes]:
         """The command line with which the process was started."""
-        return self._given.split(b"\0")[:-1]
+        return self._original.split(b"\0")[:-1]
 
     def show(self, name: str, options: Sequence[str]) -> None:
         """Show this name and these options; '' shows the original command line."""
-        if name == self._shown:
+        if name == self._current_name:
             return
-        self._shown = name
-        size = len(self._given)
-        text = b"\0".join(octets(word) for word in (name, *options)) if name else self._given
+        self._current_name = name
+        size = len(self._original)
+        text = b"\0".join(octets(word) for word in (name, *options)) if name else self._original
         with open("/proc/self/stat", "rb") as file:
             fields = file.read().rpartition(b")")[2].split()
         begin, end = int(fields[45]), int(fields[46])  # proc(5): arg_start, arg_end

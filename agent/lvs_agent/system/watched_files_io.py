@@ -14,7 +14,7 @@ import os
 import struct
 from collections.abc import Collection, Iterable
 
-MOST = 128
+MAX_READ_SIZE = 128
 """The most bytes to read; a number is shorter."""
 _CHANGES = 0x8 | 0x40 | 0x80 | 0x200  # IN_CLOSE_WRITE, MOVED_FROM, MOVED_TO, DELETE
 _OVERFLOW = 0x4000  # IN_Q_OVERFLOW
@@ -41,17 +41,19 @@ class Watch:
         These are the files in new directories, and always those in directories that are missing or cannot be watched.
         """
         files = {path: os.path.realpath(path) for path in paths}
-        wanted = {os.path.dirname(file) for file in files.values()}
-        for folder in self._folders.keys() - wanted:
+        needed_folders = {os.path.dirname(file) for file in files.values()}
+        for folder in self._folders.keys() - needed_folders:
             self._libc.inotify_rm_watch(self._descriptor, self._folders[folder])
         numbers = {}
-        for folder in sorted(wanted):
+        for folder in sorted(needed_folders):
             number = self._libc.inotify_add_watch(self._descriptor, os.fsencode(folder), _CHANGES)
             if number >= 0:
                 numbers[folder] = number
-        known = {folder for folder, number in numbers.items() if self._folders.get(folder) == number}
+        unchanged = {folder for folder, number in numbers.items() if self._folders.get(folder) == number}
         before, self._files, self._folders = self._files, files, numbers
-        return [path for path, file in files.items() if os.path.dirname(file) not in known or before.get(path) != file]
+        return [
+            path for path, file in files.items() if os.path.dirname(file) not in unchanged or before.get(path) != file
+        ]
 
     def changed(self) -> list[str]:
         """The files that may have changed."""
@@ -83,7 +85,7 @@ def read(path: str) -> str:
     except OSError:
         return ""
     try:
-        return os.read(descriptor, MOST).decode("ascii", "replace")
+        return os.read(descriptor, MAX_READ_SIZE).decode("ascii", "replace")
     except OSError:
         return ""
     finally:

@@ -47,7 +47,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
         tracker.configure,
         tracker.status,
         handlers={messages.Quorums: tracker.on_quorums},
-        without_parent=lambda: loop.wake("orphaned", loop.now() + handover_file.ORPHAN, lambda _now: loop.stop()),
+        without_parent=lambda: loop.wake("orphaned", loop.now() + handover_file.ORPHAN_TIME, lambda _now: loop.stop()),
     )
     tracker.configure(document)
     channel.send(messages.Ready())

@@ -51,7 +51,7 @@ class Verdicts:
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
-        self._results[name, condition] = Result(track.judged(before.score, success=success), text, now)
+        self._results[name, condition] = Result(track.after_result(before.score, success=success), text, now)
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts

@@ -44,42 +44,42 @@ class Regrouped:
 
 
 Members = Mapping[str, Router]
-Done = tuple[tuple[str, Effect], ...]
+MemberEffects = tuple[tuple[str, Effect], ...]
 
 
 def state(members: Members) -> State:
     """The state of the group: the worst of its members' states. INIT while it is unknown whether there is a fault."""
-    have = {State.INIT if router.undecided else router.state for router in members.values()}
-    return next(state for state in (State.INIT, State.FAULT, State.BACKUP, State.MASTER) if state in have)
+    states = {State.INIT if router.undecided else router.state for router in members.values()}
+    return next(state for state in (State.INIT, State.FAULT, State.BACKUP, State.MASTER) if state in states)
 
 
-def step(members: Members, name: str, event: Event | Regrouped, now: float) -> tuple[dict[str, Router], Done]:
+def step(members: Members, name: str, event: Event | Regrouped, now: float) -> tuple[dict[str, Router], MemberEffects]:
     """Apply `event` to the member `name`, and its consequences to the others; return (member, effect) in order."""
-    work = _Progress(members)
+    progress = _Progress(members)
     if isinstance(event, (PlannedTakeOver, PlannedStandBy, PlannedEnd)):  # a request to one member applies to all
-        work.each(members, event, now)
-        return work.members, tuple(work.done)
+        progress.each(members, event, now)
+        return progress.members, tuple(progress.effects)
     if isinstance(event, Regrouped):
-        _share_faults(work, now)
-        return work.members, tuple(work.done)
-    before = work.members[name].state
-    effects = work.give(name, event, now)
+        _share_faults(progress, now)
+        return progress.members, tuple(progress.effects)
+    before = progress.members[name].state
+    effects = progress.apply_event(name, event, now)
     if len(members) == 1:
         if any(isinstance(effect, WantMaster) for effect in effects):
-            work.give(name, TakeOver(), now)
-        return work.members, tuple(work.done)
-    after = work.members[name].state
+            progress.apply_event(name, TakeOver(), now)
+        return progress.members, tuple(progress.effects)
+    after = progress.members[name].state
     others = [other for other in members if other != name]
     if any(isinstance(effect, WantMaster) for effect in effects):
-        if all(work.ready(other) for other in others):
-            work.each(members, TakeOver(), now)
+        if all(progress.ready(other) for other in others):
+            progress.each(members, TakeOver(), now)
     elif before is State.MASTER and after is State.BACKUP:
-        work.each(others, StandBy(), now)
+        progress.each(others, StandBy(), now)
     elif isinstance(event, AdvertReceived):
-        _announce_again(work, others, effects)
+        _announce_again(progress, others, effects)
     if isinstance(event, (FaultRaised, FaultCleared)):
-        _share_faults(work, now)
-    return work.members, tuple(work.done)
+        _share_faults(progress, now)
+    return progress.members, tuple(progress.effects)
 
 
 def alone(router: Router, event: Event, now: float) -> tuple[Router, tuple[Effect, ...]]:
@@ -102,9 +102,9 @@ class _Progress:
 
     def __init__(self, members: Members) -> None:
         self.members = dict(members)
-        self.done: list[tuple[str, Effect]] = []
+        self.effects: list[tuple[str, Effect]] = []
 
-    def give(self, name: str, event: Event, now: float, *, silent: bool = False) -> tuple[Effect, ...]:
+    def apply_event(self, name: str, event: Event, now: float, *, silent: bool = False) -> tuple[Effect, ...]:
         """Apply an event to one member. `silent`: without notifications; as in keepalived only members with a
         fault of their own notify at the start.
         """
@@ -112,39 +112,39 @@ class _Progress:
         if silent:
             effects = tuple(effect for effect in effects if not isinstance(effect, Notify))
             self.members[name] = replace(self.members[name], silent_fault=True)
-        self.done += [(name, effect) for effect in effects if not isinstance(effect, WantMaster)]
+        self.effects += [(name, effect) for effect in effects if not isinstance(effect, WantMaster)]
         return effects
 
     def each(self, names: Iterable[str], event: Event, now: float) -> None:
         for name in names:
-            self.give(name, event, now)
+            self.apply_event(name, event, now)
 
     def ready(self, name: str) -> bool:
         router = self.members[name]
         return router.wants_master or router.state is State.MASTER
 
 
-def _share_faults(work: _Progress, now: float) -> None:
+def _share_faults(progress: _Progress, now: float) -> None:
     """Put the others in FAULT if a member has a fault of its own, or if that is still unknown."""
-    own = {name: router.faults - {CAUSE, CAUSE + UNKNOWN} for name, router in work.members.items()}
+    own = {name: router.faults - {CAUSE, CAUSE + UNKNOWN} for name, router in progress.members.items()}
     faulty = {name for name, faults in own.items() if any(not fault.endswith(UNKNOWN) for fault in faults)}
     unsure = {name for name, faults in own.items() if faults} - faulty
-    for name, router in list(work.members.items()):
+    for name, router in list(progress.members.items()):
         held = {CAUSE: bool(faulty - {name}), CAUSE + UNKNOWN: bool(unsure - {name})}
         for cause in sorted(held):
             if held[cause] and cause not in router.faults:
-                work.give(name, FaultRaised(cause), now, silent=router.undecided)
+                progress.apply_event(name, FaultRaised(cause), now, silent=router.undecided)
         for cause in sorted(held):
             if not held[cause] and cause in router.faults:
-                work.give(name, FaultCleared(cause), now)
+                progress.apply_event(name, FaultCleared(cause), now)
 
 
-def _announce_again(work: _Progress, others: Iterable[str], effects: Iterable[Effect]) -> None:
+def _announce_again(progress: _Progress, others: Iterable[str], effects: Iterable[Effect]) -> None:
     """Repeat the announcements of all members after a split brain, which only one of them noticed."""
     if not any(isinstance(effect, Notify) and effect.notice is Notice.MASTER_RX_LOWER_PRI for effect in effects):
         return
     for name in others:
-        router = work.members[name]
+        router = progress.members[name]
         repeat = router.settings.garp_lower_prio_repeat
         if router.state is State.MASTER and repeat:
-            work.done.append((name, Announce(router.settings.addresses, repeat)))
+            progress.effects.append((name, Announce(router.settings.addresses, repeat)))

@@ -41,9 +41,9 @@ from .events import (
 from .router import OWNER, UNKNOWN, Router, State, active_down_interval, replace, skew_time
 from .transitions import backup as _backup
 from .transitions import fault as _fault
-from .transitions import left as _left
+from .transitions import inactive as _resting
+from .transitions import leave_master as _left
 from .transitions import master as _master
-from .transitions import resting as _resting
 
 Step = tuple[Router, Effects]
 FAREWELL_TIME = 0.1
@@ -116,7 +116,7 @@ def _init_resume(router: Router, _event: Resume, now: float) -> Step:
     )
 
 
-def _resting_fault_raised(router: Router, event: FaultRaised, _now: float) -> Step:
+def _inactive_fault_raised(router: Router, event: FaultRaised, _now: float) -> Step:
     return replace(router, faults=router.faults | {event.cause}), ()
 
 
@@ -124,11 +124,11 @@ def _init_fault_cleared(router: Router, event: FaultCleared, _now: float) -> Ste
     return replace(router, faults=router.faults - {event.cause}), ()
 
 
-def _resting_priority(router: Router, event: PriorityChanged, _now: float) -> Step:
+def _inactive_priority(router: Router, event: PriorityChanged, _now: float) -> Step:
     return replace(router, priority=event.priority), ()
 
 
-def _resting_config(router: Router, event: ConfigChanged, _now: float) -> Step:
+def _inactive_config(router: Router, event: ConfigChanged, _now: float) -> Step:
     interval = event.settings.advert_int
     return replace(router, settings=event.settings, priority=event.priority, active_adver_interval=interval), ()
 
@@ -140,8 +140,8 @@ def _backup_timer(router: Router, _event: TimerExpired, now: float) -> Step:
     if router.deadline is None or now < router.deadline:
         return router, ()
     if router.settings.sync:  # as in keepalived: the other members' timers need time to expire too
-        wanting = replace(router, wants_master=True, deadline=now + active_down_interval(router))
-        return wanting, (WantMaster(),)
+        candidate = replace(router, wants_master=True, deadline=now + active_down_interval(router))
+        return candidate, (WantMaster(),)
     return _take_over(router, now, "down timer expired")
 
 
@@ -160,12 +160,12 @@ def _backup_advert(router: Router, event: AdvertReceived, now: float) -> Step:
         preempt_at = None
     else:
         preempt_at = now + settings.preempt_delay if router.preempt_at is None else router.preempt_at
-    router = _heard_master(router, event)
+    router = _record_master(router, event)
     deadline = now + active_down_interval(router)
     return replace(router, wants_master=False, preempt_at=preempt_at, deadline=deadline, lost_master=True), ()
 
 
-def _heard_master(router: Router, event: AdvertReceived) -> Router:
+def _record_master(router: Router, event: AdvertReceived) -> Router:
     # RFC 9568 6.4.2: adopt the master's interval; RFC 3768: packet.parse accepts only our own interval
     interval = event.interval if router.settings.version == 3 else router.settings.advert_int
     if (interval, event.source, event.priority) == (
@@ -268,7 +268,7 @@ def _announce(router: Router, now: float) -> tuple[Router, Effects]:
 
 def _master_advert(router: Router, event: AdvertReceived, now: float) -> Step:
     if router.farewells is not None:
-        return planned.yielding_advert(_heard_master(router, event) if event.priority else router, event, now), ()
+        return planned.yielding_advert(_record_master(router, event) if event.priority else router, event, now), ()
     settings = router.settings
     # at most two answers per interval, so that a flood of forged adverts is not amplified
     may_answer = router.assert_at is None or now >= router.assert_at
@@ -278,17 +278,17 @@ def _master_advert(router: Router, event: AdvertReceived, now: float) -> Step:
         answered = replace(router, deadline=now + settings.advert_int, assert_at=now + settings.advert_int / 2)
         return answered, (SendAdvert(router.priority),)
     if _blocked_too_long(router, now):
-        left = _backup(_heard_master(router, event), now, "held up too long")
+        left = _backup(_record_master(router, event), now, "held up too long")
         return left, _left(router, Notice.BACKUP)
-    ours, theirs = (router.priority, settings.source), (event.priority, event.source)
-    if theirs > ours:  # packed addresses compare as unsigned numbers in network order
-        router = _heard_master(router, event)
+    own_rank, sender_rank = (router.priority, settings.source), (event.priority, event.source)
+    if sender_rank > own_rank:  # packed addresses compare as unsigned numbers in network order
+        router = _record_master(router, event)
         left = _backup(router, now, f"advert with {_rank(event, router)}")
         # after a partition the winner announces its addresses only if it hears that there was another master
         answers = settings.higher_prio_send_advert or router.lost_master
         farewell: Effects = (SendAdvert(router.priority),) if answers else ()
         return left, (*farewell, *_left(router, Notice.BACKUP))
-    if theirs == ours or not may_answer:
+    if sender_rank == own_rank or not may_answer:
         return router, ()
     # RFC 9568 6.4.3: discard, and send an advert at once; RFC 3768 6.4.3: discard. Both: announce the addresses, as
     # ARP caches may have the other router's MAC after a split brain
@@ -322,7 +322,7 @@ def _master_priority(router: Router, event: PriorityChanged, _now: float) -> Ste
 
 def _master_config(router: Router, event: ConfigChanged, now: float) -> Step:
     old, new = router.settings, event.settings
-    gone = tuple(address for address in old.addresses if address not in new.addresses)
+    removed = tuple(address for address in old.addresses if address not in new.addresses)
     added = tuple(address for address in new.addresses if address not in old.addresses)
     router = replace(
         router,
@@ -338,10 +338,10 @@ def _master_config(router: Router, event: ConfigChanged, now: float) -> Step:
         garp_extra_at=_periodic(router.garp_extra_at, old.garp_extra, new.garp_extra, now),
     )
     effects: Effects = (SendAdvert(event.priority),)
-    if gone:
-        effects += (RemoveAddresses(gone),)
-    if gone or added:  # with an address the kernel also removes the routes that need it, and its secondary addresses
-        effects += (SetAddresses(new.addresses if gone else added),)
+    if removed:
+        effects += (RemoveAddresses(removed),)
+    if removed or added:  # with an address the kernel also removes the routes that need it, and its secondary addresses
+        effects += (SetAddresses(new.addresses if removed else added),)
     if added:
         effects += (Announce(added, new.garp_master_repeat),)
     return router, effects
@@ -399,10 +399,10 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.INIT, Shutdown): _ignore,
     (State.INIT, TimerExpired): _ignore,
     (State.INIT, AdvertReceived): _ignore,
-    (State.INIT, FaultRaised): _resting_fault_raised,
+    (State.INIT, FaultRaised): _inactive_fault_raised,
     (State.INIT, FaultCleared): _init_fault_cleared,
-    (State.INIT, PriorityChanged): _resting_priority,
-    (State.INIT, ConfigChanged): _resting_config,
+    (State.INIT, PriorityChanged): _inactive_priority,
+    (State.INIT, ConfigChanged): _inactive_config,
     (State.INIT, TakeOver): _ignore,
     (State.INIT, StandBy): _ignore,
     (State.BACKUP, Startup): _ignore,
@@ -434,8 +434,8 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.FAULT, AdvertReceived): _ignore,
     (State.FAULT, FaultRaised): _fault_raised,
     (State.FAULT, FaultCleared): _fault_cleared,
-    (State.FAULT, PriorityChanged): _resting_priority,
-    (State.FAULT, ConfigChanged): _resting_config,
+    (State.FAULT, PriorityChanged): _inactive_priority,
+    (State.FAULT, ConfigChanged): _inactive_config,
     (State.FAULT, TakeOver): _ignore,
     (State.FAULT, StandBy): _ignore,
     **planned.TABLE,

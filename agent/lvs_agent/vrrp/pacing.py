@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from .socket_io import Announcer, Frames
 
-Done = Callable[[int, Optional[int]], None]
+OnSent = Callable[[int, Optional[int]], None]
 """(number of frames, errno or None if they were sent)."""
 
 
@@ -38,7 +38,7 @@ class Pace:
 @dataclass
 class _Lane:
     free_at: float = 0.0
-    waiting: deque[tuple[str, str, int, bytes, float, Done]] = field(default_factory=deque)
+    waiting: deque[tuple[str, str, int, bytes, float, OnSent]] = field(default_factory=deque)
 
 
 class Pacer:
@@ -54,14 +54,14 @@ class Pacer:
         """Set the pauses by interface; frames already queued keep theirs."""
         self._paces = paces
 
-    def send(self, owner: str, interface: str, index: int, frames: Frames, done: Done) -> None:
+    def send(self, owner: str, interface: str, index: int, frames: Frames, on_sent: OnSent) -> None:
         """Send or queue frames of the virtual router `owner` on one interface."""
         pace = self._paces.get(interface)
         if pace is None:
-            done(len(frames), self.announcer.send(interface, index, frames))
+            on_sent(len(frames), self.announcer.send(interface, index, frames))
             return
         lane = self._lanes.setdefault(pace.lane, _Lane())
-        lane.waiting.extend((owner, interface, index, frame, pace.after(frame), done) for frame in frames.frames)
+        lane.waiting.extend((owner, interface, index, frame, pace.after(frame), on_sent) for frame in frames.frames)
         self._serve(pace.lane, self._loop.now())
 
     def forget(self, owner: str, frames: AbstractSet[bytes]) -> None:
@@ -72,8 +72,8 @@ class Pacer:
     def _serve(self, name: str, now: float) -> None:
         lane = self._lanes[name]
         while lane.waiting and now >= lane.free_at:
-            _owner, interface, index, frame, pause, done = lane.waiting.popleft()
-            done(1, self.announcer.send(interface, index, (frame,)))
+            _owner, interface, index, frame, pause, on_sent = lane.waiting.popleft()
+            on_sent(1, self.announcer.send(interface, index, (frame,)))
             lane.free_at = now + pause
         if lane.waiting:
             self._loop.wake(("pace", name), lane.free_at, lambda late: self._serve(name, late))

@@ -26,7 +26,7 @@ GROUP6 = bytes.fromhex("ff020000000000000000000000000012")  # RFC 9568 5.1.2.2
 OWNER = 255
 AUTH_NONE, AUTH_PASS, AUTH_AH = 0, 1, 2
 
-_NOTHING: frozenset[Note] = frozenset()
+_NO_NOTES: frozenset[Note] = frozenset()
 
 
 class Discard(enum.Enum):
@@ -135,12 +135,12 @@ class Expect:
 
 
 @dataclass(frozen=True)
-class Heard:
+class ValidAdvert:
     """A valid advertisement, and its sender."""
 
     advert: Advert
     source: bytes
-    notes: frozenset[Note] = _NOTHING
+    notes: frozenset[Note] = _NO_NOTES
 
 
 def secret(auth_pass: str) -> bytes:
@@ -195,8 +195,12 @@ def encode(
 
 def with_trailer6(message: bytes, trailer: bytes, source: bytes, destination: bytes) -> bytes:
     """Append a trailer to an IPv6 message; the packet's checksum covers both (RFC 8200 8.1)."""
-    whole = message[:6] + b"\0\0" + message[8:] + trailer
-    return whole[:6] + struct.pack("!H", checksum(pseudo_header(source, destination, len(whole)) + whole)) + whole[8:]
+    covered = message[:6] + b"\0\0" + message[8:] + trailer
+    return (
+        covered[:6]
+        + struct.pack("!H", checksum(pseudo_header(source, destination, len(covered)) + covered))
+        + covered[8:]
+    )
 
 
 def cut(datagram: Datagram, version: int, trailer: int) -> Datagram:
@@ -242,7 +246,7 @@ def vrid_of(payload: bytes) -> int | None:
     return payload[1] if len(payload) >= 2 else None
 
 
-def parse(datagram: Datagram, expect: Expect) -> Heard | Discard:
+def parse(datagram: Datagram, expect: Expect) -> ValidAdvert | Discard:
     """Validate one received message by RFC 9568 7.1 and RFC 3768 7.1.
 
     The IP data is checked first, as that is cheap and most likely to be wrong in a flood, then the message.
@@ -272,15 +276,15 @@ def parse(datagram: Datagram, expect: Expect) -> Heard | Discard:
     if refused:
         return refused
     advert = Advert(version, payload[1], payload[2], interval, addresses, auth_type)
-    return Heard(advert, datagram.source, _notes(advert, expect))
+    return ValidAdvert(advert, datagram.source, _notes(advert, expect))
 
 
 def _check_ip(datagram: Datagram, expect: Expect) -> Discard | None:
     if datagram.source == expect.source:
         return Discard.OWN
     # RFC 9568 7.1, 5.1.1.3; by default for unicast peers too, unlike keepalived
-    least, most = expect.ttls.get(datagram.source, (TTL, TTL))
-    if not least <= datagram.ttl <= most:
+    min_ttl, max_ttl = expect.ttls.get(datagram.source, (TTL, TTL))
+    if not min_ttl <= datagram.ttl <= max_ttl:
         return Discard.TTL
     if expect.peers:
         if datagram.destination != expect.source:
@@ -307,10 +311,10 @@ def _message(datagram: Datagram, expect: Expect) -> Discard | None:
     length = 8 + payload[3] * len(expect.source) + (8 if expect.version == 2 else 0)
     if len(payload) != length:  # RFC 9568 7.1: exactly the complete packet
         return Discard.TRUNCATED if len(payload) < length else Discard.TRAILING
-    return None if _summed(datagram, expect) else Discard.CHECKSUM
+    return None if _has_valid_checksum(datagram, expect) else Discard.CHECKSUM
 
 
-def _summed(datagram: Datagram, expect: Expect) -> bool:
+def _has_valid_checksum(datagram: Datagram, expect: Expect) -> bool:
     payload = datagram.payload
     if expect.version == 2:  # RFC 3768 5.3.8: the message alone
         return checksum(payload) == 0

@@ -34,13 +34,13 @@ Step = tuple[Router, Effects]
 
 TAKEOVER, STANDBY = 254, 1
 """The priorities after a takeover and during a standby: the highest and lowest possible ones."""
-LEAD = 0.02
+ANNOUNCE_LEAD = 0.02
 """Seconds between our announcements and the advert at which the old master yields, so that packets on their way to it
 still arrive."""
-LINGER = 0.05
+LINGER_TIME = 0.05
 """Seconds that a master keeps its addresses after the new one's first advert, which is sent before its addresses are
 set."""
-SETTLE = 0.1
+REANNOUNCE_DELAY = 0.1
 """Seconds after which a new master repeats its announcements, to correct ARP answers from the time with two holders."""
 FAREWELLS, GRACE_INTERVALS = 3, 1.5
 """How often a yielding master sends priority 0 (one may be lost) before it stays MASTER, and the advert intervals
@@ -58,8 +58,10 @@ def refusal(router: Router, event: Event) -> str:
     if router.state not in (State.BACKUP, State.MASTER):
         return f"it is in {router.state.value}" + (f": {router.reason}" if router.reason else "")
     if router.state is State.BACKUP and _last_advert(router) > (TAKEOVER, router.settings.source):
-        what = "is the address owner" if router.master_priority == OWNER else "has priority 254 and a higher address"
-        return f"the master {what} and would not step down; ask it to stand by"
+        description = (
+            "is the address owner" if router.master_priority == OWNER else "has priority 254 and a higher address"
+        )
+        return f"the master {description} and would not step down; ask it to stand by"
     return ""
 
 
@@ -68,7 +70,7 @@ def _last_advert(router: Router) -> tuple[int, bytes]:
     return router.master_priority, router.master or b""
 
 
-def _resting_take_over(router: Router, _event: PlannedTakeOver, _now: float) -> Step:
+def _inactive_take_over(router: Router, _event: PlannedTakeOver, _now: float) -> Step:
     return replace(router, priority=TAKEOVER, planned=TAKEOVER), ()
 
 
@@ -76,8 +78,8 @@ def _resting_take_over(router: Router, _event: PlannedTakeOver, _now: float) -> 
 
 
 def _backup_take_over(router: Router, _event: PlannedTakeOver, now: float) -> Step:
-    heard = _last_advert(router) if router.master is not None else None
-    return become_master(replace(router, planned=TAKEOVER, priority=TAKEOVER), now, "takeover", heard)
+    last_advert = _last_advert(router) if router.master is not None else None
+    return become_master(replace(router, planned=TAKEOVER, priority=TAKEOVER), now, "takeover", last_advert)
 
 
 def become_master(router: Router, now: float, reason: str, taken_from: tuple[int, bytes] | None) -> Step:
@@ -86,10 +88,10 @@ def become_master(router: Router, now: float, reason: str, taken_from: tuple[int
     step = transitions.master(router, now, reason)
     step = replace(
         step,
-        deadline=now + LEAD,
-        settle_at=now + LEAD + SETTLE,
+        deadline=now + ANNOUNCE_LEAD,
+        settle_at=now + ANNOUNCE_LEAD + REANNOUNCE_DELAY,
         # do not answer the old master's adverts during the switch
-        assert_at=now + LEAD + settings.advert_int / 2,
+        assert_at=now + ANNOUNCE_LEAD + settings.advert_int / 2,
         taken_from=taken_from,
         lost_master=False,
     )
@@ -123,14 +125,14 @@ def _yield(router: Router, now: float) -> Step:
 
 def longest_standby(router: Router) -> float:
     """The longest time in seconds until a standby has succeeded or failed."""
-    return FAREWELLS * GRACE_INTERVALS * router.settings.advert_int + LINGER
+    return FAREWELLS * GRACE_INTERVALS * router.settings.advert_int + LINGER_TIME
 
 
 def yielding_advert(router: Router, event: AdvertReceived, now: float) -> Router:
     """Handle an advert at a yielding master: any but one with priority 0 comes from the new master."""
     if event.priority == 0 or router.let_go_at is not None:
         return router
-    return replace(router, let_go_at=now + LINGER, deadline=None)
+    return replace(router, let_go_at=now + LINGER_TIME, deadline=None)
 
 
 def yielding_timer(router: Router, now: float) -> Step:
@@ -139,8 +141,8 @@ def yielding_timer(router: Router, now: float) -> Step:
     if router.let_go_at is not None:
         if now < router.let_go_at:
             return router, ()
-        why = "handed back" if router.planned is None else "standby"
-        return transitions.backup(router, now, why), transitions.left(router, Notice.BACKUP)
+        reason = "handed back" if router.planned is None else "standby"
+        return transitions.backup(router, now, reason), transitions.leave_master(router, Notice.BACKUP)
     if router.deadline is None or now < router.deadline or router.farewells is None:
         return router, ()
     if router.farewells < FAREWELLS:
@@ -164,14 +166,14 @@ def _with_priority(router: Router, priority: int, planned: int | None) -> Router
     return replace(after, deadline=router.deadline + active_down_interval(after) - active_down_interval(router))
 
 
-def _resting_stand_by(router: Router, _event: PlannedStandBy, _now: float) -> Step:
+def _inactive_stand_by(router: Router, _event: PlannedStandBy, _now: float) -> Step:
     return replace(router, priority=STANDBY, planned=STANDBY), ()
 
 
 # The end of a request
 
 
-def _resting_end(router: Router, _event: PlannedEnd, _now: float) -> Step:
+def _inactive_end(router: Router, _event: PlannedEnd, _now: float) -> Step:
     return replace(router, priority=router.own, planned=None), ()
 
 
@@ -179,9 +181,9 @@ def _backup_end(router: Router, event: PlannedEnd, now: float) -> Step:
     if router.planned is None:
         return router, ()
     after = _with_priority(router, router.own, None)
-    ours = (after.priority, after.settings.source)
+    own_rank = (after.priority, after.settings.source)
     # take over again without waiting for a down interval, but only if the configuration would preempt
-    if not event.waiting and router.master is not None and after.settings.preempt and ours > _last_advert(router):
+    if not event.waiting and router.master is not None and after.settings.preempt and own_rank > _last_advert(router):
         return become_master(after, now, "the standby is over", None)
     return after, ()
 
@@ -190,24 +192,28 @@ def _master_end(router: Router, _event: PlannedEnd, now: float) -> Step:
     if router.planned is None:
         return router, ()
     after = replace(router, priority=router.own, planned=None, master_priority=router.own)
-    taken = router.taken_from
+    replaced_master = router.taken_from
     # return it to the former master if that would preempt, without a time in which no router has the addresses
-    if taken is not None and after.settings.preempt and taken > (after.priority, after.settings.source):
+    if (
+        replaced_master is not None
+        and after.settings.preempt
+        and replaced_master > (after.priority, after.settings.source)
+    ):
         return _yield(after, now)
     return replace(after, taken_from=None), ()
 
 
 TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] = {
-    (State.INIT, PlannedTakeOver): _resting_take_over,
-    (State.INIT, PlannedStandBy): _resting_stand_by,
-    (State.INIT, PlannedEnd): _resting_end,
+    (State.INIT, PlannedTakeOver): _inactive_take_over,
+    (State.INIT, PlannedStandBy): _inactive_stand_by,
+    (State.INIT, PlannedEnd): _inactive_end,
     (State.BACKUP, PlannedTakeOver): _backup_take_over,
     (State.BACKUP, PlannedStandBy): _backup_stand_by,
     (State.BACKUP, PlannedEnd): _backup_end,
     (State.MASTER, PlannedTakeOver): _master_take_over,
     (State.MASTER, PlannedStandBy): _master_stand_by,
     (State.MASTER, PlannedEnd): _master_end,
-    (State.FAULT, PlannedTakeOver): _resting_take_over,
-    (State.FAULT, PlannedStandBy): _resting_stand_by,
-    (State.FAULT, PlannedEnd): _resting_end,
+    (State.FAULT, PlannedTakeOver): _inactive_take_over,
+    (State.FAULT, PlannedStandBy): _inactive_stand_by,
+    (State.FAULT, PlannedEnd): _inactive_end,
 }

@@ -24,34 +24,34 @@ class Pattern:
         """Whether the kernel's short name is sufficient."""
         return not (self.full or self.match or len(self.command) > 1)
 
-    def fits(self, name: str, command_line: tuple[str, ...]) -> bool:
+    def matches(self, name: str, command_line: tuple[str, ...]) -> bool:
         """Whether a process matches."""
-        program, wanted = self.command[0], self.command[1:]
+        program, expected = self.command[0], self.command[1:]
         if self.by_name:
             return name == program[:_COMM]
         if not command_line or command_line[0] != program:
             return False
-        given = command_line[1:]
+        actual = command_line[1:]
         if self.match == "partial":
-            return given[: len(wanted)] == wanted
-        if self.match == "initial" and wanted:
-            last = given[len(wanted) - 1] if len(given) >= len(wanted) else ""
-            return given[: len(wanted) - 1] == wanted[:-1] and last.startswith(wanted[-1])
-        return given == wanted
+            return actual[: len(expected)] == expected
+        if self.match == "initial" and expected:
+            last = actual[len(expected) - 1] if len(actual) >= len(expected) else ""
+            return actual[: len(expected) - 1] == expected[:-1] and last.startswith(expected[-1])
+        return actual == expected
 
 
 @dataclass(frozen=True)
 class Quorum:
     """The required number of processes, and the seconds for which a change must last before it counts."""
 
-    least: int = 1
-    most: int | None = None
+    minimum: int = 1
+    maximum: int | None = None
     fork_delay: float = 0.0
     terminate_delay: float = 0.0
 
-    def met(self, count: int) -> bool:
+    def is_met(self, count: int) -> bool:
         """Whether this number is in the required range."""
-        return count >= self.least and (self.most is None or count <= self.most)
+        return count >= self.minimum and (self.maximum is None or count <= self.maximum)
 
 
 @dataclass(frozen=True)
@@ -68,11 +68,11 @@ class ProcessState:
         return self.since + (quorum.terminate_delay if self.up else quorum.fork_delay)
 
 
-def judged(before: ProcessState, quorum: Quorum, count: int, now: float) -> ProcessState:
+def after_count(before: ProcessState, quorum: Quorum, count: int, now: float) -> ProcessState:
     """The state after the processes were counted; the first result takes effect at once."""
-    met = quorum.met(count)
-    if before.up is None or before.up is met:
-        return ProcessState(met)
+    is_met = quorum.is_met(count)
+    if before.up is None or before.up is is_met:
+        return ProcessState(is_met)
     waiting = ProcessState(before.up, now if before.since is None else before.since)
     due = waiting.wake_at(quorum)
-    return ProcessState(met) if due is None or now >= due else waiting
+    return ProcessState(is_met) if due is None or now >= due else waiting

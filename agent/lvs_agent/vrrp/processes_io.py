@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 
-_MOST = 4096
+_MAX_READ_SIZE = 4096
 
 
 def pids() -> list[int]:
@@ -29,7 +29,7 @@ def command_line(pid: int) -> tuple[str, ...]:
 def _read(path: str) -> bytes | None:
     try:
         with open(path, "rb", buffering=0) as file:
-            return file.read(_MOST)
+            return file.read(_MAX_READ_SIZE)
     except OSError:
         return None
 

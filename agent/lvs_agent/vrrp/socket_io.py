@@ -78,8 +78,10 @@ class AdvertSocket:
 
     def join(self, groups: Iterable[bytes]) -> None:
         """Join exactly these multicast groups, and leave others. Raises OSError; another call continues from there."""
-        wanted = frozenset(groups)
-        for group, joining in [(g, False) for g in self._joined - wanted] + [(g, True) for g in wanted - self._joined]:
+        desired = frozenset(groups)
+        for group, joining in [(g, False) for g in self._joined - desired] + [
+            (g, True) for g in desired - self._joined
+        ]:
             if self.family == 4:
                 option = socket.IP_ADD_MEMBERSHIP if joining else socket.IP_DROP_MEMBERSHIP
                 self._socket.setsockopt(socket.IPPROTO_IP, option, struct.pack("=4s4si", group, bytes(4), self.index))
@@ -101,10 +103,10 @@ class AdvertSocket:
             return error.errno or -1
         return None
 
-    def receive(self, most: int) -> list[Datagram | Discard]:
+    def receive(self, limit: int) -> list[Datagram | Discard]:
         """Read at most so many packets; the rest stays for the next loop iteration."""
         datagrams: list[Datagram | Discard] = []
-        for _datagram in range(most):
+        for _datagram in range(limit):
             try:
                 datagrams.append(self._receive4() if self.family == 4 else self._receive6())
             except BlockingIOError:
@@ -128,7 +130,7 @@ class AdvertSocket:
         return Datagram(source, destination, hops, payload)
 
     def close(self) -> None:
-        """Give the descriptors back."""
+        """Close the sockets."""
         self._socket.close()
 
 
@@ -203,11 +205,11 @@ class Announcer:
         return None
 
     def _open(self, interface: str, index: int) -> socket.socket:
-        have = self._sockets.get(interface)
-        if have is not None:
-            if have[0] == index:
-                return have[1]
-            have[1].close()
+        existing = self._sockets.get(interface)
+        if existing is not None:
+            if existing[0] == index:
+                return existing[1]
+            existing[1].close()
             del self._sockets[interface]
         link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_CLOEXEC | socket.SOCK_NONBLOCK, 0)
         try:
@@ -219,7 +221,7 @@ class Announcer:
         return link
 
     def close(self) -> None:
-        """Give the descriptors back."""
+        """Close the sockets."""
         for _index, link in self._sockets.values():
             link.close()
         self._sockets.clear()

@@ -111,7 +111,7 @@ def begin(rise: int, fall: int, *, init_fail: bool, presumed: bool = False) -> H
     return Hysteresis(rise, fall, 0, verdict=False) if init_fail else Hysteresis(rise, fall, rise - 1)
 
 
-def judged(before: Hysteresis, *, success: bool) -> Hysteresis:
+def after_result(before: Hysteresis, *, success: bool) -> Hysteresis:
     """The state after another result."""
     best = before.rise + before.fall - 1
     if success:

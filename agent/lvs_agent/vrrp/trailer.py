@@ -51,7 +51,7 @@ Marks = tuple[tuple[bytes, int], ...]
 """The highest sequence received from each source, most recent source first."""
 
 
-def _later(one: int, other: int) -> bool:
+def _is_later(one: int, other: int) -> bool:
     """Serial number arithmetic (RFC 1982) over 64 bits."""
     return 0 < (one - other) % (1 << 64) < 1 << 63
 
@@ -62,7 +62,7 @@ def _age(now: float, sequence: int) -> int:
     return difference - (1 << 32) if difference >= 1 << 31 else difference
 
 
-def following(last: int, now: float, window: int | None) -> int:
+def next_sequence(last: int, now: float, window: int | None) -> int:
     """The next sequence to send; `now` in seconds since the epoch.
 
     It is taken from the clock, or one more than the last if the clock has not advanced. If the last one is further
@@ -70,7 +70,7 @@ def following(last: int, now: float, window: int | None) -> int:
     does, because then it must always grow.
     """
     clock = (int(now) % (1 << 32)) << 32 | int(now % 1 * 65536) << 16
-    if _later(clock, last) or (window is not None and -_age(now, last) > window):
+    if _is_later(clock, last) or (window is not None and -_age(now, last) > window):
         return clock
     return (last + 1) % (1 << 64)
 
@@ -108,13 +108,13 @@ def verify(
     key = keys.key(number)
     if key is None:
         return Discard.HMAC_UNKNOWN_KEY, marks
-    wanted = _signature(key, message, trailer[: _HEAD.size], version, source)
-    if not hmac.compare_digest(trailer[_HEAD.size :], wanted):
+    expected = _signature(key, message, trailer[: _HEAD.size], version, source)
+    if not hmac.compare_digest(trailer[_HEAD.size :], expected):
         return Discard.HMAC_INVALID, marks
     last = dict(marks).get(source)
     if last is not None and keys.window is not None and abs(_age(now, last)) > keys.window:
         last = None  # the window already refuses replays of it; the sender restarted after its clock was changed
-    if last is not None and not _later(sequence, last):
+    if last is not None and not _is_later(sequence, last):
         return Discard.HMAC_REPLAY, marks
     others = tuple(mark for mark in marks if mark[0] != source)
     return None, ((source, sequence), *others)[:senders]

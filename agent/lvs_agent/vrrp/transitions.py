@@ -8,7 +8,7 @@ from .events import Effects, Notice, Notify, RemoveAddresses
 from .router import Router, State, active_down_interval, replace
 
 
-def resting(router: Router, state: State, now: float, reason: str) -> Router:
+def inactive(router: Router, state: State, now: float, reason: str) -> Router:
     """Enter a state with all timers cleared: INIT, FAULT, or BACKUP before its deadline is set."""
     return replace(
         router,
@@ -34,7 +34,7 @@ def resting(router: Router, state: State, now: float, reason: str) -> Router:
 
 def backup(router: Router, now: float, reason: str) -> Router:
     """Enter BACKUP with a full Active_Down_Interval, which begins after the startup delay."""
-    router = resting(router, State.BACKUP, now, reason)
+    router = inactive(router, State.BACKUP, now, reason)
     return replace(router, deadline=max(now, router.not_before) + active_down_interval(router))
 
 
@@ -43,7 +43,7 @@ def master(router: Router, now: float, reason: str) -> Router:
     settings = router.settings
     delay, refresh = settings.garp_master_delay, settings.garp_master_refresh
     return replace(
-        resting(router, State.MASTER, now, reason),
+        inactive(router, State.MASTER, now, reason),
         active_adver_interval=settings.advert_int,
         deadline=now + settings.advert_int,
         garp_master_at=now + delay if delay else None,
@@ -56,9 +56,9 @@ def master(router: Router, now: float, reason: str) -> Router:
 
 def fault(router: Router, now: float) -> Router:
     """Enter FAULT, with all present causes as the reason."""
-    return resting(router, State.FAULT, now, ", ".join(sorted(router.faults)))
+    return inactive(router, State.FAULT, now, ", ".join(sorted(router.faults)))
 
 
-def left(router: Router, notice: Notice) -> Effects:
+def leave_master(router: Router, notice: Notice) -> Effects:
     """The effects when a master leaves its state: remove the addresses, then notify."""
     return RemoveAddresses(router.settings.addresses), Notify(notice, router.priority)

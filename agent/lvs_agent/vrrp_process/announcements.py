@@ -36,7 +36,7 @@ class Announcements:
         """Encode the frames of the virtual addresses and of `source`. is_router: whether an interface forwards IPv6."""
         self._owner, self._everything, self._frames = plan.name, plan.settings.addresses, {}
         places: list[tuple[Hashable, str, bytes]] = [(each, each.interface, each.address) for each in plan.addresses]
-        sender = link.named(links, plan.own.hears[0])
+        sender = link.named(links, plan.own.advert_interfaces[0])
         if plan.peers and sender is not None and source in sender.packed:
             places.append((source, sender.name, source))
         with_ipv6 = {name for _key, name, packed in places if len(packed) > 4}

@@ -104,7 +104,7 @@ def run(
         },
         first={messages.Impaired, messages.MastershipRequests, messages.TrackedChecks},
         problems=lambda: [*problems.find(routers), *routers.last_resort.list_problems()],
-        without_parent=handover_file.outliving(loop, channel.kept),
+        without_parent=handover_file.make_orphan_handler(loop, channel.handover_path),
     )
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
     Supervision(loop, scripts, report_overdue)
@@ -139,5 +139,7 @@ def release(document: model.Document, but: model.Document | None = None) -> None
         packet_filter.run(plan.guard.removal())
 
 
-def _objects_of(plan: plan_vrrp.Plan) -> dict[link.Thing, None]:
-    return dict.fromkeys((*plan.stands, *(thing for each in plan.instances.values() for thing in each.brings)))
+def _objects_of(plan: plan_vrrp.Plan) -> dict[link.KernelObject, None]:
+    return dict.fromkeys(
+        (*plan.static_objects, *(thing for each in plan.instances.values() for thing in each.master_objects))
+    )

@@ -56,7 +56,7 @@ class VirtualRouter:
         self.router = create(plan.settings)
         self.causes: tuple[str, ...] = ()  # of FAULT, as reported to the state machine
         self.socket: AdvertSocket | None = None
-        self.receives_on = plan.own.hears[0]
+        self.receives_on = plan.own.advert_interfaces[0]
         self.counters: Counter[str] = Counter()
         self.discards: Counter[str] = Counter()
         self.complaints: dict[str, tuple[float, int]] = {}
@@ -71,7 +71,7 @@ class VirtualRouter:
         self.identification = 0  # of IP packets that are signed with their header
         self.signed = 0  # auth_hmac's last sequence
         self.marks: trailer.Marks = ()
-        self._accepted: tuple[packet.Expect, packet.Datagram, packet.Heard] | None = None
+        self._accepted: tuple[packet.Expect, packet.Datagram, packet.ValidAdvert] | None = None
         self._adverts: dict[tuple[int, bytes], bytes] = {}
         self._batches: dict[tuple[Hashable, bool], Batch] = {}
         self._all: dict[bool, Batch] = {}  # all addresses, by `remove`
@@ -99,11 +99,11 @@ class VirtualRouter:
     @property
     def keys(self) -> tuple[tuple[str, int, int], ...]:
         """The sockets it receives on; it sends on the first."""
-        return tuple((name, self.plan.family, self.plan.protocol) for name in self.plan.own.hears)
+        return tuple((name, self.plan.family, self.plan.protocol) for name in self.plan.own.advert_interfaces)
 
     def listen(self, links: link.Links) -> None:
         """Receive on its macvlan while that is up, else on the interface below: see vrrp_process/sockets.py."""
-        below, *own = self.plan.own.hears
+        below, *own = self.plan.own.advert_interfaces
         up = [name for name in own for each in (link.named(links, name),) if each is not None and each.flags & 1]
         self.receives_on = up[0] if up else below
 
@@ -258,7 +258,7 @@ class VirtualRouter:
         if self.plan.auth_type == packet.AUTH_AH:
             self.sequence += 1
         elif self.plan.keys is not None:
-            self.signed = trailer.following(self.signed, self.clock(), self.plan.keys.window)
+            self.signed = trailer.next_sequence(self.signed, self.clock(), self.plan.keys.window)
 
     def _batch(self, addresses: tuple[Hashable, ...], *, remove: bool) -> Batch:
         if addresses is self.plan.settings.addresses and remove in self._all:
@@ -316,7 +316,7 @@ class VirtualRouter:
 
     # receiving
 
-    def judge(self, datagram: packet.Datagram, expect: packet.Expect, now: float) -> packet.Heard | None:
+    def judge(self, datagram: packet.Datagram, expect: packet.Expect, now: float) -> packet.ValidAdvert | None:
         """The advertisement, or None if it was discarded: counted by cause and logged once per LOG_PERIOD."""
         heard = self._validate(datagram, expect)
         if isinstance(heard, packet.Discard):
@@ -333,7 +333,7 @@ class VirtualRouter:
             self._log_limited(note.value, f"odd advert from {text(datagram.source)}", now)
         return heard
 
-    def _validate(self, datagram: packet.Datagram, expect: packet.Expect) -> packet.Heard | packet.Discard:
+    def _validate(self, datagram: packet.Datagram, expect: packet.Expect) -> packet.ValidAdvert | packet.Discard:
         plan = self.plan
         if datagram.source == self.place.source:
             return packet.Discard.OWN
@@ -360,7 +360,7 @@ class VirtualRouter:
         if known is not None and known[0] is expect and datagram.has_same_content(known[1]):
             return known[2]  # a master sends the same advert again and again
         heard = packet.parse(datagram, expect)
-        if isinstance(heard, packet.Heard):
+        if isinstance(heard, packet.ValidAdvert):
             self._accepted = expect, datagram, heard
         return heard
 

@@ -54,7 +54,7 @@ def read_place(plan: Instance, links: link.Links) -> Place:
         f"interface {each.name} is not there" for each in plan.devices if not link.is_device_present(links, each)
     ]
     own = frozenset(address.address for address in plan.addresses) if plan.settings.priority != OWNER else frozenset()
-    speaks = link.named(links, plan.own.hears[0])
+    speaks = link.named(links, plan.own.advert_interfaces[0])
     source = plan.source or (link.primary(speaks, plan.family, own) if speaks else None) or b""
     if not source:
         faults.append(f"interface {name} has no address to send from")
@@ -65,7 +65,7 @@ def read_place(plan: Instance, links: link.Links) -> Place:
 def interfaces_of(plan: Instance) -> frozenset[str]:
     """The names of the interfaces on which a router depends; its configured source address may be on any."""
     devices = (name for each in plan.devices for name in (each.name, each.base))
-    return frozenset((plan.interface, *plan.own.hears, *devices, *_carriers(plan)))
+    return frozenset((plan.interface, *plan.own.advert_interfaces, *devices, *_carriers(plan)))
 
 
 def _carriers(plan: Instance) -> set[str]:

@@ -46,7 +46,7 @@ class KernelView:
         self.debounced: link.Links = {}
         self._loop, self._changed = loop, changed
         self._monitor = Monitor()
-        self._steadies: debounce.Steadies = {}
+        self._steadies: debounce.DebouncedStates = {}
         self._delays: debounce.Delays = {}
         self._changes = Changes()
         self._last_read: link.Links = {}
@@ -59,7 +59,7 @@ class KernelView:
     def configure(self, delays: debounce.Delays, *, routes: bool) -> None:
         """Set the delays by interface. routes: whether the removal of routes and rules has to be noticed."""
         self._delays = delays
-        self._monitor.routes(wanted=routes)
+        self._monitor.routes(enabled=routes)
         self._debounce()
 
     def read(self) -> Changes:
@@ -107,6 +107,6 @@ class KernelView:
         return bool(messages)
 
     def _debounce(self) -> None:
-        self._steadies = debounce.steadied(self._steadies, self.reported, self._delays, self._loop.now())
+        self._steadies = debounce.debounce(self._steadies, self.reported, self._delays, self._loop.now())
         self.debounced = debounce.view(self.reported, self._steadies)
         self._loop.wake("debounce", debounce.wake_at(self._steadies, self._delays), lambda _now: self._changed())

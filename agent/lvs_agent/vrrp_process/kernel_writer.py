@@ -15,7 +15,7 @@ from ..link.netlink_io import describe
 
 if TYPE_CHECKING:
     from ..link.netlink_io import Batch, Netlink
-    from ..link.state import Thing
+    from ..link.state import KernelObject
 
 log = logging.getLogger("lvs-agent")
 
@@ -31,25 +31,29 @@ class KernelWriter:
 
     def __init__(self, netlink: Netlink, prefix: str = "") -> None:
         self._netlink, self.prefix = netlink, prefix
-        self.refused: dict[Thing, int] = {}
-        self.kept: dict[Thing, int] = {}
+        self.refused: dict[KernelObject, int] = {}
+        self.kept: dict[KernelObject, int] = {}
 
     def add(self, request: Batch) -> int:
         """Set the objects; return how many the kernel refused."""
-        failures = {each.thing: each.errno for each in self._netlink.apply(request)}
+        failures = {each.kernel_object: each.errno for each in self._netlink.apply(request)}
         self._record(request, failures, self.refused, "refuses")
         return len(failures)
 
     def remove(self, request: Batch) -> int:
         """Remove the objects; return how many the kernel refused."""
-        failures = {each.thing: each.errno for each in self._netlink.apply(request) if each.errno not in _NEVER_SET}
+        failures = {
+            each.kernel_object: each.errno for each in self._netlink.apply(request) if each.errno not in _NEVER_SET
+        }
         self._record(request, failures, self.kept, "refuses to remove")
         return len(failures)
 
     def restore_routes(self, request: Batch) -> None:
         """Set routes and rules that should exist already, and log those that did not."""
-        answers = {each.thing: each.errno for each in self._netlink.apply(replace(request, tolerated=frozenset()))}
-        lost = [each for each in request.things if each not in answers]
+        answers = {
+            each.kernel_object: each.errno for each in self._netlink.apply(replace(request, tolerated=frozenset()))
+        }
+        lost = [each for each in request.kernel_objects if each not in answers]
         if lost:
             more = f" and {len(lost) - 1} more" if len(lost) > 1 else ""
             log.warning("%sset the missing %s%s", self.prefix, describe(lost[0]), more)
@@ -68,16 +72,18 @@ class KernelWriter:
             for thing, number in errors.items()
         ]
 
-    def _record(self, request: Batch, failures: dict[Thing, int], errors: dict[Thing, int], verb: str) -> None:
+    def _record(
+        self, request: Batch, failures: dict[KernelObject, int], errors: dict[KernelObject, int], verb: str
+    ) -> None:
         """A refusal is logged once, until the kernel accepts the object or returns another errno."""
         for thing, number in failures.items():
             if errors.get(thing) != number:
                 log.error("%s", self._text(verb, thing, number))
         if self.refused or self.kept:
-            for thing in request.things:
+            for thing in request.kernel_objects:
                 self.refused.pop(thing, None)
                 self.kept.pop(thing, None)
         errors.update(failures)
 
-    def _text(self, verb: str, thing: Thing, number: int) -> str:
+    def _text(self, verb: str, thing: KernelObject, number: int) -> str:
         return f"{self.prefix}the kernel {verb} {describe(thing)}: {os.strerror(number)}"

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 
-def remove_objects(gone: Sequence[link.Thing]) -> None:
+def remove_objects(gone: Sequence[link.KernelObject]) -> None:
     """Remove these from the kernel, if it has them."""
     addresses = [thing for thing in gone if isinstance(thing, link.Address)]
     monitor, netlink = Monitor(), Netlink()
@@ -49,7 +49,7 @@ class SuccessorWatch:
         self._sockets: dict[Key, AdvertSocket] = {}
         self._watched: dict[Key, dict[str, Instance]] = {}
         for instance in plan.instances.values():
-            for name in instance.own.hears:
+            for name in instance.own.advert_interfaces:
                 self._watched.setdefault((name, instance.family, instance.protocol), {})[instance.name] = instance
         for key, instances in self._watched.items():
             try:
@@ -75,9 +75,9 @@ class SuccessorWatch:
             for name in names:
                 instances.pop(name, None)
         if names:
-            brought = (thing for name in names for thing in self._plan.instances[name].brings)
+            brought = (thing for name in names for thing in self._plan.instances[name].master_objects)
             try:
-                remove_objects([thing for thing in dict.fromkeys(brought) if thing not in self._plan.stands])
+                remove_objects([thing for thing in dict.fromkeys(brought) if thing not in self._plan.static_objects])
             except OSError as error:  # the next pause tries again
                 log.error("the addresses of %s cannot be removed: %s", ", ".join(names), error)
             else:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
-from ..ipc.events import GroupMoved, Happened, InstanceMoved
+from ..ipc.events import GroupMoved, InstanceMoved, StateEvent
 from ..notify.fifo import Fifo
 from ..notify.scripts import Job
 from ..vrrp.events import Notice
@@ -23,14 +23,14 @@ if TYPE_CHECKING:
 _MOVES = (Notice.MASTER, Notice.BACKUP, Notice.FAULT, Notice.STOP, Notice.DELETED)
 
 
-def _nobody(_happened: Happened) -> None:
+def _nobody(_happened: StateEvent) -> None:
     """The default without SNMP and D-Bus: does nothing."""
 
 
 class Notices:
     """`start` runs a script without waiting for it; `send` passes the change on to SNMP and D-Bus."""
 
-    def __init__(self, start: Callable[[Job], None], send: Callable[[Happened], None] = _nobody) -> None:
+    def __init__(self, start: Callable[[Job], None], send: Callable[[StateEvent], None] = _nobody) -> None:
         self._start, self._send = start, send
         self._process: Process | None = None
         self._pipes: dict[NotifyPipe, Fifo] = {}

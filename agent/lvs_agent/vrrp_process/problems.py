@@ -40,7 +40,7 @@ def _stray_addresses(routers: Routers) -> Iterator[Problem]:
         if one.router.state in (State.BACKUP, State.FAULT) and one.router.since < settled
     }
     busy = (one for name, one in routers.routers.items() if name not in idle)
-    wanted = {*routers.plan.stands, *(each for one in busy for each in one.plan.addresses)}
+    wanted = {*routers.plan.static_objects, *(each for one in busy for each in one.plan.addresses)}
     unwanted = {each: name for name, one in idle.items() for each in one.plan.addresses if each not in wanted}
     for address in sorted(present_addresses(unwanted, routers.view.reported), key=describe):
         name = unwanted[address]

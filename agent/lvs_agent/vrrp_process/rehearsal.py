@@ -14,7 +14,7 @@ from ..link.state import Address, Device, Interface, KernelAddress, Raised, Rout
 from .instance import VirtualRouter
 
 if TYPE_CHECKING:
-    from ..link.state import Thing
+    from ..link.state import KernelObject
     from ..plan.vrrp import Plan
 
 _HELD = (KernelAddress(bytes([10, 0, 0, 1]), 24, 0, 0), KernelAddress(bytes([0xFE, 0x80, *bytes(13), 1]), 64, 253, 0))
@@ -32,9 +32,9 @@ class _NoPacer:
 
 def rehearse(plan: Plan) -> None:
     """Raise the exception that this plan would cause in the VRRP process."""
-    things = [*plan.stands, *(thing for each in plan.instances.values() for thing in each.brings)]
+    things = [*plan.static_objects, *(thing for each in plan.instances.values() for thing in each.master_objects)]
     names = {name for thing in things for name in _interfaces(thing)}
-    names |= {name for each in plan.instances.values() for name in (each.interface, *each.own.hears)}
+    names |= {name for each in plan.instances.values() for name in (each.interface, *each.own.advert_interfaces)}
     links = {at: Interface(at, name, 0x41, bytes(6), 1500, _HELD) for at, name in enumerate(sorted(names), 1)}
     for remove in (False, True):
         batch(things, {each.name: each.index for each in links.values()}, remove=remove)
@@ -45,7 +45,7 @@ def rehearse(plan: Plan) -> None:
         router.expect()
 
 
-def _interfaces(thing: Thing) -> tuple[str, ...]:
+def _interfaces(thing: KernelObject) -> tuple[str, ...]:
     if isinstance(thing, (Address, Raised)):
         return (thing.interface,)
     if isinstance(thing, Device):

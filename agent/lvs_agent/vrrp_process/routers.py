@@ -437,7 +437,7 @@ class Routers:
 
     # events
 
-    def _on_advert(self, router: VirtualRouter, heard: packet.Heard, now: float) -> None:
+    def _on_advert(self, router: VirtualRouter, heard: packet.ValidAdvert, now: float) -> None:
         advert, name = heard.advert, router.plan.name
         priority = advert.priority or self.last_resort.interpret(router.router, advert.priority)
         event = _advert_received(priority, advert.interval / 100, heard.source)
@@ -451,7 +451,7 @@ class Routers:
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)
 
-    def _check_sending(self, router: VirtualRouter, heard: packet.Heard) -> None:
+    def _check_sending(self, router: VirtualRouter, heard: packet.ValidAdvert) -> None:
         """Another master is heard after our last advert failed: try again, and be in FAULT while that fails."""
         if router.sending.faults:
             if heard.advert.priority > STANDBY:  # an advert at which that master does not yield

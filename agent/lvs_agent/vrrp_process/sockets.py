@@ -37,7 +37,7 @@ Receivers = dict[int, list[tuple["VirtualRouter", packet.Expect]]]
 class AdvertSockets:
     """`heard` is called for every advert that a router accepts."""
 
-    def __init__(self, loop: Loop, heard: Callable[[VirtualRouter, packet.Heard, float], None]) -> None:
+    def __init__(self, loop: Loop, heard: Callable[[VirtualRouter, packet.ValidAdvert, float], None]) -> None:
         self.unheard = 0  # packets for virtual routers that are not ours, and invalid packets
         self.log_unknown_vrids = False
         self._loop, self._heard = loop, heard

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..link import settings_io
 from ..link import state as link
-from ..link.netlink_io import Netlink, adjusting, batch, describe, joining_vrfs
+from ..link.netlink_io import Netlink, adjust_batch, batch, describe, join_vrfs_batch
 from .kernel_writer import KernelWriter
 
 if TYPE_CHECKING:
@@ -32,17 +32,17 @@ class StaticObjects:
 
     def __init__(self, netlink: Netlink, read_links: Callable[[], link.Links]) -> None:
         self._writer, self._read_links = KernelWriter(netlink), read_links
-        self._things: tuple[link.Thing, ...] = ()
-        self._routes: tuple[link.Thing, ...] = ()  # the routes and rules that are restored
+        self._things: tuple[link.KernelObject, ...] = ()
+        self._routes: tuple[link.KernelObject, ...] = ()  # the routes and rules that are restored
         self._seen: frozenset[tuple[str, int, bool, bytes, int]] = frozenset()
         self._lasting: frozenset[link.Address] = frozenset()
         self._held: frozenset[link.Address] = frozenset()  # those of _lasting that existed at the last check
 
     def configure(self, plan: Plan, links: link.Links) -> None:
         """Set this plan's objects and remove those that only the previous plan had."""
-        wanted = set(plan.stands)
+        wanted = set(plan.static_objects)
         self._remove([each for each in self._things if each not in wanted], links)
-        self._things, self._lasting, self._routes = plan.stands, plan.lasting, plan.lasting_routes
+        self._things, self._lasting, self._routes = plan.static_objects, plan.restored_addresses, plan.restored_routes
         self._writer.retain(wanted)
         self.update(self._read_links(), everything=True)
 
@@ -83,7 +83,7 @@ class StaticObjects:
     def problems(self, links: link.Links) -> list[str]:
         """One sentence for each object that the kernel lacks."""
         names = link.places(links)
-        places: list[tuple[link.Thing, str]] = [
+        places: list[tuple[link.KernelObject, str]] = [
             (each, each.interface) for each in _addresses(self._things) if each in self._lasting
         ]
         places += [(each, hop.interface) for each in self._routes if isinstance(each, link.Route) for hop in each.hops]
@@ -110,7 +110,7 @@ class StaticObjects:
         self._writer.remove(batch([each for each in devices if each.name in indexes], indexes, remove=True))
         self._writer.add(batch(devices, indexes))
         macvlans = [each for each in devices if each.mac and each not in self._writer.refused]
-        self._writer.add(adjusting(macvlans))
+        self._writer.add(adjust_batch(macvlans))
         for each in macvlans:
             path = f"ipv6/conf/{each.name}/accept_ra"  # so that it learns no default route from router advertisements
             if settings_io.read(path) and (problem := settings_io.write(path, 0)):
@@ -119,7 +119,7 @@ class StaticObjects:
 
     def _join_vrfs(self, links: link.Links) -> bool:
         vrfs = misplaced_devices(self._devices, links)
-        self._writer.add(joining_vrfs(vrfs))
+        self._writer.add(join_vrfs_batch(vrfs))
         return bool(vrfs)
 
     def _set_others(self, links: link.Links) -> bool:
@@ -127,7 +127,7 @@ class StaticObjects:
         self._writer.add(batch(others, link.places(links)))
         return bool(others)
 
-    def _remove(self, things: Sequence[link.Thing], links: link.Links) -> None:
+    def _remove(self, things: Sequence[link.KernelObject], links: link.Links) -> None:
         self._writer.remove(batch(things, link.places(links, _addresses(things)), remove=True))
 
 
@@ -154,5 +154,5 @@ def removed_addresses(before: frozenset[link.Address], links: link.Links) -> lis
     return [each for each in before - present_addresses(before, links) if each.interface in up]
 
 
-def _addresses(things: Iterable[link.Thing]) -> Iterator[link.Address]:
+def _addresses(things: Iterable[link.KernelObject]) -> Iterator[link.Address]:
     return (each for each in things if isinstance(each, link.Address))

@@ -36,7 +36,7 @@ class Sysctls:
     def configure(self, plan: Plan, links: link.Links) -> None:
         """Follow this plan. The previous plan's addresses count until the next `update`: they are still set."""
         self._planned, self._unaudited = plan.settings, []
-        macvlans = (each.name for each in plan.stands if isinstance(each, link.Device) and each.mac)
+        macvlans = (each.name for each in plan.static_objects if isinstance(each, link.Device) and each.mac)
         self._macvlans.originals.clear()
         self._macvlans.configure({_path(name, word): least for name in macvlans for word, least in device.INET.items()})
         before = self._virtual
@@ -46,13 +46,13 @@ class Sysctls:
     def update(self, links: link.Links, indexes: Collection[int]) -> None:
         """Follow a change of the addresses, and of sysctls of the interfaces with these indexes."""
         wanted = {**self._planned, **promotions(links, self._virtual)}
-        if wanted != self._host.wanted:
+        if wanted != self._host.minimums:
             self._set(wanted)
         self._repair([_path(links[index].name, word) for index in indexes if index in links for word in device.DEVCONF])
 
     def audit(self) -> None:
         """Check the next few."""
-        paths = self._unaudited or [*self._host.wanted, *self._macvlans.wanted]
+        paths = self._unaudited or [*self._host.minimums, *self._macvlans.minimums]
         self._unaudited = paths[PER_AUDIT:]
         self._repair(paths[:PER_AUDIT])
 
@@ -74,8 +74,8 @@ class Sysctls:
             self._changed()
 
     def _repair(self, paths: list[str]) -> None:
-        self._macvlans.repair(path for path in paths if path in self._macvlans.wanted)
-        if self._host.repair(path for path in paths if path in self._host.wanted):
+        self._macvlans.repair(path for path in paths if path in self._macvlans.minimums)
+        if self._host.repair(path for path in paths if path in self._host.minimums):
             self._changed()
 
 

@@ -137,7 +137,7 @@ class Tracking:
             if status != self._exit_statuses.get(name):
                 log.info("script %s %s", name, _how(status))
                 self._exit_statuses[name] = status
-            self._scores[name] = track.judged(self._scores[name], success=status in (0, NOT_STARTED))
+            self._scores[name] = track.after_result(self._scores[name], success=status in (0, NOT_STARTED))
             before = self.verdicts.get(("script", name))
             self._publish(name)
             changed = changed or self.verdicts["script", name] != before

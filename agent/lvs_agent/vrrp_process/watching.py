@@ -115,7 +115,7 @@ class Processes:
                 continue
             line = () if by_name else processes.command_line(pid)
             for name, plan in self._plans.items():
-                if plan.pattern.fits(called, line):
+                if plan.pattern.matches(called, line):
                     self._new[name].add(pid)
         if self._left:
             self._loop.wake("track_process", now, self._scan)
@@ -150,7 +150,7 @@ class Processes:
     def _judge(self) -> None:
         now, moments = self._loop.now(), []
         for name, plan in self._plans.items():
-            standing = process.judged(self._standings[name], plan.quorum, len(self._pids[name]), now)
+            standing = process.after_count(self._standings[name], plan.quorum, len(self._pids[name]), now)
             self._standings[name] = standing
             moments += [standing.wake_at(plan.quorum)]
             self._publish(name)

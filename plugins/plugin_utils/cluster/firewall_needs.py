@@ -62,7 +62,7 @@ def _vrrp(document: model.Document) -> dict[str, object]:
             "family": effective.family(instance),
             "peers": [peer.address for peer in instance.unicast_peer],
             "ah": bool(instance.authentication and instance.authentication.auth_type == "AH"),
-            "devices": [name for name in own.hears if name != instance.interface],
+            "devices": [name for name in own.advert_interfaces if name != instance.interface],
         }
         if instance.interface and router not in routers:
             routers.append(router)

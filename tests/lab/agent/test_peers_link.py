@@ -162,7 +162,7 @@ def test_the_director_that_reaches_the_gateway_serves(pair, gateway):
     d1.up(peer="10.0.0.2", priority=150, more=node)
     assert wait(lambda: "gives way" in d1.log() and not d1.status()["vrrp"]["returning"], 40, 0.2) is not None
     assert "-> MASTER" not in d1.log()
-    assert any("reaches 0 of 1 ping nodes" in line for line in status_text.troubles(d1.status()))
+    assert any("reaches 0 of 1 ping nodes" in line for line in status_text.list_problems(d1.status()))
     drop(gateway, "")
     assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 40, 0.2) is not None
     drop(gateway, "ip saddr 10.0.0.1")
@@ -184,7 +184,7 @@ def test_clients_return_to_a_master_that_never_heard_the_second_one(pair, gatewa
         drop(each, "ip protocol vrrp")
     assert wait(lambda: reaches(d2), 30, 0.2) is not None
     told = "the director 10.0.0.2 is MASTER of VI_1 too"
-    assert wait(lambda: told in " ".join(status_text.troubles(d1.status())), 20, 0.2) is not None
+    assert wait(lambda: told in " ".join(status_text.list_problems(d1.status())), 20, 0.2) is not None
     drop(d2, "")
     assert wait(lambda: reaches(d1) and not d2.has(VIP), 20, 0.2) is not None
 

@@ -17,7 +17,7 @@ from netns import Host, bridge, get, plug, wait
 
 from lvs_agent.ipvs import listing, save
 from lvs_agent.ipvs.diff import Verb, diff
-from lvs_agent.ipvs.netlink_io import BATCH, Ipvs, NoIpvsError
+from lvs_agent.ipvs.netlink_io import BATCH_SIZE, Ipvs, NoIpvsError
 from lvs_agent.ipvs.restore import read
 from lvs_agent.ipvs.stats import STATE_BACKUP, STATE_MASTER, Daemon, Timeouts
 
@@ -286,7 +286,7 @@ def test_service_is_never_empty_while_all_its_servers_are_replaced(ipvs):
 
 
 def test_refused_changes_are_named_and_the_rest_is_made(ipvs):
-    servers = "".join(f"-a -f 1 -r 10.{n // 250}.{n % 250}.1 -g\n" for n in range(BATCH + 50))
+    servers = "".join(f"-a -f 1 -r 10.{n // 250}.{n % 250}.1 -g\n" for n in range(BATCH_SIZE + 50))
     ipvs.apply(diff({}, read("-A -f 1 -s rr\n" + servers.splitlines()[70])))
     # The kernel has one of the servers already; a scheduler that does not exist; its server then has no service.
     wrong = "-A -f 2 -s nosuch\n-a -f 2 -r 10.9.9.9 -g\n-A -f 4 -s rr\n-a -f 4 -r 224.0.0.1 -g\n"
@@ -303,7 +303,7 @@ def test_refused_changes_are_named_and_the_rest_is_made(ipvs):
 
 
 def test_every_change_of_several_batches_refused(ipvs):
-    servers = "".join(f"-a -f 1 -r 10.{n // 250}.{n % 250}.1 -g\n" for n in range(3 * BATCH + 1))
+    servers = "".join(f"-a -f 1 -r 10.{n // 250}.{n % 250}.1 -g\n" for n in range(3 * BATCH_SIZE + 1))
     changes = diff(read("-A -f 1 -s rr\n" + servers), read("-A -f 1 -s rr\n"))
     failures = ipvs.apply(changes)
     assert [failure.change for failure in failures] == list(changes)

@@ -21,7 +21,7 @@ from lvs_agent.ipvs.diff import diff
 from lvs_agent.ipvs.netlink_io import Ipvs
 from lvs_agent.ipvs.restore import read
 from lvs_agent.simulate.outcome import SCHEDULERS
-from lvs_agent.simulate.servers import Client, Service, Wanted, changed, fold
+from lvs_agent.simulate.servers import Client, DesiredServer, Service, fold, update_list
 
 pytestmark = pytest.mark.uml(limit=240)
 
@@ -82,7 +82,7 @@ class Web(NamedTuple):
     def wanted(self, weights: dict) -> list:
         """The same for the simulator."""
         names = {SERVERS[self.family] + str(number): weight for number, weight in weights.items()}
-        return [Wanted(name, fold(name, self.family), self.port, weight) for name, weight in names.items()]
+        return [DesiredServer(name, fold(name, self.family), self.port, weight) for name, weight in names.items()]
 
 
 @pytest.fixture
@@ -158,7 +158,7 @@ def known(lab):
 def test_a_new_table(lab, port, scheduler, protocol):
     web = Web(port, scheduler, protocol=protocol)
     program(lab[1], web.saved(FIRST))
-    compare(lab, web, changed((), web.wanted(FIRST)), crowd(port), Service(active=protocol == "t"))
+    compare(lab, web, update_list((), web.wanted(FIRST)), crowd(port), Service(active=protocol == "t"))
 
 
 @pytest.mark.parametrize("family", [4, 6])
@@ -178,7 +178,7 @@ def test_a_table_that_changes(lab, port, scheduler, flags, service, family):
     servers: tuple = ()
     for what, weights in (("new", FIRST), *CHANGES):
         program(lab[1], web.saved(weights))
-        servers = changed(servers, web.wanted(weights))
+        servers = update_list(servers, web.wanted(weights))
         compare(lab, web, servers, crowd((port, what), family), service)
 
 
@@ -192,6 +192,6 @@ def test_dh_by_the_address_that_is_asked_for(lab, port):
     for address, person in zip(asked, people):
         knock(client, [person], port, address=address)[0].close()
     clients = [Client(0, 0, fold(address)) for address in asked]
-    ours = SCHEDULERS["dh"](changed((), web.wanted(FIRST)), clients, Service())
+    ours = SCHEDULERS["dh"](update_list((), web.wanted(FIRST)), clients, Service())
     wait(lambda: len(chosen(director, people, port)) == len(asked), 3)
     assert chosen(director, people, port) == dict(zip(people, ours))

@@ -168,7 +168,7 @@ def director() -> Iterator[Director]:
 
 
 def crowd(director: Director, times: int) -> str:
-    held = [director.connect() for _one in range(unix.CLIENTS * times)]
+    held = [director.connect() for _one in range(unix.MAX_CLIENTS * times)]
     said = director.asks()
     for sock in held:
         sock.close()
@@ -189,7 +189,7 @@ def idle(seconds: float, words: bytes, director: Director, times: int, *, metric
 
 
 def request(director: Director, times: int) -> str:
-    words = b'{"command":"ping","x":"' + b"x" * (client.LONGEST_REQUEST * times - 25) + b'"}\n'
+    words = b'{"command":"ping","x":"' + b"x" * (client.MAX_REQUEST_SIZE * times - 25) + b'"}\n'
     with director.connect(words) as sock:
         said = sock.recv(200)
     assert (b'"ok":true' in said.replace(b" ", b"")) is (times == 1), said
@@ -197,7 +197,7 @@ def request(director: Director, times: int) -> str:
 
 
 def chatter(director: Director, times: int) -> str:
-    with director.connect(b"x\n" * (client.MISTAKES - 1) * times) as sock:
+    with director.connect(b"x\n" * (client.MAX_INVALID_LINES - 1) * times) as sock:
         sock.settimeout(1)
         got, ended = b"", False
         try:
@@ -286,7 +286,9 @@ def scrapes_at_once(director: Director, times: int) -> str:
 
 PARENT = {
     Row("control socket", "connections of root, and of the `socket_group`"): crowd,
-    Row("control socket", "time without a request, or without reading the answer"): partial(idle, client.IDLE, b""),
+    Row("control socket", "time without a request, or without reading the answer"): partial(
+        idle, client.IDLE_TIMEOUT, b""
+    ),
     Row("control socket", "a request"): request,
     Row("control socket", "requests of one connection"): in_turn,
     Row("control socket", "invalid requests"): chatter,
@@ -357,7 +359,7 @@ def test_notify_scripts(tmp_path: Path, times: int) -> None:
 
     def jobs() -> Iterator[scripts.Job]:
         yield scripts.Job(("/bin/sh", "-c", code), "root", queue="VI_1")
-        for _number in range(scripts.MOST_WAITING * times - 1):
+        for _number in range(scripts.MAX_WAITING * times - 1):
             yield scripts.Job(("/bin/true",), "root", queue="VI_1")
         yield scripts.Job(("/bin/touch", str(last)), "root", queue="VI_1")
         go.touch()
@@ -397,7 +399,7 @@ def test_mails(tmp_path: Path, times: int) -> None:
     """A storm: each is written at once, and the server takes them one after the other."""
     postman = Postman()
     letter = mails.Mail(postman.server, "a@x", ("b@x",), "[lab] Realserver - DOWN", "=> CHECK failed <=")
-    jobs = (scripts.Job((), mail=letter) for _number in range(mails.MOST_WAITING * times))
+    jobs = (scripts.Job((), mail=letter) for _number in range(mails.MAX_WAITING * times))
     reader, writer = os.pipe()
 
     def enough() -> bool:
@@ -417,8 +419,8 @@ def test_mails(tmp_path: Path, times: int) -> None:
         times,
         cost._replace(said=f"{postman.count} taken; {cost.said}"),
     )
-    assert postman.count >= mails.MOST_WAITING, said
-    assert (postman.count < mails.MOST_WAITING * times) is ("dropped" in said) is (times > 1), said
+    assert postman.count >= mails.MAX_WAITING, said
+    assert (postman.count < mails.MAX_WAITING * times) is ("dropped" in said) is (times > 1), said
     assert int(re.search(r"helper ([+-]\d+) MB", said)[1]) < 20, said
 
 
@@ -457,7 +459,11 @@ def test_the_journal(tmp_path: Path, times: int) -> None:
             pass
 
         def long() -> str:
-            handler.handle(logging.LogRecord("x", logging.INFO, "", 0, "%s", ("x" * logs.LONGEST * times,), None))
+            handler.handle(
+                logging.LogRecord("x", logging.INFO, "", 0, "%s", ("x" * logs.MAX_RECORD_LENGTH * times,), None)
+            )
             return f"{len(re.search(rb'MESSAGE=(x*)', journal.recv(1 << 20))[1])} characters"
 
-        assert tried(Row("Notifications", "a journal entry"), times, apart(long)) == f"{logs.LONGEST} characters"
+        assert (
+            tried(Row("Notifications", "a journal entry"), times, apart(long)) == f"{logs.MAX_RECORD_LENGTH} characters"
+        )

@@ -85,7 +85,7 @@ def test_what_the_kernel_refuses_comes_back_with_its_errno(index, netlink) -> No
     bad = Address(ip("10.0.0.1"), 77, "va")
     good = Address(ip("10.0.0.2"), 32, "va")
     failures = netlink.apply(netlink_io.batch([good, bad], {"va": index}))
-    assert [(failure.thing, failure.errno) for failure in failures] == [(bad, errno.EINVAL)]
+    assert [(failure.kernel_object, failure.errno) for failure in failures] == [(bad, errno.EINVAL)]
     assert str(failures[0]) == "10.0.0.1 on va: Invalid argument"
     assert "10.0.0.2" in shown()
 
@@ -176,7 +176,7 @@ def test_a_rule_is_set_as_told_and_removed_again(index, netlink, rule: Rule, fie
 def test_things_are_removed_in_reverse_order(index, netlink) -> None:
     things = [Address(ip("10.0.0.1"), 24, "va"), Route(ip("192.0.2.0"), 24, (VIA,)), Rule(4, 100)]
     assert netlink.apply(netlink_io.batch(things, {"va": index})) == (), "the route needs the address"
-    assert netlink_io.batch(things, {"va": index}, remove=True).things == tuple(things[::-1])
+    assert netlink_io.batch(things, {"va": index}, remove=True).kernel_objects == tuple(things[::-1])
     assert netlink.apply(netlink_io.batch(things, {"va": index}, remove=True)) == ()
 
 
@@ -184,7 +184,7 @@ def test_a_macvlan_is_made_as_iproute2_shows_it_and_removed_again(index, netlink
     ours = Device("vrrp.51", "va", bytes.fromhex("00005e000133"), group=7)
     up, address = Raised("vrrp.51"), Address(ip("10.0.0.1"), 32, "vrrp.51")
     assert netlink.apply(netlink_io.batch([ours], {"va": index})) == ()
-    assert netlink.apply(netlink_io.adjusting([ours])) == ()
+    assert netlink.apply(netlink_io.adjust_batch([ours])) == ()
     shown = json.loads(iproute2("-j", "-d", "link", "show", "vrrp.51"))[0]
     assert (shown["address"], shown["link"], shown["group"], "UP" in shown["flags"]) == (
         "00:00:5e:00:01:33",

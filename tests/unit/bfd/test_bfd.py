@@ -65,7 +65,10 @@ class Link:
 
     def __init__(self, a: Config = USUAL, b: Config = USUAL) -> None:
         self.now = 0.0
-        self.sessions: dict[str, Session] = {"a": session.begin(a, 1, 0.0), "b": session.begin(b, 2, 0.0)}
+        self.sessions: dict[str, Session] = {
+            "a": session.initial_session(a, 1, 0.0),
+            "b": session.initial_session(b, 2, 0.0),
+        }
         self.lost: Callable[[str], bool] = lambda _to: False
         self.alive = {"a", "b"}
         self.sent: list[tuple[float, str, Control]] = []
@@ -85,10 +88,10 @@ class Link:
             if arrival <= at:
                 self.now, _, name, packet = heapq.heappop(self._queue)
                 if name in self.alive and packet is not None:
-                    self._took(name, session.heard(self.sessions[name], packet, self.now))
+                    self._took(name, session.on_packet(self.sessions[name], packet, self.now))
             else:
                 self.now = at
-                self._took(name, session.due(self.sessions[name], self.now, jitter))
+                self._took(name, session.on_timer(self.sessions[name], self.now, jitter))
 
     def _took(self, name: str, step: session.Step) -> None:
         before, (self.sessions[name], packets) = self.sessions[name], step
@@ -166,7 +169,7 @@ def test_the_last_word_is_no_failure_and_takes_the_other_down_at_once() -> None:
     link = Link()
     link.run(3)
     link.alive.discard("a")
-    link.say("a", session.end(link.sessions["a"]))
+    link.say("a", session.admin_down_packet(link.sessions["a"]))
     link.run(3.001)
     assert link.sessions["b"].state is State.DOWN
     assert link.sessions["b"].diagnostic == session.NEIGHBOUR_DOWN
@@ -187,36 +190,36 @@ def test_a_packet_for_another_session_changes_nothing() -> None:
     link.run(3)
     before = link.sessions["a"]
     stray = replace(decode(link.sent[-1][2].encode()) or GOOD, your_discriminator=99, state=State.DOWN)
-    assert session.heard(before, stray, 3.0) == (before, ())
+    assert session.on_packet(before, stray, 3.0) == (before, ())
 
 
 def test_a_poll_is_answered_at_once_and_a_final_is_no_poll() -> None:
     link = Link()
     link.run(3)
-    one, packets = session.heard(link.sessions["a"], Control(State.UP, 2, 1, 50_000, 10_000, 5, poll=True), 3.0)
+    one, packets = session.on_packet(link.sessions["a"], Control(State.UP, 2, 1, 50_000, 10_000, 5, poll=True), 3.0)
     assert [(each.final, each.poll) for each in packets] == [(True, False)]
     assert one.detect_at == pytest.approx(3.0 + 5 * 0.05)
-    _one, packets = session.heard(one, Control(State.UP, 2, 1, 50_000, 10_000, 5, final=True), 3.0)
+    _one, packets = session.on_packet(one, Control(State.UP, 2, 1, 50_000, 10_000, 5, final=True), 3.0)
     assert packets == ()
 
 
 def test_who_wants_to_hear_nothing_hears_nothing() -> None:
     link = Link()
     link.run(3)
-    quiet, _ = session.heard(link.sessions["a"], Control(State.UP, 2, 1, 50_000, 0, 5), 3.0)
+    quiet, _ = session.on_packet(link.sessions["a"], Control(State.UP, 2, 1, 50_000, 0, 5), 3.0)
     assert quiet.send_at is None
 
 
 def test_an_end_on_purpose_is_no_failure_and_a_failure_after_it_is() -> None:
     link = Link(Config(0.05, 0.05), Config(0.05, 0.05, multiplier=3))
     link.run(3)
-    link.say("b", session.end(link.sessions["b"]))
+    link.say("b", session.admin_down_packet(link.sessions["b"]))
     link.alive.discard("b")
     link.run(3.01)
     assert (link.sessions["a"].state, link.sessions["a"].excused) == (State.DOWN, True)
     link.run(20)
     assert link.sessions["a"].excused, "nothing failed since"
-    link.sessions["b"] = session.begin(Config(0.05, 0.05, multiplier=3), 3, link.now)
+    link.sessions["b"] = session.initial_session(Config(0.05, 0.05, multiplier=3), 3, link.now)
     link.alive.add("b")
     link.run(25)
     assert (link.sessions["a"].state, link.sessions["a"].excused) == (State.UP, False)

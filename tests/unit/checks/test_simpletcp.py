@@ -9,7 +9,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import E
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.simpletcp import MAX_ANSWER_SIZE, SimpletcpCheck
-from lvs_agent.plan.own_checks import unescaped
+from lvs_agent.plan.own_checks import unescape
 
 END = Endpoint("10.0.0.1", 7)
 
@@ -55,4 +55,4 @@ def test_answers(receive, pieces, ok, text):
     ],
 )
 def test_escapes(word, data):
-    assert unescaped(word) == data
+    assert unescape(word) == data

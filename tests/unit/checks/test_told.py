@@ -84,7 +84,7 @@ def test_whose_the_sessions_are(vrrp, checkers, tracked, alone):
         vrrp_instances=(model.VrrpInstance("V", track_bfd=(model.Track("B"),) if tracked else ()),),
         virtual_servers=(model.VirtualServer("192.0.2.1", 80, protocol="TCP", real_servers=(real,)),),
     )
-    assert plan_bfd.alone(document, vrrp=vrrp, checkers=checkers) is alone
+    assert plan_bfd.needs_own_process(document, vrrp=vrrp, checkers=checkers) is alone
     assert set(plan_bfd.bfd_sessions(document, plan_bfd.checked(document))) == {"B"}
     (key, (schedule, made)), _tcp = plan_checks.plan(document).checks.items()
     assert (made, key.server, schedule.retry) == (BfdCheck("B"), "[10.0.0.2]:tcp:80", 0)
@@ -111,7 +111,7 @@ def test_which_addresses_are_awaited(words, awaits):
     (service,) = plan_checks.plan(
         model.Document(virtual_servers=(block,), virtual_server_groups=groups)
     ).services.values()
-    assert service.awaits == awaits
+    assert service.suspend_addresses == awaits
 
 
 def test_a_check_that_rests_is_not_made_and_then_at_once(loop: Loop):

@@ -89,7 +89,7 @@ def test_hashes_are_of_the_bytes_of_the_file() -> None:
     mask = hashlib.sha1(b"n" * 20 + hashlib.sha1(once).digest()).digest()
     assert mysql.scramble_password("mysql_native_password", TEXT, b"n" * 20) == bytes(a ^ b for a, b in zip(once, mask))
     assert Scram("", TEXT, "abc").final(b"r=abcdef,s=c2FsdA==,i=4096").startswith(b"c=biws,r=abcdef,p=")
-    assert plan_own_checks.unescaped(TEXT + r"\xfc") == OLD + b"\xfc"
+    assert plan_own_checks.unescape(TEXT + r"\xfc") == OLD + b"\xfc"
 
 
 def test_a_process_is_called_so() -> None:

@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from lvs_agent.cli.status_text import duration, framed, render, troubles
+from lvs_agent.cli.status_text import duration, list_problems, render, render_frame
 
 SERVER = {
     "name": "[192.168.140.137]:tcp:80",
@@ -66,7 +66,7 @@ VRRP
 
 def test_a_healthy_director() -> None:
     assert render(STATUS, colour=False) == SCREEN
-    assert troubles(STATUS) == []
+    assert list_problems(STATUS) == []
 
 
 def test_colour_adds_nothing_but_colour() -> None:
@@ -114,7 +114,7 @@ def test_what_is_announced_to_which_routers() -> None:
     }
     shown = render(status, colour=False)
     assert shown.endswith("\n\nAnnounced\n  192.0.2.80    announced\n  2001:db8::80  last resort")
-    assert troubles(status) == [
+    assert list_problems(status) == [
         "the router 2001:db8::1 gets no routes: its BGP session is in state Connect; birdc show protocols all"
     ]
     status["checker"]["announced"]["withdrawn"] = True
@@ -122,7 +122,7 @@ def test_what_is_announced_to_which_routers() -> None:
 
 
 def test_a_picture_fits_the_terminal_and_is_drawn_over_the_one_before() -> None:
-    picture = framed(render(STATUS, colour=True), "12:00:00", 6, 30)
+    picture = render_frame(render(STATUS, colour=True), "12:00:00", 6, 30)
     assert picture.startswith("\033[H12:00:00\033[K\n")
     assert picture.endswith("\033[K\033[J")
     lines = [re.sub("\033\\[[0-9;]*[mKHJ]", "", line) for line in picture.split("\n")]

@@ -71,11 +71,11 @@ def served(tmp_path, monkeypatch):
     made.loop.close()
 
 
-@pytest.mark.parametrize("crowd", [unix.CLIENTS, 10 * unix.CLIENTS])
+@pytest.mark.parametrize("crowd", [unix.MAX_CLIENTS, 10 * unix.MAX_CLIENTS])
 def test_idle_clients_keep_nobody_out(served, crowd) -> None:
     for _one in range(crowd):
         served.connect()
-    assert len(served.server.clients) == unix.CLIENTS
+    assert len(served.server.clients) == unix.MAX_CLIENTS
     assert served.hears(served.connect(STATUS)) == [{"ok": True, "said": "status"}]
     served.root = True
     assert served.hears(served.connect(STATUS)) == [{"ok": True, "said": "status"}]
@@ -83,9 +83,9 @@ def test_idle_clients_keep_nobody_out(served, crowd) -> None:
 
 def test_where_all_wait_for_answers_one_more_is_told_so_and_root_gets_in(served) -> None:
     served.answers = lambda _request, _answer: None
-    for _one in range(unix.CLIENTS):
+    for _one in range(unix.MAX_CLIENTS):
         served.connect(STATUS)
-    served.turn(unix.CLIENTS)
+    served.turn(unix.MAX_CLIENTS)
     told, end = served.hears(served.connect())
     assert not told["ok"]
     assert "try again" in told["error"]
@@ -122,7 +122,7 @@ def test_an_idle_connection_is_closed_and_one_that_waits_is_not(served) -> None:
     served.answers = lambda _request, _answer: None
     idle, waiting = served.connect(), served.connect(STATUS)
     served.turn()
-    served.now += client.IDLE - 1
+    served.now += client.IDLE_TIMEOUT - 1
     served.turn()
     assert len(served.server.clients) == 2
     served.now += 2
@@ -135,7 +135,7 @@ def test_many_empty_lines_are_refused_and_take_no_turn_from_others(served) -> No
     other = served.connect(STATUS)
     assert served.hears(other, 3) == [{"ok": True, "said": "status"}]
     told = served.hears(flood)
-    assert len(told) == client.MISTAKES + 1
+    assert len(told) == client.MAX_INVALID_LINES + 1
     assert told[-1] is None
 
 
@@ -143,7 +143,7 @@ def test_requests_in_one_go_are_answered_in_turn(served) -> None:
     assert len(served.hears(served.connect(STATUS * 20), 200)) == 20
 
 
-@pytest.mark.parametrize(("size", "good"), [(client.LONGEST_REQUEST, True), (client.LONGEST_REQUEST * 10, False)])
+@pytest.mark.parametrize(("size", "good"), [(client.MAX_REQUEST_SIZE, True), (client.MAX_REQUEST_SIZE * 10, False)])
 def test_a_request_has_its_longest(served, size, good) -> None:
     sock = served.connect()
     words = b'{"command":"x","y":"' + b"y" * (size - 22) + b'"}\n'
@@ -167,7 +167,7 @@ def test_a_client_that_never_reads_is_asked_nothing_more(served) -> None:
 
 
 def test_answers_that_nobody_reads_have_their_most(served, monkeypatch) -> None:
-    monkeypatch.setattr(unix, "MOST_UNREAD", 10_000_000)
+    monkeypatch.setattr(unix, "MAX_UNREAD", 10_000_000)
     served.answers = lambda _request, answer: answer("x" * 4_000_000)
     for _one in range(20):
         served.connect(STATUS)

@@ -107,7 +107,7 @@ def test_requests_for_the_mastership_go_on(kept, monkeypatch):
 
 
 def test_who_serves_is_found_by_the_next_agent(kept, monkeypatch):
-    monkeypatch.setattr(handover_file, "born", {871: 35812, 872: 35852}.get)
+    monkeypatch.setattr(handover_file, "start_time", {871: 35812, 872: 35852}.get)
     path = str(kept / "d2/run/lvs-agent/succession.json")
     found = handover_file.read(path, json.loads(Path(path).read_text())["sha256"])
     assert {name: each.pid for name, each in found.items()} == {"vrrp": 871, "checker": 872}

@@ -36,7 +36,9 @@ class Clock:
 def path(tmp_path) -> str:
     found = str(tmp_path / "succession.json")
     handover_file.write(
-        found, "0", {"vrrp": handover_file.Orphan(os.getpid(), handover_file.born(os.getpid()), {"VI_1": "MASTER"})}
+        found,
+        "0",
+        {"vrrp": handover_file.Orphan(os.getpid(), handover_file.start_time(os.getpid()), {"VI_1": "MASTER"})},
     )
     return found
 
@@ -44,7 +46,7 @@ def path(tmp_path) -> str:
 def orphan(path: str, monkeypatch) -> Clock:
     """A child whose parent is gone, after the time that it waits for another."""
     loop = Clock()
-    gone = handover_file.outliving(loop, path)
+    gone = handover_file.make_orphan_handler(loop, path)
     monkeypatch.setattr(os, "getppid", lambda: -1)
     gone()
     return loop
@@ -53,13 +55,13 @@ def orphan(path: str, monkeypatch) -> Clock:
 def test_without_a_successor_it_leaves(path, monkeypatch) -> None:
     loop = orphan(path, monkeypatch)
     loop.turn()
-    assert (loop.stopped, loop.time) == (True, handover_file.ORPHAN)
+    assert (loop.stopped, loop.time) == (True, handover_file.ORPHAN_TIME)
 
 
 def test_it_waits_for_one_that_starts_and_leaves_when_that_is_gone(path, monkeypatch) -> None:
     with subprocess.Popen(["sleep", "1000"]) as starting:
         with open(path + handover_file.CLAIM, "w") as file:
-            file.write(f"{starting.pid} {handover_file.born(starting.pid)}")
+            file.write(f"{starting.pid} {handover_file.start_time(starting.pid)}")
         loop = orphan(path, monkeypatch)
         for _turn in range(100):
             loop.turn()
@@ -72,9 +74,9 @@ def test_it_waits_for_one_that_starts_and_leaves_when_that_is_gone(path, monkeyp
 
 def test_who_starts_says_so_only_where_somebody_waits(path, tmp_path) -> None:
     handover_file.claim(path)
-    assert handover_file.claimed(path)
+    assert handover_file.is_claimed(path)
     handover_file.claim(str(tmp_path / "none"))
     assert not (tmp_path / f"none{handover_file.CLAIM}").exists()
     with open(path + handover_file.CLAIM, "w") as file:
         file.write(f"{os.getpid()} 1")  # another process had this number
-    assert not handover_file.claimed(path)
+    assert not handover_file.is_claimed(path)

@@ -47,6 +47,6 @@ def test_what_stays_is_read_once(expiring: int) -> None:
 
 
 def test_without_going_back_some_are_missed(monkeypatch) -> None:
-    monkeypatch.setattr(connections, "MOST_GAPS", 0)
+    monkeypatch.setattr(connections, "MAX_GAPS", 0)
     found, left = read(LINES, 300)
     assert set(left) - set(found)

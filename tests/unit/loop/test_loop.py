@@ -11,7 +11,7 @@ import socket
 
 import pytest
 
-from lvs_agent.loop import MOST_DUE, Loop
+from lvs_agent.loop import MAX_DEADLINES, Loop
 
 
 @pytest.fixture
@@ -122,12 +122,12 @@ def test_a_callback_may_clear_and_move_deadlines_that_are_due_in_the_same_turn(l
 def test_work_per_turn_is_bounded(loop: Loop):
     served = []
     past = loop.now() - 1
-    for number in range(MOST_DUE + 10):
+    for number in range(MAX_DEADLINES + 10):
         loop.wake(number, past, served.append)
     loop.turn(0)
-    assert len(served) == MOST_DUE
+    assert len(served) == MAX_DEADLINES
     loop.turn(0)
-    assert len(served) == MOST_DUE + 10
+    assert len(served) == MAX_DEADLINES + 10
 
 
 def test_descriptors_are_served_and_forgotten(loop: Loop):

@@ -77,8 +77,8 @@ def vectors() -> dict[str, tuple[str, bytes]]:
 
 def every_mail() -> list[Mail]:
     """Ours of the events that the vectors are of."""
-    planned = plan_mail.mailing(document())
-    post = plan_mail.office(document())
+    planned = plan_mail.plan_vrrp_mail(document())
+    post = plan_mail.plan_mail(document())
     service = next(iter(plan_checks.plan(document()).services.values()))
     assert post is not None
     made = [planned.instance("VI_0", notice) for notice in (Notice.BACKUP, Notice.MASTER, Notice.FAULT)]
@@ -119,7 +119,7 @@ def test_dates_are_rfc_5322_s_whatever_the_locale() -> None:
     ],
 )
 def test_switches_of_vrrp(more: str, wanted: tuple[bool, ...]) -> None:
-    planned = plan_mail.mailing(document(more))
+    planned = plan_mail.plan_vrrp_mail(document(more))
     made = (
         planned.instance("VI_0", Notice.MASTER),
         planned.instance("VI_0", Notice.FAULT),
@@ -133,7 +133,7 @@ def test_switches_of_vrrp(more: str, wanted: tuple[bool, ...]) -> None:
 def test_without_a_server_or_a_recipient_nothing_is_mailed() -> None:
     text = GLOBAL.format(more="smtp_alert") + REST
     for word in ("smtp_server 127.0.0.1", "  admin@lab.example\n  second@lab.example"):
-        assert plan_mail.office(conf.read(text.replace(word, ""), "x.conf").document) is None
+        assert plan_mail.plan_mail(conf.read(text.replace(word, ""), "x.conf").document) is None
 
 
 # A mail server that a test tells how to behave
@@ -210,7 +210,7 @@ def test_many_recipients_stand_on_lines_of_their_own() -> None:
 
 def test_a_subject_is_folded_only_where_it_must_be() -> None:
     for size, lines in ((900, 1), (1100, 2)):
-        text = mails.folded(f"Subject: {'x' * (size // 2)} {'y' * (size // 2)}", mails.LONGEST)
+        text = mails.fold_line(f"Subject: {'x' * (size // 2)} {'y' * (size // 2)}", mails.MAX_LINE_LENGTH)
         assert len(text.split("\r\n")) == lines
 
 
@@ -224,7 +224,7 @@ def test_a_host_without_a_word_is_called_by_its_canonical_name(sink: Sink, monke
 
     monkeypatch.setattr(mails.socket, "getaddrinfo", resolve)
     text = re.sub("router_id.*|notification_email_from.*", "", GLOBAL.format(more="smtp_alert"))
-    office = plan_mail.office(conf.read(text, "f").document)
+    office = plan_mail.plan_mail(conf.read(text, "f").document)
     assert office is not None
     told = office.mail("VRRP Instance V", ("Entering MASTER state", "=> text <="))
     server = mails.replace(told.server, port=sink.server.port)
@@ -283,16 +283,16 @@ def test_a_storm_is_bounded(sink: Sink, monkeypatch: pytest.MonkeyPatch) -> None
     monkeypatch.setattr(mails.os, "fork", lambda: 2**30)
     monkeypatch.setattr(mails.os, "waitpid", lambda _pid, _how: (0, 0))
     outbox = mails.Outbox()
-    for _number in range(3 * mails.MOST_WAITING):
+    for _number in range(3 * mails.MAX_WAITING):
         outbox.put(mail(sink.server))
-    assert len(outbox._waiting) == mails.MOST_WAITING
+    assert len(outbox._waiting) == mails.MAX_WAITING
 
 
 @pytest.mark.parametrize(
     ("text", "word"), [("/bin/x: exit status 1", "failed"), ("/bin/x: no end within 1 s", "timed out")]
 )
 def test_a_script_without_an_end_has_words_of_its_own(text: str, word: str) -> None:
-    post = plan_mail.office(document())
+    post = plan_mail.plan_mail(document())
     assert post is not None
     mail = plan_mail.check(post, VS, RS[0], "MISC_CHECK", text, up=False, alive=False)
     assert mail is not None

@@ -219,7 +219,7 @@ def test_scripts_of_one_queue_run_one_after_the_other(scripts: Scripts, tmp_path
 
 
 def test_of_a_flood_the_latest_are_run(tmp_path: pathlib.Path, monkeypatch) -> None:
-    monkeypatch.setattr(helper, "MOST_WAITING", 10)
+    monkeypatch.setattr(helper, "MAX_WAITING", 10)
     scripts = Scripts(insecure)
     told, go = tmp_path / "told", tmp_path / "go"
     first = f"echo begun >> {told}; while [ ! -e {go} ]; do sleep 0.01; done"
@@ -236,9 +236,9 @@ def test_of_a_flood_the_latest_are_run(tmp_path: pathlib.Path, monkeypatch) -> N
 
 
 def test_a_helper_that_is_behind_gets_the_latest(monkeypatch) -> None:
-    monkeypatch.setattr(scripts_of, "MOST_WAITING", 10)
+    monkeypatch.setattr(scripts_of, "MAX_WAITING", 10)
     scripts = Scripts(insecure, late=True)
-    scripts._theirs.close()  # nobody takes anything
+    scripts._helper_socket.close()  # nobody takes anything
     scripts.start(Job(("/bin/true",), ident="awaited"))
     for number in range(30):
         scripts.start(Job((str(number),)))
@@ -254,7 +254,7 @@ def test_words_that_are_too_long_hold_nobody_up(scripts: Scripts) -> None:
 
 
 def test_nothing_is_left_when_the_owner_has_left(tmp_path: pathlib.Path, monkeypatch) -> None:
-    monkeypatch.setattr(helper, "LEAVE", 0.6)
+    monkeypatch.setattr(helper, "STOP_GRACE", 0.6)
     monkeypatch.setattr(helper, "_SOON", 0.1)
     scripts = Scripts(insecure)
     told = tmp_path / "told"

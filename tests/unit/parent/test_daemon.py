@@ -174,7 +174,7 @@ def test_a_parent_takes_over_from_a_killed_one(tmp_path, sha256: str, vrrp: dict
     second = Agent(tmp_path, sha256=sha256)
     status = second.status()
     assert (status["vrrp"]["resume"], status["checker"]["resume"]) == (vrrp, {"VI_1": "MASTER"})
-    assert not any(handover_file.born(pid) for pid in orphans)
+    assert not any(handover_file.start_time(pid) for pid in orphans)
     os.kill(second.pid, signal.SIGTERM)
     second.wait()
 
@@ -188,7 +188,7 @@ def test_restart_returns_to_the_program_and_the_children_serve_on(tmp_path) -> N
     agent.next.write_text("2")
     assert agent.ask(command="restart")["ok"]
     assert agent.wait() == BECOME & 0xFF
-    assert all(handover_file.born(pid) for pid in children)
+    assert all(handover_file.start_time(pid) for pid in children)
     for pid in children:
         os.kill(pid, signal.SIGKILL)
 

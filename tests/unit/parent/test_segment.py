@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.local_findings import Router
 
 from lvs_agent.plan import segment as plan_segment
-from lvs_agent.segment_process import AGAIN, Watcher
+from lvs_agent.segment_process import RECHECK_DELAY, Watcher
 
 TEXT = """
 global_defs {
@@ -85,17 +85,17 @@ OTHER = {**ONE, "host": "d3", "what": "x"}
 @pytest.fixture
 def watcher():
     made = Watcher(Loop(), document())
-    made.looks = 1
+    made.check_count = 1
     return made
 
 
 def test_a_finding_counts_when_two_looks_in_a_row_have_it(watcher, caplog) -> None:
     caplog.set_level(logging.INFO)
     steps = [
-        ([ONE], [], AGAIN),
+        ([ONE], [], RECHECK_DELAY),
         ([], [], 60),
-        ([ONE], [], AGAIN),
-        ([{**ONE, "what": "said otherwise"}, OTHER], ["d2"], AGAIN),
+        ([ONE], [], RECHECK_DELAY),
+        ([{**ONE, "what": "said otherwise"}, OTHER], ["d2"], RECHECK_DELAY),
         ([ONE, OTHER], ["d2", "d3"], 60),
         ([OTHER], ["d3"], 60),
         ([], [], 60),

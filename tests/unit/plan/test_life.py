@@ -49,7 +49,7 @@ def planned(words: str, before: str = "") -> parent.ParentSettings:
 
 def test_what_the_file_says() -> None:
     said = planned("startup_script /bin/true root\nstartup_script_timeout 3", "child_wait_time 7\nuse_pid_dir")
-    assert (said.startup.argv, said.startup_limit, said.patience) == (("/bin/true",), 3.0, 7.0)
+    assert (said.startup.argv, said.startup_limit, said.stop_timeout) == (("/bin/true",), 3.0, 7.0)
     options = settings_io.with_pid_files(said, Options(file="x", child_pid_files={"vrrp": "/run/v", "checker": None}))
     assert options.pid_file == "/run/keepalived/keepalived.pid"
     assert options.child_pid_files["vrrp"] == "/run/v"

@@ -79,7 +79,7 @@ class Made(Machine):
 
 
 def test_what_would_run_a_refused_script_is_left_out_and_said():
-    left, refused = runnable.only(read(TEXT, "k.conf").document, Made())
+    left, refused = runnable.filter_runnable(read(TEXT, "k.conf").document, Made())
     assert [each.name for each in left.vrrp_scripts] == ["good", "named"]
     instance = left.vrrp_instances[0]
     assert [each.name for each in instance.track_script] == ["good", "named"]
@@ -98,7 +98,7 @@ def test_what_would_run_a_refused_script_is_left_out_and_said():
 
 
 def test_a_bare_command_is_run_from_where_it_is():
-    left, _refused = runnable.only(read(TEXT, "k.conf").document, Made())
+    left, _refused = runnable.filter_runnable(read(TEXT, "k.conf").document, Made())
     assert left.vrrp_scripts[1].script.argv == ("/usr/bin/killall", "-0", "nginx")
     assert left.vrrp_instances[0].notify.argv == ("/usr/bin/killall", "-1", "x")
     assert left.virtual_servers[0].real_servers[1].checks[0].misc_path.argv == ("/usr/bin/killall", "-0", "y")
@@ -106,5 +106,5 @@ def test_a_bare_command_is_run_from_where_it_is():
 
 def test_nothing_refused_changes_nothing():
     document = read(TEXT.replace("killall", "/bin/kill").replace("/gone", "/bin"), "k.conf").document
-    assert runnable.only(document, Made()) == (document, ())
-    assert runnable.only(document, Made())[0] is document
+    assert runnable.filter_runnable(document, Made()) == (document, ())
+    assert runnable.filter_runnable(document, Made())[0] is document

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from lvs_agent.simulate import maglev, schedulers
 from lvs_agent.simulate.outcome import SCHEDULERS, Table, outcome
-from lvs_agent.simulate.servers import Client, Server, Service, Wanted, changed, fold
+from lvs_agent.simulate.servers import Client, DesiredServer, Server, Service, fold, update_list
 
 PLAIN = Service()
 
@@ -86,7 +86,7 @@ def test_connections_of_udp_never_count_as_active():
 
 
 def test_buckets_of_sh_are_dealt_by_weight():
-    names = [server.name for server in schedulers.dealt(listed(1, 3, 0))]
+    names = [server.name for server in schedulers.assign_buckets(listed(1, 3, 0))]
     assert "".join(names[:10]) == "abbbcabbbc"
     assert len(names) == 256
 
@@ -162,13 +162,13 @@ def test_a_round_of_wrr_gives_each_its_weight(weights):
 
 def test_a_server_that_is_new_or_back_stands_first_in_the_kernels_list():
     def table(*names: str, weight: int = 1) -> list:
-        return [Wanted(name, ord(name), 80, weight) for name in names]
+        return [DesiredServer(name, ord(name), 80, weight) for name in names]
 
-    first = changed((), table("a", "b", "c"))
+    first = update_list((), table("a", "b", "c"))
     assert [server.name for server in first] == ["c", "b", "a"]
-    gone = changed(first, table("a", "c"))
-    assert [server.name for server in changed(gone, table("a", "b", "c"))] == ["b", "c", "a"]
-    drained = changed(first, table("a", "b", "c", weight=0))
+    gone = update_list(first, table("a", "c"))
+    assert [server.name for server in update_list(gone, table("a", "b", "c"))] == ["b", "c", "a"]
+    drained = update_list(first, table("a", "b", "c", weight=0))
     assert {(server.weight, server.last_weight) for server in drained} == {(0, 1)}
 
 

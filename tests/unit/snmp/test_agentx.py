@@ -97,7 +97,7 @@ def test_a_refused_subtree_is_asked_for_again() -> None:
     said, _requests = session.take(answer(session.begin()))
     session.take(answer(said, error=263))
     assert session.refused == {(*K, 2): 263}
-    again = session.again()
+    again = session.retry_registrations()
     assert agentx.split(again)[0][0].kind == Pdu.REGISTER
     session.take(answer(again))
     assert (session.refused, session.serves) == ({}, True)

@@ -70,7 +70,7 @@ ALL = SnmpSettings(vrrp=True, checker=True, rfcv2=True, rfcv3=True, traps=True)
 def told(what: Any, parts: SnmpSettings = ALL) -> list[list[tuple]]:
     """Kind of notification below its MIB, then names below K or mib-2 and values."""
     found = []
-    for first, *rest in notifications.of(what, WORLD, parts):
+    for first, *rest in notifications.for_event(what, WORLD, parts):
         assert first.kind is Kind.NAME
         found.append([first.value[-4:], *((each.name[-5:], each.value) for each in rest)])
     return found
@@ -148,7 +148,7 @@ def test_parts_that_are_not_wanted_tell_nothing() -> None:
 def test_what_a_file_and_the_command_line_ask_for() -> None:
     assert snmp_settings(DOCUMENT) == SnmpSettings(vrrp=True, traps=True)
     assert snmp_settings(DOCUMENT, option=True, socket="/s") == ALL._replace(socket="/s")
-    assert not snmp_settings(read("global_defs {\n enable_traps\n}\n", "k.conf").document).anything
+    assert not snmp_settings(read("global_defs {\n enable_traps\n}\n", "k.conf").document).any_enabled
     assert KEEPALIVED[-2:] == (100, 5)
 
 

@@ -41,7 +41,7 @@ def test_keepalived_s_is_unsealed_and_heard() -> None:
     assert sequence == 1
     expect = Expect(2, 53, ip("192.168.140.8"), 100, frozenset({VIP}), auth_type=packet.AUTH_AH)
     heard = packet.parse(datagram, expect)
-    assert isinstance(heard, packet.Heard)
+    assert isinstance(heard, packet.ValidAdvert)
     assert (heard.advert.priority, heard.source) == (101, OWN)
 
 

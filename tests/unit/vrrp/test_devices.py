@@ -91,7 +91,7 @@ def test_devices(lines: str, addresses: str, before: str, devices: list, places:
     plan = planned(lines, addresses, before=before)
     instance = plan.instances["VI_1"]
     assert list(instance.devices) == devices
-    assert list(plan.stands) == devices
+    assert list(plan.static_objects) == devices
     where = {each.address: each.interface for each in instance.addresses}
     assert {text: where[ip(text)] for text in places} == places
     assert instance.settings.addresses[: len(devices)] == tuple(Raised(each.name) for each in devices)
@@ -100,7 +100,7 @@ def test_devices(lines: str, addresses: str, before: str, devices: list, places:
 def test_names_are_counted_over_the_whole_file() -> None:
     """As keepalived 2.2.7 named them for the same file."""
     plan = planned("use_vmac\nuse_vmac_addr", "10.0.0.1\n10.0.0.2 dev eth1", after=OTHER)
-    assert [each.name for each in plan.stands if isinstance(each, Device)] == [
+    assert [each.name for each in plan.static_objects if isinstance(each, Device)] == [
         "vrrp.51",
         "vrrp1.51",
         "vrrp6.51",
@@ -141,13 +141,13 @@ def test_a_name_that_the_kernel_would_refuse_is_refused_at_load() -> None:
 )
 def test_whose_mac_adverts_carry_and_where_they_are_heard(lines: str, vmac: bytes, hears: tuple) -> None:
     own = planned(lines).instances["VI_1"].own
-    assert (own.vmac, own.hears) == (vmac, hears)
+    assert (own.vmac, own.advert_interfaces) == (vmac, hears)
 
 
 def test_an_ipvlan_stands_with_its_address_and_is_the_source() -> None:
     plan = planned("use_ipvlan 192.0.2.7/24 private")
     device = Device("vrrp.51", "eth0", b"", 1)
-    assert plan.stands == (device, Raised("vrrp.51"), Address(ip("192.0.2.7"), 24, "vrrp.51"))
+    assert plan.static_objects == (device, Raised("vrrp.51"), Address(ip("192.0.2.7"), 24, "vrrp.51"))
     assert device.kind == "ipvlan"
     assert plan.instances["VI_1"].source == ip("192.0.2.7")
     assert plan.instances["VI_1"].addresses[0].interface == "vrrp.51"

@@ -10,13 +10,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from lvs_agent.bfd.session import Config
 from lvs_agent.link import debounce
-from lvs_agent.link.debounce import Delay, Steady
+from lvs_agent.link.debounce import DebouncedState, Delay
 from lvs_agent.link.guard import Guard
 from lvs_agent.link.state import Address, Hop, Interface, KernelAddress, Route, Rule
 from lvs_agent.plan import process as plan_process
 from lvs_agent.plan.bfd import BfdPeer
 from lvs_agent.vrrp.pacing import Pace, Pacer
-from lvs_agent.vrrp.process import Pattern, ProcessState, Quorum, judged
+from lvs_agent.vrrp.process import Pattern, ProcessState, Quorum, after_count
 from lvs_agent.vrrp.track import Tracked
 from lvs_agent.vrrp_process.interface import read_place
 
@@ -45,13 +45,13 @@ static_rules {
 def test_static_things_stand() -> None:
     plan = planned(before=STATIC)
     first = Address(ip("10.1.0.1"), 24, "eth1")
-    assert plan.stands == (
+    assert plan.static_objects == (
         first,
         Address(ip("10.2.0.1"), 24, "eth0"),
         Route(ip("192.0.2.0"), 24, (Hop(ip("10.1.0.254"), "eth1"),)),
         Rule(4, 5, 100, source=(ip("10.1.0.0"), 24)),
     )
-    assert plan.lasting == {first, Address(ip("10.2.0.1"), 24, "eth0")}
+    assert plan.restored_addresses == {first, Address(ip("10.2.0.1"), 24, "eth0")}
     assert plan.instances["VI_1"].tracked == (Tracked("interface", "eth1", 0),)
 
 
@@ -80,7 +80,7 @@ def test_delays_and_settings() -> None:
 
 def test_a_short_change_does_not_count() -> None:
     delays = {"eth0": Delay(down=1.0, up=2.0)}
-    steadies: dict[str, Steady] = {}
+    steadies: dict[str, DebouncedState] = {}
     seen = []
     for now, up in [
         (0, True),
@@ -94,7 +94,7 @@ def test_a_short_change_does_not_count() -> None:
         (6, True),
     ]:
         links = {1: Interface(1, "eth0", 0x1043 if up else 0x1002, b"", 0)}
-        steadies = debounce.steadied(steadies, links, delays, now)
+        steadies = debounce.debounce(steadies, links, delays, now)
         view = debounce.view(links, steadies)
         seen.append((now, view[1].up, debounce.wake_at(steadies, delays)))
     assert seen == [
@@ -108,7 +108,7 @@ def test_a_short_change_does_not_count() -> None:
         (5.9, False, 6.0),
         (6, True, None),
     ]
-    assert debounce.steadied(steadies, {}, delays, 7) == {}, "one that is gone is gone"
+    assert debounce.debounce(steadies, {}, delays, 7) == {}, "one that is gone is gone"
 
 
 GROUPS = "garp_group {\n garp_interval 0.1\n gna_interval 0.2\n interfaces {\n eth0\n eth1\n }\n}"
@@ -301,7 +301,7 @@ def test_the_quorum_of_a_process(process: str, quorum: Quorum) -> None:
     ],
 )
 def test_which_process_counts(pattern: Pattern, name: str, line: tuple, fits: bool) -> None:
-    assert pattern.fits(name, line) is fits
+    assert pattern.matches(name, line) is fits
 
 
 def test_a_process_counts_after_its_delays() -> None:
@@ -309,7 +309,7 @@ def test_a_process_counts_after_its_delays() -> None:
     standing = ProcessState()
     seen = []
     for now, count in [(0, 1), (1, 0), (2, 1), (3, 0), (5, 0), (6, 3), (7, 2), (8, 2), (9, 3), (11, 3)]:
-        standing = judged(standing, quorum, count, now)
+        standing = after_count(standing, quorum, count, now)
         seen.append((now, standing.up, standing.wake_at(quorum)))
     assert seen == [
         (0, True, None),
@@ -395,4 +395,4 @@ def test_ttls_of_bfd(neighbour: str, lines: str, ttls: tuple[int, int]) -> None:
     """What is sent, and the least that is heard: keepalived's own IPv6 packets leave with 64."""
     before = f"bfd_instance B {{\n neighbor_ip {neighbour}\n {lines}\n}}"
     (plan,) = planned("track_bfd {\n B\n}", before=before).tracking.bfd_sessions.values()
-    assert (plan.sent_ttl, plan.least_ttl) == ttls
+    assert (plan.sent_ttl, plan.min_ttl) == ttls

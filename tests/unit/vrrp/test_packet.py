@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 
 from lvs_agent.vrrp import packet
-from lvs_agent.vrrp.packet import Advert, Datagram, Discard, Expect, Heard, Note
+from lvs_agent.vrrp.packet import Advert, Datagram, Discard, Expect, Note, ValidAdvert
 
 from .vectors import frames, ip
 
@@ -118,7 +118,7 @@ def heard(
     destination: bytes | None = None,
     ttl: int = 255,
     **expect: object,
-) -> Heard | Discard:
+) -> ValidAdvert | Discard:
     message = bytearray(GOOD[which] if payload is None else payload)
     source = source or (OWN if which < 6 else ip(V6[0]))
     destination = destination or (packet.GROUP4 if which < 6 else packet.GROUP6)
@@ -139,7 +139,7 @@ def patched(which: int, at: int, value: int) -> bytes:
 @pytest.mark.parametrize("which", [2, 3, 6])
 def test_a_good_packet_is_heard(which: int) -> None:
     result = heard(which)
-    assert isinstance(result, Heard)
+    assert isinstance(result, ValidAdvert)
     assert (result.advert.version, result.advert.interval) == (2 if which == 2 else 3, 100)
     assert result.advert.addresses == (tuple(map(ip, V6[1])) if which == 6 else VIPS)
     assert result.notes == frozenset()
@@ -216,7 +216,7 @@ def test_each_rule_discards_alone(row: str, which: int, change: dict, cause: Dis
 )
 def test_each_tolerated_oddity_is_heard(row: str, which: int, change: dict, notes: frozenset[Note]) -> None:
     result = heard(which, **change)
-    assert isinstance(result, Heard), row
+    assert isinstance(result, ValidAdvert), row
     assert result.notes == notes
 
 
@@ -266,6 +266,6 @@ def test_random_and_mutated_packets_are_judged_without_a_crash() -> None:  # R27
                 message[rng.randrange(len(message))] = rng.randrange(256)
         expected = EXPECT[which]
         result = packet.parse(Datagram(OWN if which < 6 else ip(V6[0]), expected.group, 255, bytes(message)), expected)
-        if isinstance(result, Heard):
+        if isinstance(result, ValidAdvert):
             assert bytes(message[:2]) == GOOD[which][:2]
             assert result.advert.interval > 0

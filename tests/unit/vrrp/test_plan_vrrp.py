@@ -114,7 +114,7 @@ def test_addresses(line: str, address: Address) -> None:
 )  # fmt: skip
 def test_routes_come_after_addresses(line: str, route: Route) -> None:
     plan = one(f"virtual_routes {{\n {line}\n }}")
-    assert plan.brings == (Address(ip("192.0.2.100"), 32, "eth0"), route)
+    assert plan.master_objects == (Address(ip("192.0.2.100"), 32, "eth0"), route)
 
 
 @pytest.mark.parametrize(
@@ -132,7 +132,7 @@ def test_routes_come_after_addresses(line: str, route: Route) -> None:
 )
 def test_rules_come_last(line: str, rule: Rule) -> None:
     plan = one(f"virtual_rules {{\n {line}\n }}")
-    assert plan.brings[-1] == rule
+    assert plan.master_objects[-1] == rule
 
 
 def test_rules_without_a_preference_get_keepalived_s() -> None:
@@ -143,7 +143,7 @@ def test_rules_without_a_preference_get_keepalived_s() -> None:
         after="vrrp_instance VI_2 {\n interface eth0\n virtual_router_id 52\n virtual_ipaddress {\n 192.0.2.7\n }\n"
         " virtual_rules {\n from 10.3.0.0/24 table 4\n from 10.4.0.0/24 table 5 preference 7\n }\n}",
     )
-    found = [*plan.stands, *plan.instances["VI_1"].brings, *plan.instances["VI_2"].brings]
+    found = [*plan.static_objects, *plan.instances["VI_1"].master_objects, *plan.instances["VI_2"].master_objects]
     assert [(rule.table, rule.priority) for rule in found if isinstance(rule, Rule)] == [
         (9, 16384),
         (1, 16383),

@@ -57,12 +57,12 @@ def steps(router: Router, *events, now: float = T):
 def test_a_takeover_announces_before_it_advertises() -> None:
     router, done = steps(backup(), PlannedTakeOver())
     assert done == (SetAddresses(VIP), Announce(VIP, 5), Notify(Notice.MASTER, 254))
-    assert wake_at(router) == pytest.approx(T + planned.LEAD)
-    router, done = machine.step(router, TimerExpired(), T + planned.LEAD)
+    assert wake_at(router) == pytest.approx(T + planned.ANNOUNCE_LEAD)
+    router, done = machine.step(router, TimerExpired(), T + planned.ANNOUNCE_LEAD)
     assert done == (SendAdvert(254),)
-    router, done = machine.step(router, TimerExpired(), T + planned.LEAD + planned.SETTLE)
+    router, done = machine.step(router, TimerExpired(), T + planned.ANNOUNCE_LEAD + planned.REANNOUNCE_DELAY)
     assert done == (Announce(VIP, 1),)
-    assert wake_at(router) == pytest.approx(T + planned.LEAD + 1)
+    assert wake_at(router) == pytest.approx(T + planned.ANNOUNCE_LEAD + 1)
 
 
 def test_the_old_masters_adverts_meanwhile_are_no_challenge() -> None:
@@ -79,7 +79,7 @@ def test_a_standby_keeps_the_addresses_until_it_has_heard_somebody() -> None:
     router, done = machine.step(router, AdvertReceived(90, 1.0, LOW), T + 0.6)
     assert (router.state, done) == (State.MASTER, ())
     assert machine.step(router, AdvertReceived(90, 1.0, LOW), T + 0.62)[0].let_go_at == router.let_go_at
-    router, done = machine.step(router, TimerExpired(), T + 0.6 + planned.LINGER)
+    router, done = machine.step(router, TimerExpired(), T + 0.6 + planned.LINGER_TIME)
     assert (router.state, done) == (State.BACKUP, (RemoveAddresses(VIP), Notify(Notice.BACKUP, 1)))
     assert (router.priority, router.own, router.master_priority) == (1, 100, 90)
 

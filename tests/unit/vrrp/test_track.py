@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.vrrp.track import Hysteresis, Tracked, begin, effective, in_group, judged
+from lvs_agent.vrrp.track import Hysteresis, Tracked, after_result, begin, effective, in_group
 
 UP, DOWN, UNKNOWN = 1, 0, None
 
@@ -99,7 +99,7 @@ def test_hysteresis(rise: int, fall: int, init_fail: bool, results: str, verdict
     score, seen = begin(rise, fall, init_fail=init_fail), ""
     assert score.verdict is (False if init_fail else None)
     for result in results:
-        score = judged(score, success=result == "+")
+        score = after_result(score, success=result == "+")
         seen += {True: "U", False: "D", None: "?"}[score.verdict]
     assert seen == verdicts
 
@@ -107,14 +107,14 @@ def test_hysteresis(rise: int, fall: int, init_fail: bool, results: str, verdict
 def test_presumed_good_until_the_first_result() -> None:
     score = begin(3, 2, init_fail=True, presumed=True)
     assert score.verdict is True
-    assert judged(score, success=False).verdict is False
-    assert judged(score, success=True).verdict is True
+    assert after_result(score, success=False).verdict is False
+    assert after_result(score, success=True).verdict is True
 
 
 def test_the_score_is_bounded() -> None:
     score = begin(3, 2, init_fail=False)
     for _ in range(50):
-        score = judged(score, success=True)
+        score = after_result(score, success=True)
     assert score == Hysteresis(3, 2, 4, verdict=True)
 
 

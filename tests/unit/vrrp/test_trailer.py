@@ -50,7 +50,7 @@ def test_a_signed_packet_is_cut_and_heard(family: int) -> None:
         expect = packet.Expect(3, 51, PEER6, 100, frozenset(), peers=frozenset({SOURCE6}))
     datagram = packet.cut(Datagram(source, own, 255, message + behind), 3, trailer.LENGTH)
     assert (datagram.payload, datagram.trailer) == (message, behind)
-    assert isinstance(packet.parse(datagram, expect), packet.Heard)
+    assert isinstance(packet.parse(datagram, expect), packet.ValidAdvert)
     # without auth_hmac it is a packet with something behind it
     assert packet.parse(Datagram(source, own, 255, message + behind), expect) is Discard.TRAILING
 
@@ -151,4 +151,4 @@ def test_keys_change_without_a_gap() -> None:  # X03: old and new are both known
     ],
 )
 def test_the_next_sequence(last: int, now: float, window: int | None, following: int) -> None:
-    assert trailer.following(last, now, window) == following
+    assert trailer.next_sequence(last, now, window) == following
