@@ -1,53 +1,77 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Random faults, one a round. While one lasts, clients are served; after it, the preferred director is the one master.
+"""Random faults, one a round. While one lasts, clients are served; after it, the preferred director is the one master,
+open connections go on, and no client was answered by two directors.
 
 CHAOS_SEED chooses the faults and their victims, CHAOS_ROUNDS how many each site gets. CHAOS_SITES lists the sites: plain,
-link or active_active, each with 2 or 3 directors, as in `link-2,active_active-3`.
+link or active_active, each with 2 or 3 directors, as in `link-2,active_active-3`. CHAOS_FAULTS chooses kinds, as in
+`partition,SIGKILL_vrrp`. Each round is a test; after a failed one the site is built anew.
 """
 
 from __future__ import annotations
 
 import os
 import random
-import signal
 import time
-from functools import partial
+from collections.abc import Iterator
 
-import chaos
 import pytest
+from chaos import Site
+from chaos_faults import list_faults
 
 SEED, ROUNDS = int(os.environ.get("CHAOS_SEED", "1")), int(os.environ.get("CHAOS_ROUNDS", "5"))
-SITES = [(each[:-2], int(each[-1])) for each in os.environ.get("CHAOS_SITES", "plain-2,link-2").split(",")]
-pytestmark = pytest.mark.uml(limit=600 + 200 * ROUNDS, mem="900M")
+SITES = os.environ.get("CHAOS_SITES", "plain-2,link-2,active_active-3").split(",")
+pytestmark = pytest.mark.uml(limit=(200 + 60 * ROUNDS) * len(SITES), mem="900M")
 
 
-def list_faults(mode: str) -> dict:
-    children = ["vrrp", "checker", *(["peers"] if mode != "plain" else [])]
-    whole = (chaos.kill_parent, chaos.stop_agent, chaos.pause_host, chaos.pull_cable, chaos.partition)
-    return {
-        **{fault.__name__: fault for fault in (*whole, chaos.clear_table, chaos.remove_address)},
-        **{command: partial(chaos.change_file, command=command) for command in ("reload", "restart")},
-        **{
-            f"{number.name} {child}": partial(chaos.signal_child, name=f"lvs-{child}", number=number)
-            for child in children
-            for number in (signal.SIGKILL, signal.SIGSTOP)
-        },
-    }
+def draw_rounds(site: str) -> Iterator[tuple[str, int, str, int]]:
+    """The site, and each round's number, fault and victim. Each kind comes once before any comes again."""
+    mode, count = site.split("-")
+    kinds = list(list_faults(mode))
+    kinds = [kind for kind in kinds if kind in os.environ.get("CHAOS_FAULTS", kind).split(",")]
+    choice, waiting = random.Random(f"{SEED} {site}"), []
+    for number in range(1, ROUNDS + 1):
+        waiting = waiting or choice.sample(kinds, len(kinds))
+        yield site, number, waiting.pop(), choice.choice([1, *range(1, int(count) + 1)])
 
 
-@pytest.mark.parametrize(("mode", "count"), SITES)
-def test_clients_are_served_and_the_site_recovers(mode, count) -> None:
-    choice, faults = random.Random(f"{SEED} {mode} {count}"), list_faults(mode)
-    site = chaos.Site(mode, count)
+@pytest.fixture(scope="module")
+def running() -> Iterator[dict[str, Site]]:
+    """The one site that runs, by its name."""
+    sites: dict[str, Site] = {}
+    yield sites
+    close_all(sites)
+
+
+def close_all(sites: dict[str, Site]) -> None:
+    while sites:
+        sites.popitem()[1].close()
+
+
+@pytest.mark.parametrize(("name", "number", "fault", "victim"), [each for site in SITES for each in draw_rounds(site)])
+def test_round(running: dict[str, Site], name: str, number: int, fault: str, victim: int) -> None:
+    began, is_new = time.monotonic(), name not in running
+    if is_new:
+        close_all(running)
+        running[name] = Site(name[:-2], int(name[-1]))
+    site = running[name]
     try:
-        site.expect_recovery()
-        names: list[str] = []
-        for number in range(1, ROUNDS + 1):
-            names = names or choice.sample(list(faults), len(faults))  # each kind once before any comes again
-            name, victim = names.pop(), choice.choice([site.directors[0], *site.directors])
-            print(f"{time.strftime('%T')} seed {SEED}, round {number}: {name} on {victim.name}", flush=True)
-            faults[name](site, victim)
+        if is_new:
             site.expect_recovery()
+            site.hold_connections()
+            site.expect_recovery()
+        began = time.monotonic()
+        site.note(f"seed {SEED}, round {number}: {fault} on d{victim}")
+        list_faults(site.mode)[fault](site, victim)
+        site.note("the fault is over")
+        took = site.expect_recovery()
+        site.expect_held_connections()
+        site.expect_single_answers(began)
+    except Exception:
+        print(site.describe(began))
+        close_all(running)
+        raise
     finally:
-        site.close()
+        outage, starved = site.observer.measure_outage(began), site.observer.measure_starvation(began)
+        print(f"longest outage {outage:.1f} s, longest wait for the processor {starved:.1f} s")
+    print(f"recovered in {took:.1f} s")

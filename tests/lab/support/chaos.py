@@ -1,32 +1,41 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults on real directors with real ip_vs, and what clients and the wire see of them. No judgement asks the agent."""
+"""A site of real directors with real ip_vs, judged by its clients, the wire and the kernels. No judgement asks the agent."""
 
 from __future__ import annotations
 
 import os
-import signal
 import socket
 import subprocess
-from collections import Counter
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+import time
+from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
-from netns import Host, plug, wait
-from sharing import CLIENTS, VIP, Director, Segment
+from chaos_observer import BASE_TTL, Observer
+from netns import SLOWER, Host, plug, wait
+from sharing import CLIENTS, NFT, VIP, Director, Segment
+
+from lvs_agent.control import unix
 
 SERVERS = ("10.0.0.21", "10.0.0.22")
-CLIENT_COUNT = 12
-RECOVERY = 30.0
-"""Seconds on a quiet machine after which a cluster must have recovered."""
-_VRRP = 112
+SOURCES = tuple(f"10.64.{number}.1" for number in range(12))
+"""With active_active, each of two or three directors gets some of these."""
+ROUTE = "10.99.0.0/24"
+PREFERRED = (1, 180)
+"""The number and priority of the director that is master of a site without a fault."""
+SERVICE_LIMIT, RECOVERY_LIMIT = 10.0, 15.0
+"""The manual's seconds until clients are served again, and until a site has converged."""
+START_LIMIT = 30.0
+"""Seconds for a start of the agent in a guest, on a quiet machine."""
+POLL_INTERVAL = 0.5
+_REQUEST = b"GET / HTTP/1.1\r\nHost: lab\r\n\r\n"
 
 
-def configure(mode: str, number: int, count: int) -> str:
+def configure(mode: str, number: int, count: int, key: str) -> str:
     """The file of one of `count` directors. mode: plain, link or active_active."""
     link = [f"@lvs_agent peer 10.0.0.{other}" for other in range(1, count + 1) if other != number]
-    link += [f"@lvs_agent peer_key {'k' * 32}", "lvs_sync_daemon eth0 VI_1 id 7"]
+    link += [f"@lvs_agent peer_key {key}", "lvs_sync_daemon eth0 VI_1 id 7"]
     servers = "".join(f"real_server {each} 80 {{\n TCP_CHECK {{\n connect_timeout 10\n }}\n }}\n" for each in SERVERS)
     return "\n".join(
         [
@@ -36,7 +45,7 @@ def configure(mode: str, number: int, count: int) -> str:
             "vrrp_instance VI_1 {\n interface eth0\n virtual_router_id 51\n version 3\n advert_int 1",
             f"priority {200 - 20 * number}\n garp_master_delay 5",
             "@lvs_agent active_active" if mode == "active_active" else "",
-            f"virtual_ipaddress {{\n {VIP}/24\n }}\n}}",
+            f"virtual_ipaddress {{\n {VIP}/24\n }}\n virtual_routes {{\n {ROUTE} via 10.0.0.9 dev eth0\n }}\n}}",
             f"virtual_server {VIP} 80 {{\n delay_loop 3\n lvs_sched rr\n lvs_method DR\n protocol TCP\n{servers}}}\n",
         ]
     )
@@ -46,181 +55,194 @@ class Site:
     """Directors before two real servers, and a client with many addresses."""
 
     def __init__(self, mode: str, count: int) -> None:
-        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=True)
-        self.mode, self.segment = mode, Segment("with services")
+        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr", "sch_netem"], check=True)
+        self.mode, self.count, self.key = mode, count, "k" * 32
+        self.segment = Segment("with services")
+        _spare_futile_programs()
         self.servers = [Host(f"r{number}") for number in (1, 2)]
         for server, address in zip(self.servers, SERVERS):
             plug(server, "eth0", "br0", f"{address}/24")
             server.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
             server.batch(f"addr add {VIP}/32 dev lo", f"route add {CLIENTS} via 10.0.0.9")
             server.web()
-        self.directors = [Director(f"d{number}") for number in range(1, count + 1)]
-        for number, director in enumerate(self.directors, 1):
-            Path(director.file).write_text("")
-            (director.folder / "conf").write_text(configure(mode, number, count))
-            director.up()
+        self.observer = Observer(self.segment.client, SOURCES)
+        self.directors: dict[int, Director] = {}
+        self.held: list[socket.socket] = []
+        """Open connections that must survive."""
+        self.split_until = 0.0
+        """Until when a client may be answered twice, because VRRP had two masters."""
+        self._port = 1024
+        for number in range(1, count + 1):
+            self.boot(number)
 
-    def serves_all(self) -> bool:
-        """Whether every client is answered on a new connection."""
+    def boot(self, number: int) -> None:
+        self.directors[number] = director = Director(f"d{number}")
+        director.sysctl(**{"net/ipv4/ip_default_ttl": BASE_TTL + number})
+        (director.folder / "conf").write_text(configure(self.mode, number, self.count, self.key))
+        director.up()
+
+    def note(self, text: str) -> None:
+        print(f"{time.strftime('%T')} {text}")
+
+    def expect(self, condition: Callable[[], object], limit: float, failure: str) -> None:
+        assert wait(condition, limit, POLL_INTERVAL) is not None, failure
+
+    def command(self, number: int, name: str, **arguments: object) -> None:
+        """As the command of that name does it, without the cost of its process."""
+        answer = unix.ask({"command": name, **arguments}, f"{self.directors[number].folder}/sock", START_LIMIT * SLOWER)
+        self.note(f"{name} on d{number}")
+        assert answer["ok"], answer
+
+    def list_children(self, number: int) -> dict[str, int]:
+        """The running children of the agent by name, such as lvs-vrrp."""
+        found, parent = {}, self.directors[number].daemon.pid
+        for pid in filter(lambda entry: entry.isdigit() and int(entry) > 1, os.listdir("/proc")):
+            with suppress(OSError), open(f"/proc/{pid}/stat", "rb", buffering=0) as file:
+                name, _, rest = file.read(200).decode().partition("(")[2].rpartition(") ")
+                if rest.split()[1:2] == [str(parent)] and rest[0] != "Z" and name != "lvs-agent":
+                    found[name] = int(pid)
+        return found
+
+    def await_start(self, number: int) -> None:
+        wanted = {"lvs-vrrp", "lvs-checker", *(["lvs-peers"] if self.mode != "plain" else [])}
+        self.expect(lambda: wanted <= set(self.list_children(number)), START_LIMIT, f"d{number} does not start")
+
+    def has_address(self, number: int) -> bool:
+        return f" {VIP}\n" in self.directors[number].read("/proc/thread-self/net/fib_trie")
+
+    def has_route(self, number: int) -> bool:
+        destination = socket.inet_aton(ROUTE.partition("/")[0])[::-1].hex().upper()
+        return f"eth0\t{destination}\t" in self.directors[number].read("/proc/thread-self/net/route")
+
+    def _connect(self, source: str) -> socket.socket:
+        """From a port that no director remembers."""
+        self._port = max(1024, (self._port + 1) % 65536)
         with self.segment.client:
-            return all(_request(f"10.64.{number}.{7 * number + 1}") for number in range(CLIENT_COUNT))
+            return socket.create_connection((VIP, 80), 2.0, (source, self._port))
 
-    @contextmanager
-    def listening(self) -> Iterator[set[tuple[str, int]]]:
-        """Afterwards the set has the source and priority of each advert that reached the client meanwhile, and until
-        one master has sent three more: in that time every other master has sent one.
-        """
-        adverts: set[tuple[str, int]] = set()
-        with self._open_tap() as tap:
-            yield adverts
-            adverts.update(_read_adverts(tap))
-            later: Counter[tuple[str, int]] = Counter()
-
-            def has_heard_enough() -> bool:
-                later.update(_read_adverts(tap))
-                return max(later.values(), default=0) >= 3
-
-            wait(has_heard_enough, 4, 0.1)
-            adverts.update(later)
-
-    def await_advert_of_another(self, director: Director) -> None:
-        """Until the client hears a master that is not this director."""
-        own = f"10.0.0.{director.name[1:]}"
-        with self._open_tap() as tap:
-            heard = wait(lambda: any(source != own for source, _priority in _read_adverts(tap)), RECOVERY, 0.1)
-        assert heard is not None, "nobody takes over"
-
-    def _open_tap(self) -> socket.socket:
-        with self.segment.client:
-            tap = socket.socket(socket.AF_INET, socket.SOCK_RAW | socket.SOCK_NONBLOCK, _VRRP)
-        group = socket.inet_aton("224.0.0.18") + socket.inet_aton("10.0.0.9")
-        tap.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, group)
-        return tap
-
-    def diagnose(self) -> str:
-        """What is wrong with a site that has no fault; empty if nothing is."""
-        with self.listening() as adverts:
-            pass
-        if adverts != {("10.0.0.1", 180)}:
-            return f"adverts on the wire: {sorted(adverts)}"
-        holders = [each.name for each in self.directors if each.has(VIP)]
-        if holders != ["d1"] and self.mode != "active_active":
-            return f"the address is on {holders}"
-        short = [each.name for each in self.directors if len(each.real_servers()) != len(SERVERS)]
-        if short:
-            return f"servers are missing in the table of {short}"
-        return "" if self.serves_all() else "a client is not answered"
-
-    def expect_recovery(self) -> None:
-        assert wait(lambda: not self.diagnose(), RECOVERY, 0.1) is not None, self.diagnose()
+    def ask_all(self) -> set[str]:
+        """The servers that answer the clients on new connections; empty unless every client is answered."""
+        names = set()
+        try:
+            for source in SOURCES:
+                with self._connect(source) as connection:
+                    names.add(_request(connection))
+        except OSError:
+            return set()
+        return names
 
     def expect_service(self) -> None:
-        assert wait(self.serves_all, RECOVERY, 0.2) is not None, "clients are not answered while the fault lasts"
+        self.expect(self.ask_all, SERVICE_LIMIT, "clients are not answered while the fault lasts")
+        self.note("all clients are served")
+
+    def hold_connections(self) -> None:
+        """Open one for each client, where the manual says that connections are kept, and close the oldest."""
+        if self.mode == "plain":
+            return
+        for connection in self.held[: -2 * len(SOURCES)]:
+            self.held.remove(connection)
+            connection.close()
+        for source in SOURCES:
+            self.expect(lambda source=source: self._hold(source), SERVICE_LIMIT, f"{source} is not answered")
+
+    def _hold(self, source: str) -> bool:
+        with suppress(OSError):
+            connection = self._connect(source)
+            _request(connection)
+            self.held.append(connection)
+            return True
+        return False
+
+    def expect_held_connections(self) -> None:
+        broken = {}
+        for connection in self.held:
+            connection.settimeout(SERVICE_LIMIT * SLOWER if not broken else 1)
+            try:
+                _request(connection)
+            except OSError as error:
+                broken[connection.getsockname()] = str(error)
+        assert not broken, f"{len(broken)} of {len(self.held)} connections broke: {broken}"
+
+    def _count_unknown_connections(self, number: int) -> int:
+        table = self.directors[number].read("/proc/thread-self/net/ip_vs_conn") if self.held else ""
+        ends = (connection.getsockname() for connection in self.held)
+        return sum(f"TCP {socket.inet_aton(host).hex().upper()} {port:04X} " not in table for host, port in ends)
+
+    def diagnose(self, since: float) -> str:
+        """What is wrong with a site that has had no fault since that time; empty if nothing is."""
+        # Any other master sends an advert while the preferred one sends three.
+        adverts = [(each.director, each.priority) for each in self.observer.list_adverts(since)[-3:]]
+        if adverts != [PREFERRED] * 3:
+            return f"the last adverts on the wire: {adverts}"
+        serving = set(self.directors) if self.mode == "active_active" else {1}
+        answers = self.observer.list_pings(since)[-1].answers
+        if any(len(each) != 1 for each in answers) or {each[0] for each in answers} != serving:
+            return f"the clients' pings are answered by {answers}"
+        for number, director in self.directors.items():
+            if self.has_address(number) != (number in serving):
+                return f"d{number} {'lacks' if number in serving else 'has'} the address"
+            if self.has_route(number) != (number == 1):
+                return f"d{number} {'lacks' if number == 1 else 'has'} the route"
+            if len(director.real_servers()) != len(SERVERS):
+                return f"servers are missing in the table of d{number}"
+            if unknown := self._count_unknown_connections(number):
+                return f"d{number} does not know {unknown} of {len(self.held)} connections"
+        return "" if self.ask_all() else "a client is not answered"
+
+    def expect_recovery(self) -> float:
+        """The seconds that it took, with the three adverts that prove it."""
+        for number in self.directors:
+            self.await_start(number)
+        since = time.monotonic()
+        took = wait(lambda: not self.diagnose(since), RECOVERY_LIMIT, POLL_INTERVAL)
+        assert took is not None, self.diagnose(since)
+        return took
+
+    def expect_single_answers(self, since: float) -> None:
+        double = self.observer.find_double_answers(max(since, self.split_until))
+        assert not double, f"answered twice: {[(round(ping.at - since, 1), ping.answers) for ping in double]}"
+
+    def describe(self, since: float) -> str:
+        """For the reader of a failure: the wire since that time, and each director's problems and log."""
+        adverts = (f"{one.at - since:.1f}:d{one.director}/{one.priority}" for one in self.observer.list_adverts(since))
+        lines = [f"adverts: {' '.join(adverts)}", "pings:"]
+        previous = None
+        for ping in self.observer.list_pings(since):
+            if ping.answers != previous:
+                lines.append(f"{ping.at - since:.1f} {' '.join(''.join(map(str, one)) or '-' for one in ping.answers)}")
+            previous = ping.answers
+        for director in self.directors.values():
+            try:
+                problems = unix.ask({"command": "status"}, f"{director.folder}/sock")["status"]["problems"]
+            except OSError as error:
+                problems = error
+            lines += [f"--- {director.name}: {problems}", director.log()[-8000:]]
+        return "\n".join(lines)
 
     def close(self) -> None:
-        for director in self.directors:
-            print(f"--- {director.name}\n{director.log()[-5000:]}")
+        self.observer.close()
+        for connection in self.held:
+            connection.close()
+        for director in self.directors.values():
             director.cut()
+            Path(director.file).unlink()
         for host in (*self.servers, self.segment.client):
             host.close()
         os.system("ip link del br0")
 
 
-def _read_adverts(tap: socket.socket) -> list[tuple[str, int]]:
-    """The source and priority of those that wait."""
-    found = []
-    with suppress(BlockingIOError):
-        while True:
-            packet = tap.recv(2048)
-            found.append((socket.inet_ntoa(packet[12:16]), packet[22]))
-    return found
+def _spare_futile_programs() -> None:
+    """A guest has no table `inet` and no iptables on nftables, and each start of a program to find that out is dear."""
+    refusal = 'case "$1" in *"table inet"*) exit 1; esac\n'
+    Path("/run/front/nft").write_text(NFT.replace("\n", f"\n{refusal}", 1))
+    with suppress(FileExistsError):
+        Path("/run/front/iptables-restore").symlink_to("/usr/sbin/iptables-legacy-restore")
 
 
-def _request(source: str) -> bool:
-    try:
-        with socket.create_connection((VIP, 80), 2.0, (source, 0)) as connection:
-            connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n")
-            return connection.recv(4096).startswith(b"HTTP/")
-    except OSError:
-        return False
-
-
-def children(director: Director) -> dict[str, int]:
-    """The running children of the agent by name, such as lvs-vrrp."""
-    found = {}
-    for entry in Path("/proc").glob("[0-9]*"):
-        with suppress(OSError):
-            name, _, rest = (entry / "stat").read_text().partition("(")[2].rpartition(") ")
-            if rest.split()[1] == str(director.daemon.pid) and rest[0] != "Z" and name != "lvs-agent":
-                found[name] = int(entry.name)
-    return found
-
-
-def signal_child(site: Site, director: Director, name: str, number: int) -> None:
-    assert wait(lambda: name in children(director), RECOVERY, 0.2) is not None, f"no {name}"
-    pid = children(director)[name]
-    os.kill(pid, number)
-    assert wait(lambda: children(director).get(name, pid) != pid, RECOVERY, 0.2) is not None, "it is not replaced"
-    site.expect_service()
-
-
-def kill_parent(site: Site, director: Director) -> None:
-    director.daemon.kill()
-    director.daemon.wait()
-    director.up()
-    assert wait(lambda: "lvs-vrrp" in children(director), RECOVERY, 0.2) is not None
-    site.expect_service()
-
-
-def stop_agent(site: Site, director: Director) -> None:
-    assert director.stop(director.daemon, limit=60) == 0
-    site.expect_service()
-    director.up()
-
-
-def pause_host(site: Site, director: Director) -> None:
-    os.killpg(director.daemon.pid, signal.SIGSTOP)
-    site.await_advert_of_another(director)
-    site.expect_service()
-    os.killpg(director.daemon.pid, signal.SIGCONT)
-
-
-def pull_cable(site: Site, director: Director) -> None:
-    _set_cable(director, "down")
-    site.expect_service()
-    _set_cable(director, "up")
-
-
-def partition(site: Site, director: Director) -> None:
-    _set_cable(director, "nomaster")
-    site.await_advert_of_another(director)
-    assert wait(lambda: director.has(VIP), RECOVERY, 0.2) is not None, "it is no master on its own side"
-    site.expect_service()
-    _set_cable(director, "master", "br0")
-
-
-def _set_cable(director: Director, *words: str) -> None:
-    subprocess.run(["ip", "link", "set", director.cables[0], *words], check=True)
-
-
-def clear_table(_site: Site, director: Director) -> None:
-    director.run("ipvsadm", "-C")
-
-
-def remove_address(_site: Site, director: Director) -> None:
-    director.run("ip", "addr", "del", f"{VIP}/24", "dev", "eth0", check=False)  # a backup has none
-
-
-def change_file(site: Site, director: Director, command: str) -> None:
-    """An edit, and a reload or restart: the wire shows no other master, and no client is refused."""
-    conf = director.folder / "conf"
-    text = conf.read_text()
-    old, new = ("delay 5", "delay 6") if "delay 5" in text else ("delay 6", "delay 5")
-    conf.write_text(text.replace(old, new))
-    before = children(director)["lvs-vrrp"]
-    with site.listening() as adverts:
-        director.run(*director.agent(command))
-        if command == "restart":
-            assert wait(lambda: not os.path.exists(f"/proc/{before}"), RECOVERY, 0.2) is not None
-    assert adverts == {("10.0.0.1", 180)}
-    assert site.serves_all()
+def _request(connection: socket.socket) -> str:
+    """The name of the server that answers."""
+    connection.sendall(_REQUEST)
+    answer = connection.recv(4096)
+    if not answer.startswith(b"HTTP/"):
+        raise ConnectionError("closed by the server")
+    return answer.rpartition(b"\n")[2].decode()

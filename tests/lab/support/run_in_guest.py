@@ -27,7 +27,8 @@ from netns import SLOWER
 HERE = Path(__file__).parents[1]
 LIMIT = 600  # s for all the tests of one file on a quiet machine, unless the mark says limit=...
 MEMORY = "512M"  # of a guest, unless the mark says mem=...
-HANDED_ON = ("CHAOS_SEED", "CHAOS_SITES", "CHAOS_ROUNDS", "COVERAGE_PROCESS_START", "PYTHONPATH", "RESTARTS", "ROUTED")
+HANDED_ON = ("CHAOS_FAULTS", "CHAOS_ROUNDS", "CHAOS_SEED", "CHAOS_SITES")
+HANDED_ON += ("COVERAGE_PROCESS_START", "PYTHONPATH", "RESTARTS", "ROUTED")
 """What a guest gets of the environment."""
 LOST = "the test's report never came: {why}\n\nLast words from there:\n{tail}"
 
@@ -116,7 +117,7 @@ class Run:
             reports = self.reports.get(item.nodeid, [])
             if ended or any(report.when == "teardown" for report in reports):
                 break
-            time.sleep(0.02)
+            time.sleep(0.1)
         self.todo.discard(item.nodeid)
         self.failed |= any(report.failed for report in reports)
         if not any(report.when == "teardown" for report in reports):
