@@ -14,6 +14,7 @@ daemon runs.
 
 from __future__ import annotations
 
+import contextlib
 import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
@@ -21,6 +22,8 @@ from typing import TYPE_CHECKING, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.stats import STATE_BACKUP, STATE_MASTER, Daemon
+from ..ipvs.sync_interface_io import find_index, is_deaf
+from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -64,6 +67,14 @@ def desired_daemons(
     return tuple(Daemon(role, configured.interface, syncid, *options) for role in roles)
 
 
+def assume_states(document: model.Document, current: tuple[Daemon, ...]) -> Mapping[str, str]:
+    """The states until the VRRP process has told them. After a restart, a master must go on sending meanwhile: the
+    kernel tells of a connection once, and again only after 50 packets.
+    """
+    is_sending = any(daemon.state == STATE_MASTER for daemon in current)
+    return {block.name: "MASTER" for block in document.vrrp_instances if is_sending}
+
+
 def plan_changes(
     current: tuple[Daemon, ...], desired: tuple[Daemon, ...]
 ) -> tuple[tuple[int, ...], tuple[Daemon, ...]]:
@@ -99,22 +110,37 @@ class SyncDaemons:
         """Why the kernel refused a daemon; '' if it did not."""
         self.configured = False
         """Whether this file, or the previous checker's, configures daemons."""
+        self._indexes: dict[str, int] = {}
+        """The index of the daemons' interface at the last `reconcile`."""
 
     def reconcile(self, ipvs: Ipvs, document: model.Document) -> int:
         """Start and stop the kernel's daemons as needed; return how many were started and stopped. Raises OSError if
         IPVS cannot be accessed.
         """
-        desired = desired_daemons(document, self.states)
-        if desired is None and not self.configured:
+        is_configured = effective.global_defs(document).lvs_sync_daemon is not None
+        if not is_configured and not self.configured:
             return 0
-        self.configured = desired is not None
+        self.configured = is_configured
         current = ipvs.daemons()
-        stop, start = plan_changes(current, desired or ())
+        desired = desired_daemons(document, self.states or assume_states(document, current)) or ()
+        stop, start = plan_changes(current, desired)
+        if self._has_lost_interface(current, desired, document.net_namespace_ipvs):
+            stop, start = tuple(daemon.state for daemon in current), desired
         if stop or start:
             self._change(ipvs, stop, start)
             current = ipvs.daemons()
         self.running = current
         return len(stop) + len(start)
+
+    def _has_lost_interface(
+        self, current: tuple[Daemon, ...], desired: tuple[Daemon, ...], namespace: str | None
+    ) -> bool:
+        """A master daemon shows no sign of it, so the interface's index is remembered."""
+        with contextlib.suppress(OSError), inside(namespace):
+            before, self._indexes = self._indexes, {each.interface: find_index(each.interface) for each in desired}
+            is_remade = any(before.get(name, index) != index for name, index in self._indexes.items())
+            return is_remade or any(map(is_deaf, current))
+        return False
 
     def _change(self, ipvs: Ipvs, stop: tuple[int, ...], start: tuple[Daemon, ...]) -> None:
         refusal = ""

@@ -59,6 +59,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         loop,
         lambda document: configure(document, plan_peers.plan(document)),
         lambda: status.report(directors),
+        problems=lambda: status.list_problems(directors),
         handlers={
             messages.Stop: stops.append,
             messages.Impaired: lambda message: directors.sharing.on_impaired(message.reason),

@@ -183,6 +183,8 @@ class Directors:
             for stream in map(self.host.streams.find_stream, cluster.find_serving(now)):
                 if stream is not None and cluster.here.syncid >= 0:
                     stream.send(wire.encode(wire.AskSample()))
+        if cluster.here.master:
+            self.missing.is_failing = False
         if not cluster.here.settled:
             self._send(messages.AskSettled())
         self._compare_reach(now)

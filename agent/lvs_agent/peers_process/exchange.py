@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Callable, TextIO
 
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
+from ..ipvs.sync_interface_io import find_index, is_deaf
 from ..system.namespaces_io import inside
 from . import samples, wire
 from .transfer_io import ConnectionReceiver, ConnectionSender
@@ -57,6 +58,8 @@ class Exchange:
         self.taker: ConnectionReceiver | None = None
         self.givers: dict[Stream, ConnectionSender] = {}
         self._daemon: Daemon | None = None
+        self._index = 0
+        """Of the interface to which `taker` sends."""
 
     def close(self) -> None:
         """Pass no more connections to the kernel."""
@@ -68,10 +71,13 @@ class Exchange:
         daemon = None
         try:
             with self._inside(), Ipvs() as ipvs:
-                daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP), None)
-                if daemon != self._daemon and daemon is not None:
+                daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP and not is_deaf(one)), None)
+                if daemon is not None and (daemon, index := find_index(daemon.interface)) != (
+                    self._daemon,
+                    self._index,
+                ):
                     self.close()
-                    self.taker = ConnectionReceiver(self._loop, daemon, self.connections)
+                    self.taker, self._index = ConnectionReceiver(self._loop, daemon, self.connections), index
         except OSError as error:
             log.debug("no sync daemon to be seen: %s", error)
             daemon = None

@@ -23,6 +23,8 @@ LATER = 5.0
 """Seconds to wait before the comparison, because the sync daemon sends connections in batches."""
 REST = 20
 """After a comparison, samples are ignored for so many times its duration: a large table takes long to read."""
+MIN_MISSING, MIN_MISSING_SHARE = 10, 0.5
+"""From how many missing connections of a sample, and from which part of it, the sync daemons count as not working."""
 _STEP = 50
 
 
@@ -41,12 +43,16 @@ class SyncSampler:
     def __init__(self, loop: Loop, table: Callable[[], TextIO]) -> None:
         self._loop, self._table = loop, table
         self.share: float | None = None
+        self.is_failing = False
+        """Whether so much of the last sample is missing that the sync daemons cannot be working."""
         self._next = float("-inf")
 
     def compare_later(self, keys: Sequence[transfer.Key]) -> None:
         """Compare with a sample from the serving director."""
         wanted = set(keys[:MOST])
-        if wanted and self._loop.now() >= self._next:
+        if not wanted:
+            self.is_failing = False
+        elif self._loop.now() >= self._next:
             self._next = float("inf")
             self._loop.wake(self, self._loop.now() + LATER, lambda _now: self._compare(wanted))
 
@@ -61,6 +67,7 @@ class SyncSampler:
 
         def done() -> None:
             self.share = len(wanted) / count
+            self.is_failing = len(wanted) >= MIN_MISSING and self.share >= MIN_MISSING_SHARE
             self._next = self._loop.now() + REST * (self._loop.now() - begun)
 
         slices.work(self._loop, self, steps(), done)

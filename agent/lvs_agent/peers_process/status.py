@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..peers import returning, two_masters
+from ..problem import WARNING, Problem
 
 if TYPE_CHECKING:
     from ..status_types import Director, Peers
@@ -29,6 +31,16 @@ def report(directors: Directors) -> Peers:
         "key": cluster.plan.key_error or "ok",
         "shares": directors.sharing.status(),
     }
+
+
+def list_problems(directors: Directors) -> Iterator[Problem]:
+    """Those that do not follow from the status."""
+    if directors.missing.is_failing:
+        text = (
+            f"a failover would break {directors.missing.share:.0%} of the connections: the sync daemon has not brought"
+            " them here; let its multicast (by default UDP port 8848) through between the directors"
+        )
+        yield Problem("connections-missing", WARNING, "", text)
 
 
 def _describe_director(directors: Directors, name: str) -> Director:

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from functools import partial
 
 from chaos import PREFERRED, RECOVERY_LIMIT, ROUTE, SERVERS, SERVICE_LIMIT, START_LIMIT, Site
-from sharing import VIP
+from sharing import CLIENTS, VIP
 
 SILENCE = 4.5
 """Seconds after which both VRRP and the link have noticed a silent director."""
@@ -24,7 +24,7 @@ DOUBLE_ANSWER_LIMIT = 5.0
 
 def list_faults(mode: str) -> dict[str, Callable[[Site, int], None]]:
     whole = [kill_parent, stop_agent, cut_power, pause_host, pull_cable, partition, mute, deafen, lose, delay]
-    whole += [clear_table, remove_address, remove_route, standby, takeover, drain]
+    whole += [remake_interface, clear_table, remove_address, remove_route, standby, takeover, drain]
     whole += [block_link, change_key] if mode != "plain" else []
     return {
         **{fault.__name__: fault for fault in whole},
@@ -117,6 +117,15 @@ def pull_cable(site: Site, victim: int) -> None:
         _set_cable(site, victim, "down")
         _serve_meanwhile(site)
     _set_cable(site, victim, "up")
+
+
+def remake_interface(site: Site, victim: int) -> None:
+    """As ifdown and ifup do with a bond, a bridge or a VLAN."""
+    director = site.directors[victim]
+    director.batch("link del eth0")
+    _serve_meanwhile(site)
+    lines = ["link add eth0 type bridge forward_delay 0", "link set port master eth0", "link set eth0 up"]
+    director.batch(*lines, f"addr add 10.0.0.{victim}/24 dev eth0", f"route add {CLIENTS} via 10.0.0.9")
 
 
 def partition(site: Site, victim: int) -> None:

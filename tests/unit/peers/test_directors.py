@@ -24,7 +24,7 @@ from lvs_agent.loop import Loop
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import exchange, samples, transfer_io
 from lvs_agent.peers_process.directors import Directors, Host
-from lvs_agent.peers_process.status import report
+from lvs_agent.peers_process.status import list_problems, report
 from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.peers import plan as plan_peers
 
@@ -113,6 +113,7 @@ def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
     monkeypatch.setattr(exchange.Exchange, "connections", lambda one: kernels[id(one)].connections())
     monkeypatch.setattr(exchange.Exchange, "unbuffered", lambda one: io.BytesIO(one.connections().read().encode()))
     monkeypatch.setattr(exchange, "Ipvs", ipvs)
+    monkeypatch.setattr(exchange, "is_deaf", lambda _daemon: False)
     monkeypatch.setattr(
         transfer_io,
         "_to_ourselves",
@@ -193,7 +194,10 @@ def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.Mon
     assert report(serves)["shown_out"] > 0
 
 
-def test_what_a_failure_would_cost_now(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("known", "share", "codes"), [(80, 0.2, []), (10, 0.9, ["connections-missing"])])
+def test_what_a_failure_would_cost_now(
+    pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, known: int, share: float, codes: list[str]
+) -> None:
     monkeypatch.setattr("lvs_agent.peers_process.samples.LATER", 0.01)
     loop, (serves, _told, _kernel, plan), (waits, _other, kernel, other) = pair(100)
     kernel.lines += [line(number) for number in range(80)]
@@ -203,8 +207,11 @@ def test_what_a_failure_would_cost_now(pair: Callable[..., Any], monkeypatch: py
     waits.configure(other)
     waits.on_returning()  # which looks for the sync daemon of this kernel
     until(loop, lambda: waits.cluster.here.syncid == 7 and not waits.cluster.here.returning)
-    kernel.lines[:] = [line(number) for number in range(80)]
-    until(loop, lambda: report(waits)["missing_share"] == pytest.approx(0.2))
+    kernel.lines[:] = [line(number) for number in range(known)]
+    until(loop, lambda: report(waits)["missing_share"] == pytest.approx(share))
+    assert [problem.code for problem in list_problems(waits)] == codes
+    waits.on_states({"VI_1": "MASTER"})
+    until(loop, lambda: not list(list_problems(waits)))
 
 
 def test_a_table_that_is_slow_to_read_is_sampled_seldom() -> None:
