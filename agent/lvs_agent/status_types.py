@@ -12,6 +12,8 @@ from typing import Any, TypedDict
 
 NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
+LEFT_OUT = "left out"
+"""The `state` of a tracked script that could not be run when the file was loaded."""
 
 
 class Config(TypedDict):

@@ -37,6 +37,9 @@ class Outcome(NamedTuple):
     answer: AgentAnswer | tuple[()] | None = None
 
 
+NO_ROW = Outcome(False, "query: no row")
+"""A database ran the query, and its answer is no."""
+
 Step = tuple[bytes, Optional[Outcome]]
 """Bytes to send (b"" for none) and the outcome once there is one."""
 

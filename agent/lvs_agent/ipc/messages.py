@@ -173,10 +173,14 @@ class BfdStates(Fact):
 
 @dataclass(frozen=True)
 class TrackedChecks(Fact):
-    """By vrrp_track_check: whether it is up, if that is known, and its last results as text."""
+    """By vrrp_track_check: whether it is up, if that is known, and its last results as text.
+
+    unchecked: those that are down because a condition cannot be tested.
+    """
 
     verdicts: Mapping[str, bool]
     texts: Mapping[str, str]
+    unchecked: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)

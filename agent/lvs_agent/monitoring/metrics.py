@@ -88,6 +88,12 @@ def _tracked(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample
     return samples
 
 
+def _tracked_results(status: Status) -> Iterator[Sample]:
+    keys = ("kind", "name", "state", "last", "output")
+    for name, instance in _instances(status).items():
+        yield from {(name, *(one[key] for key in keys)): 1.0 for one in instance.get("tracked", ())}.items()
+
+
 def _child(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]:
     return lambda status: (((name,), read(each)) for name, each in status["processes"].items())
 
@@ -280,7 +286,15 @@ FAMILIES: tuple[Family, ...] = (
             ("failing", "1 while the tracked object causes a fault or a lower priority."),
             ("weight", "The weight of the tracked object; with 0 its failure is a fault."),
             ("priority_change", "What the tracked object adds to the priority now."),
+            ("unchecked", "1 while the tracked object cannot be checked, as with a missing script or a refused login."),
         )
+    ),
+    Family(
+        "vrrp_tracked_info",
+        "gauge",
+        "Always 1. The labels have the state of the tracked object, its last result, and what a script printed last.",
+        ("vrrp_instance", "kind", "name", "state", "last", "output"),
+        _tracked_results,
     ),
     Family("vrrp_events_total", "counter", "What happened, by kind.", ("vrrp_instance", "event"), _counted("counters")),
     Family(

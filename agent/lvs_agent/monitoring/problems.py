@@ -56,9 +56,9 @@ def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
 def _of_vrrp(status: Mapping[str, Any]) -> Iterator[Problem]:
     for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
         if instance.get("faults"):
-            yield Problem("vrrp-fault", CRITICAL, name, f"{name} is in FAULT: {', '.join(instance['faults'])}")
-        for text in status_tracking.list_problems({name: instance}):
-            yield Problem("tracked-failing", WARNING, name, text)
+            text = f"{name} is in FAULT: {status_tracking.describe_faults(instance)}"
+            yield Problem("vrrp-fault", CRITICAL, name, text)
+        yield from status_tracking.list_problems(name, instance)
 
 
 def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:

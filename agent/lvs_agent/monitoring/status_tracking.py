@@ -7,11 +7,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..status_types import NOT_STARTED_TEXT
+from ..problem import WARNING, Problem
+from ..status_types import LEFT_OUT, NOT_STARTED_TEXT
 from ..text import printable
 
 Instances = Mapping[str, Mapping[str, Any]]
 """The JSON of the virtual routers by name."""
+_DOUBTFUL = ("not known yet", LEFT_OUT)
 
 
 def list_rows(instances: Instances) -> list[list[object]]:
@@ -20,26 +22,40 @@ def list_rows(instances: Instances) -> list[list[object]]:
         [
             name,
             f"{each['kind']} {printable(each['name'])}",
-            (each["state"], "bad" if each["failing"] else "doubt" if each["state"] == "not known yet" else "good"),
+            (each["state"], "bad" if each["failing"] else "doubt" if each["state"] in _DOUBTFUL else "good"),
             f"weight {each['weight']}{' reverse' if each['reverse'] else ''}",
             "FAULT" if each["fault"] else f"{each['priority_change']:+d}, priority {instance['effective_priority']}",
-            (printable(each["last"]), "quiet"),
+            (_describe_last(each), "quiet"),
         ]
         for name, instance in instances.items()
         for each in instance.get("tracked", ())
     ]
 
 
-def list_problems(instances: Instances) -> Iterator[str]:
-    """The failures that appear in no FAULT: they only lower a priority, or count as a success."""
-    for name, instance in instances.items():
-        for each in instance.get("tracked", ()):
-            if each["kind"] == "script" and each["last"] == NOT_STARTED_TEXT:
-                script = printable(each["name"])
-                yield f"{name} tracks script {script}, which {NOT_STARTED_TEXT} and so detects no failure"
-            elif each["failing"] and not each["fault"]:
-                last = f" ({printable(each['last'])})" if each["last"] else ""
-                yield (
-                    f"{name} tracks {each['kind']} {printable(each['name'])}, which is {each['state']}{last}:"
-                    f" it is {instance['state']} with priority {instance['effective_priority']}"
-                )
+def describe_faults(instance: Mapping[str, Any]) -> str:
+    """The faults of an instance, each with the last result of the tracked object that causes it."""
+    results = {f"{each['kind']} {each['name']}": _describe_last(each) for each in instance.get("tracked", ())}
+    return ", ".join(f"{fault} ({results[fault]})" if results.get(fault) else fault for fault in instance["faults"])
+
+
+def list_problems(name: str, instance: Mapping[str, Any]) -> Iterator[Problem]:
+    """What a FAULT does not tell: failures that only lower the priority, and objects that cannot be checked."""
+    for each in instance.get("tracked", ()):
+        start, last = f"{name} tracks {each['kind']} {printable(each['name'])}, which", _describe_last(each)
+        if each["kind"] == "script" and each["last"] == NOT_STARTED_TEXT:
+            yield Problem("tracked-failing", WARNING, name, f"{start} {NOT_STARTED_TEXT} and so detects no failure")
+        elif each["failing"] and not each["fault"]:
+            result = f"{each['state']} ({last})" if last else each["state"]
+            text = f"{start} is {result}: it is {instance['state']} with priority {instance['effective_priority']}"
+            yield Problem("tracked-failing", WARNING, name, text)
+        if each["state"] == LEFT_OUT:
+            text = f"{start} is left out and so detects no failure ({last}); repair it and reload"
+            yield Problem("tracked-unchecked", WARNING, name, text)
+        elif each["kind"] == "check" and each.get("unchecked"):
+            text = f"{start} cannot be checked ({last}); it stays down until that is repaired"
+            yield Problem("tracked-unchecked", WARNING, name, text)
+
+
+def _describe_last(tracked: Mapping[str, Any]) -> str:
+    """The last result and the output, as one line."""
+    return printable(": ".join(filter(None, (tracked["last"], tracked.get("output")))))

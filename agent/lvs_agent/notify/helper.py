@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The process that runs scripts and sends mails for its owner, as keepalived runs them.
 
-A script runs in a session of its own, as the given user, with its output to /dev/null. It gets the agent's environment
-without the variables of the dynamic loader and the service manager. With an `ident` the exit status is returned. After
-its `timeout` a script is ended, first by SIGTERM. Scripts of one `queue` run one after the other.
+A script runs in a session of its own, as the given user, with its output to /dev/null or to output.py. It gets the
+agent's environment without the variables of the dynamic loader and the service manager. With an `ident` the exit status
+is returned. After its `timeout` a script is ended, first by SIGTERM. Scripts of one `queue` run one after the other.
 
 The helper ends after its owner: it still runs the requested scripts, and ends all of them after LEAVE seconds.
 """
@@ -29,7 +29,9 @@ from typing import Any, Callable, Optional
 from ..paths import SEARCH_PATH
 from ..system.run_as import run_as
 from ..system.signal_numbers import REPORTS
+from ..text import printable
 from .mail import Mail, Outbox
+from .output import KEPT_BYTES, Capture, Outputs
 
 log = logging.getLogger("lvs-agent")
 
@@ -62,7 +64,8 @@ class Job:
     """One run of one script. `timeout`: in seconds, 0 for none. `ident`: identifies the returned exit status; '' for
     none. `queue`: wait for the previous script of this queue; '' to start at once. `secure`: as root, run only what
     nobody but root can have changed. `keep`: it runs as long as its owner. `mail`: send this instead of running a
-    script. `error`: why it cannot run, reported as for any script that was not started.
+    script. `error`: why it cannot run, reported as for any script that was not started. `capture`: return the end of
+    its output with the exit status.
     """
 
     argv: tuple[str, ...]
@@ -75,6 +78,7 @@ class Job:
     mail: Mail | None = None
     queue: str = ""
     error: str = ""
+    capture: bool = False
 
 
 @dataclass
@@ -82,6 +86,7 @@ class _Running:
     job: Job
     process: subprocess.Popen[bytes]
     deadline: float
+    capture: Capture | None = None
     is_signalled: bool = False
 
 
@@ -96,6 +101,8 @@ class Helper:
         self._behind = self._dropped = 0  # scripts waiting in all queues; scripts dropped since none waited
         self._deadlines: list[tuple[float, int]] = []  # a heap; after a change the old entry remains and is ignored
         self._outbox = Outbox()
+        self._poll = select.poll()
+        self._outputs = Outputs(self._poll)
         self._open, self._end = True, float("inf")
         signal.set_wakeup_fd(-1)
         self._wake, wakeup = socket.socketpair()
@@ -109,7 +116,7 @@ class Helper:
 
     def run(self) -> None:
         """Run until the owner and all scripts have ended."""
-        poll = select.poll()
+        poll = self._poll
         poll.register(self._owner, select.POLLIN)
         poll.register(self._wake, select.POLLIN)
         while self._open or self._running:
@@ -118,6 +125,8 @@ class Helper:
                     with contextlib.suppress(BlockingIOError):
                         self._wake.recv(4096)
                     self._reap()
+                elif descriptor != self._owner.fileno():
+                    self._outputs.read(descriptor)
                 elif not self._receive():
                     poll.unregister(self._owner)
             self._end_overdue()
@@ -200,6 +209,7 @@ class Helper:
             self._set_deadline(pid, now if ends else self._end if alone else now + _SOON)
 
     def _start(self, job: Job) -> bool:
+        capture, output = self._outputs.open(job.ident) if job.capture else (None, subprocess.DEVNULL)
         try:
             if job.error:
                 raise OSError(job.error)
@@ -210,8 +220,8 @@ class Helper:
             process = subprocess.Popen(
                 job.argv,
                 stdin=subprocess.DEVNULL,
-                stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL,
+                stdout=output,
+                stderr=output,
                 cwd="/",
                 env=environment(os.environ),
                 start_new_session=True,
@@ -219,9 +229,12 @@ class Helper:
             )
         except (OSError, KeyError, subprocess.SubprocessError) as error:
             log.error("script %s was not started: %s", job.argv[0], error)
-            self._report_status(job, NOT_STARTED)
+            self._report_status(job, NOT_STARTED, printable(str(error))[:KEPT_BYTES] if job.capture else "")
             return False
-        self._running[process.pid] = _Running(job, process, float("inf"))
+        finally:
+            if output != subprocess.DEVNULL:
+                os.close(output)
+        self._running[process.pid] = _Running(job, process, float("inf"), capture)
         if job.queue:
             self._heads[job.queue] = process.pid
         self._set_deadline(process.pid, min(time.monotonic() + (job.timeout or float("inf")), self._end))
@@ -236,6 +249,8 @@ class Helper:
                 return
             if ended is None:
                 return
+            if self._outputs.reap(ended.si_pid):
+                continue
             running = self._running.pop(ended.si_pid, None)
             if running is None:
                 self._outbox.start_next()
@@ -243,7 +258,8 @@ class Helper:
                     os.waitpid(ended.si_pid, os.WNOHANG)
                 continue
             status = running.process.wait()
-            self._report_status(running.job, TIMED_OUT if running.is_signalled else status)
+            output = self._outputs.finish(running.capture) if running.capture else ""
+            self._report_status(running.job, TIMED_OUT if running.is_signalled else status, output)
             if running.job.queue:
                 self._queues[running.job.queue].popleft()
                 self._next(running.job.queue)
@@ -266,10 +282,10 @@ class Helper:
         """Milliseconds until the next time limit, None without one."""
         return max(0.0, (self._deadlines[0][0] - time.monotonic()) * 1000 + 1) if self._deadlines else None
 
-    def _report_status(self, job: Job, status: int) -> None:
+    def _report_status(self, job: Job, status: int, output: str) -> None:
         if job.ident and self._open:
             with contextlib.suppress(OSError):
-                self._owner.send(pickle.dumps((job.ident, status)))
+                self._owner.send(pickle.dumps((job.ident, status, output)))
 
 
 def environment(agent_environment: Mapping[str, str]) -> dict[str, str]:

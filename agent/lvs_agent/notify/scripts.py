@@ -61,6 +61,8 @@ class Scripts:
         self.pongs = 0
         """Counts the helper's answers to pings, and its replacements."""
         self.awaited: dict[str, Awaited] = {}
+        self.outputs: dict[str, str] = {}
+        """By ident: what the jobs with `capture` printed, for the last call of `results`."""
         self._pinged = False
         self._unread: deque[bytes] = deque(maxlen=MAX_WAITING)  # notifications sent after the unanswered ping
         self._open_sockets()
@@ -169,6 +171,7 @@ class Scripts:
         Raises EOFError if the helper has ended: call `revive`.
         """
         results: list[tuple[str, int]] = []
+        self.outputs = {}
         with contextlib.suppress(BlockingIOError):
             while True:
                 try:
@@ -180,8 +183,10 @@ class Scripts:
                 if data == PING:
                     self._take_pong()
                     continue
-                results.append(pickle.loads(data))  # noqa: S301 - from our own fork
-                self.awaited.pop(results[-1][0], None)
+                ident, status, output = pickle.loads(data)  # noqa: S301 - from our own fork
+                self.outputs[ident] = output
+                results.append((ident, status))
+                self.awaited.pop(ident, None)
         return results
 
     def close(self) -> None:

@@ -66,6 +66,16 @@ def without_unrunnable_scripts(document: Document, log: Callable[[str, str], Non
     return document
 
 
+def explain_removals(document: Document, kept: Document, machine: Machine) -> dict[str, str]:
+    """Why each vrrp_script of the document is not in `kept`, by name."""
+    glob, names, reasons = effective.global_defs(document), {each.name for each in kept.vrrp_scripts}, {}
+    for block in document.vrrp_scripts:
+        if block.script is not None and block.script.argv and block.name not in names:
+            run = machine.runs(block.script, scripts.owner(glob, block), secure=bool(glob.enable_script_security))
+            reasons[block.name] = run.reason if isinstance(run, Refusal) else "it could not be run a moment ago"
+    return reasons
+
+
 def grouped(block: object) -> Any:
     """Put a colon before each group that scripts run as, which adds the user's supplementary groups."""
     if isinstance(block, tuple):

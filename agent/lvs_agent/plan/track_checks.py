@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 
+from ..checks.protocols.mysql import MysqlCheck
+from ..checks.protocols.pgsql import PgsqlCheck
 from .checkers import Real, checks_of, unsupported_settings
 from .checks import service_name, service_numbers
 
@@ -27,6 +29,11 @@ class NetworkCondition:
     label: str
     schedule: Schedule
     check: Check
+
+    @property
+    def has_query(self) -> bool:
+        """Whether it asks a database a question, to which "no" is a regular answer."""
+        return isinstance(self.check, (MysqlCheck, PgsqlCheck)) and self.check.query is not None
 
 
 @dataclass(frozen=True)

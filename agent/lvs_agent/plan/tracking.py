@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -52,6 +52,13 @@ class TrackProcess:
     quorum: Quorum
 
 
+class LeftOut(NamedTuple):
+    """A line of track_script whose script cannot be run on this host."""
+
+    tracked: Tracked
+    reason: str
+
+
 @dataclass(frozen=True)
 class Tracks:
     """All tracked objects by name."""
@@ -62,6 +69,8 @@ class Tracks:
     bfd_sessions: Mapping[str, BfdPeer] = field(default_factory=dict)
     checks: frozenset[str] = frozenset()
     """The names of vrrp_track_checks, which the tracker process runs."""
+    left_out: Mapping[str, tuple[LeftOut, ...]] = field(default_factory=dict)
+    """By instance. They are only shown in the status."""
 
 
 def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks:
@@ -77,6 +86,17 @@ def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks
         plan_bfd.bfd_sessions(document, sessions | plan_bfd.checked(document) if sessions else sessions),
         frozenset(name for kind, name in used if kind == "check"),
     )
+
+
+def list_left_out(document: model.Document, reasons: Mapping[str, str]) -> dict[str, tuple[LeftOut, ...]]:
+    """What each instance or its sync group tracks of the scripts that cannot be run. reasons: by their names."""
+    groups = {name: group for group in document.vrrp_sync_groups for name in group.group or ()}
+    left_out = {}
+    for block in document.vrrp_instances:
+        lines = (*tracked(document, block), *(tracked(document, groups[block.name]) if block.name in groups else ()))
+        scripts = dict.fromkeys(each for each in lines if each.kind == "script" and each.name in reasons)
+        left_out[block.name] = tuple(LeftOut(each, reasons[each.name]) for each in scripts)
+    return left_out
 
 
 def _track_file(block: model.TrackFile) -> TrackFile:

@@ -8,13 +8,14 @@ import functools
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..checks.outcome import NO_ROW
 from ..checks.runner_io import Runner
 from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..loop import Loop
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
-from .units_io import RUNNING_STATES, Units
+from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
 from .verdicts import Verdicts
 
 if TYPE_CHECKING:
@@ -117,20 +118,23 @@ class Tracker:
 
     def _on_unit_state(self, name: str, condition: UnitCondition, state: str) -> None:
         if (name, condition) in self._unanswered:  # answers that arrive together after a delay count once
-            self._record(name, condition, state, success=state in RUNNING_STATES)
+            self._record(name, condition, state, success=state in RUNNING_STATES, unchecked=state in UNUSABLE_STATES)
 
     def _on_attempt(self, key: CheckKey, state: State, outcome: Outcome) -> None:
         if not outcome.ok or (state.up and state.has_run):  # with several urls, a success needs all of them
-            self._record(key.service, key.condition, outcome.text, success=outcome.ok)
+            unchecked = key.condition.has_query and not outcome.ok and outcome != NO_ROW
+            self._record(key.service, key.condition, outcome.text, success=outcome.ok, unchecked=unchecked)
 
-    def _record(self, name: str, condition: track_checks.Condition, text: str, *, success: bool) -> None:
+    def _record(
+        self, name: str, condition: track_checks.Condition, text: str, *, success: bool, unchecked: bool = False
+    ) -> None:
         self._unanswered.discard((name, condition))
-        self._verdicts.record(name, condition, text, self._loop.now(), success=success)
+        self._verdicts.record(name, condition, text, self._loop.now(), success=success, unchecked=unchecked)
         self._report()
 
     def _report(self) -> None:
         texts = {name: self._verdicts.describe(name) for name in self._plans}
-        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts)
+        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts, self._verdicts.list_unchecked())
         if report != self._reported:
             self._send(report)
             if self._reported is None or report.verdicts != self._reported.verdicts:

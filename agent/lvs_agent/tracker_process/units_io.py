@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 PRIVATE_SOCKET = "/run/systemd/private"
 """systemd's own socket, for hosts without a system bus."""
 RUNNING_STATES = ("active", "reloading", "refreshing")
+UNUSABLE_STATES = ("not-found", "bad-setting", "error")
+"""The values of LoadState for a unit that does not exist or has a faulty file."""
 RECONNECT_AFTER = 5.0
 """Seconds without an answer after which the connection is made again."""
 _SYSTEMD = "org.freedesktop.systemd1"
@@ -49,7 +51,20 @@ class Units:
         self._heard = 0.0
 
     def ask(self, unit: str, answer: Callable[[str], None]) -> None:
-        """Call `answer` with the unit's ActiveState; never, if systemd does not report it."""
+        """Call `answer` with the unit's ActiveState; never, if systemd does not report it.
+
+        systemd calls every name that it cannot load inactive. The answer for such a unit is its LoadState.
+        """
+
+        def on_active_state(state: str) -> None:
+            if state == "inactive":
+                self._get(unit, "LoadState", lambda load_state: answer(state if load_state == "loaded" else load_state))
+            else:
+                answer(state)
+
+        self._get(unit, "ActiveState", on_active_state)
+
+    def _get(self, unit: str, name: str, answer: Callable[[str], None]) -> None:
         if self._waiting and self._loop.now() - self._heard > RECONNECT_AFTER:
             self._close("no answer")
         if not self._waiting:
@@ -57,7 +72,7 @@ class Units:
         try:
             if self._socket is None:
                 self._connect()
-            self._send(Properties(DBusAddress(object_path(unit), _SYSTEMD, f"{_SYSTEMD}.Unit")).get("ActiveState"))
+            self._send(Properties(DBusAddress(object_path(unit), _SYSTEMD, f"{_SYSTEMD}.Unit")).get(name))
             self._waiting[self._serial] = answer
         except (OSError, RuntimeError) as error:  # jeepney raises RuntimeError for an address that it cannot use
             self._close(str(error))

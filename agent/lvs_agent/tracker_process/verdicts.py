@@ -18,11 +18,15 @@ or a restart of the checker says nothing about the service, and must not move an
 
 
 class Result(NamedTuple):
-    """The state of one condition. answered: when it last had a result, in monotonic seconds."""
+    """The state of one condition. answered: when it last had a result, in monotonic seconds.
+
+    unchecked: the last failure says nothing about what the condition asks, as after a refused login.
+    """
 
     score: track.Hysteresis
     text: str
     answered: float
+    unchecked: bool = False
 
 
 class Verdicts:
@@ -46,12 +50,14 @@ class Verdicts:
         }
         self._plans = plans
 
-    def record(self, name: str, condition: Condition, text: str, now: float, *, success: bool) -> None:
+    def record(
+        self, name: str, condition: Condition, text: str, now: float, *, success: bool, unchecked: bool = False
+    ) -> None:
         """Count a result."""
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
-        self._results[name, condition] = Result(track.after_result(before.score, success=success), text, now)
+        self._results[name, condition] = Result(track.after_result(before.score, success=success), text, now, unchecked)
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
@@ -60,9 +66,14 @@ class Verdicts:
         """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
         before = self._results[name, condition]
         if now - before.answered >= SILENCE_LIMIT:
-            self.record(name, condition, text, before.answered, success=False)
+            self.record(name, condition, text, before.answered, success=False, unchecked=True)
         else:
             self._results[name, condition] = before._replace(text=text)
+
+    def list_unchecked(self) -> frozenset[str]:
+        """The checks with a condition that is down because it cannot be tested."""
+        results = self._results.items()
+        return frozenset(name for (name, _condition), each in results if each.unchecked and not each.score.verdict)
 
     def describe(self, name: str) -> str:
         """The last result of each condition."""

@@ -13,9 +13,10 @@ import logging
 import os
 import time
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
 
 from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
@@ -26,6 +27,7 @@ from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..plan import runnable
 from ..plan import shares as plan_shares
+from ..plan import tracking as plan_tracking
 from ..plan import vrrp as plan_vrrp
 from ..realtime import real_time
 from ..system import open_files_io
@@ -54,7 +56,7 @@ def run(
     """
     open_files_io.raise_limit()
     gc.disable()  # objects made before it serves live as long as the process
-    plan = plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning))
+    plan = make_plan(document)
     loop = Loop()
     scripts = Scripts(insecure)
     if plan.process.name:
@@ -66,7 +68,7 @@ def run(
             shared.request_update()
 
     def reload(document: model.Document) -> None:
-        routers.reload(plan_vrrp.plan(runnable.without_unrunnable_scripts(document, log.warning)))
+        routers.reload(make_plan(document))
         shared.configure(plan_shares.plan(document))
 
     routers = Routers(loop, send, scripts, time.time)
@@ -122,6 +124,15 @@ def run(
     channel.send(messages.Released())
     scripts.wait()
     return 0
+
+
+def make_plan(document: model.Document) -> plan_vrrp.Plan:
+    """The plan with the scripts that can be run on this host, and a list of the tracked ones that cannot."""
+    kept = runnable.without_unrunnable_scripts(document, log.warning)
+    plan, reasons = plan_vrrp.plan(kept), runnable.explain_removals(document, kept, Machine())
+    if not reasons:
+        return plan
+    return replace(plan, tracking=replace(plan.tracking, left_out=plan_tracking.list_left_out(document, reasons)))
 
 
 def release(document: model.Document, but: model.Document | None = None) -> None:

@@ -586,7 +586,7 @@ class Routers:
             self.scripts.flush()
             self._watch_scripts()
         try:
-            self.tracking.ended(self.filter.ended(self.scripts.results()))
+            self.tracking.ended(self.filter.ended(self.scripts.results()), self.scripts.outputs)
         except EOFError:
             log.error("the helper that runs scripts died; starting another")
             self.loop.forget(self.scripts.fileno())

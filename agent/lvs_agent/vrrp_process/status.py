@@ -17,10 +17,12 @@ if TYPE_CHECKING:
 
 def report(routers: Routers) -> Vrrp:
     """The status of all virtual routers; durations are in seconds."""
-    now, every = routers.loop.now(), routers.routers
+    now, every, tracking = routers.loop.now(), routers.routers, routers.tracking
     return {
         "instances": {
-            name: instance(router, [routers.tracking.describe(one) for one in router.plan.tracked], now)
+            name: instance(
+                router, [*map(tracking.describe, router.plan.tracked), *tracking.describe_left_out(name)], now
+            )
             for name, router in every.items()
         },
         "groups": {
@@ -32,7 +34,7 @@ def report(routers: Routers) -> Vrrp:
         },
         "mastership": routers.mastership.status(),
         "returning": routers.returning.status(),
-        "tracking": routers.tracking.status(),
+        "tracking": tracking.status(),
         "notify_fifo": routers.notices.status(),
         "lateness_seconds": round(routers.loop.lateness, 6),
         "stalls": routers.loop.stalls,

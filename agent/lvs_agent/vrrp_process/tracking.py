@@ -16,14 +16,14 @@ from typing import TYPE_CHECKING, Callable
 from ..bfd_process.sessions import BfdSessions
 from ..link import state as link
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
-from ..status_types import NOT_STARTED_TEXT
+from ..status_types import LEFT_OUT, NOT_STARTED_TEXT
 from ..vrrp import track
 from .watching import Files, Processes
 
 if TYPE_CHECKING:
     from ..ipc.messages import TrackedChecks
     from ..loop import Loop
-    from ..plan.tracking import Tracks, TrackScript
+    from ..plan.tracking import LeftOut, Tracks, TrackScript
 
 log = logging.getLogger("lvs-agent")
 
@@ -49,9 +49,12 @@ class Tracking:
         self._running: set[str] = set()
         self._late: set[str] = set()  # scripts that exceed their interval, already logged
         self._exit_statuses: dict[str, int] = {}
+        self._outputs: dict[str, str] = {}
+        self._left_out: Mapping[str, tuple[LeftOut, ...]] = {}
         self._check_names: frozenset[str] = frozenset()
         self._check_verdicts: Mapping[str, bool] = {}
         self._check_texts: Mapping[str, str] = {}
+        self._unchecked: frozenset[str] = frozenset()
         self._files, self._processes = Files(loop, self.set_verdict), Processes(loop, self.set_verdict)
         self._bfd_states = BfdSessions(loop, lambda name, verdict: self.set_verdict("bfd", name, verdict), settled)
 
@@ -66,7 +69,7 @@ class Tracking:
             for key in [key for key in self.verdicts if key[0] == kind and key[1] not in names]:
                 del self.verdicts[key]
         self._scripts(plan.scripts, presumed=presumed)
-        self._check_names = plan.checks
+        self._check_names, self._left_out = plan.checks, plan.left_out
         for name in plan.checks:
             self.verdicts.setdefault(("check", name), 1 if presumed else None)
         self._apply_checks()
@@ -76,7 +79,7 @@ class Tracking:
 
     def on_checks(self, message: TrackedChecks) -> None:
         """Take the tracker process's report, which may come before or after the plan that names its checks."""
-        self._check_verdicts, self._check_texts = message.verdicts, message.texts
+        self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
         self._apply_checks()
 
     def _apply_checks(self) -> None:
@@ -103,6 +106,8 @@ class Tracking:
             self._loop.wake(("script", name), None, _never)
             del self._plans[name], self._scores[name], self._generations[name]
             self._running.discard(name)
+            self._exit_statuses.pop(name, None)
+            self._outputs.pop(name, None)
             self.verdicts.pop(("script", name), None)
         for name, plan in plans.items():
             if name not in self._plans:
@@ -121,8 +126,8 @@ class Tracking:
             interface = link.named(links, name)
             self.verdicts["interface", name] = int(interface is not None and interface.up)
 
-    def ended(self, results: list[tuple[str, int]]) -> None:
-        """Evaluate finished scripts: (ident of the job, status).
+    def ended(self, results: list[tuple[str, int]], outputs: Mapping[str, str] | None = None) -> None:
+        """Evaluate finished scripts: (ident of the job, status). outputs: what they printed, by ident.
 
         As in keepalived, a script that could not be started does not count as failed: it existed when the file was
         loaded, and a package upgrade that replaces it must not stop every director.
@@ -134,6 +139,7 @@ class Tracking:
                 continue  # a reload changed or removed the script during this run
             self._running.discard(name)
             self._late.discard(name)
+            self._outputs[name] = (outputs or {}).get(ident, "")
             if status != self._exit_statuses.get(name):
                 log.info("script %s %s", name, _how(status))
                 self._exit_statuses[name] = status
@@ -169,7 +175,19 @@ class Tracking:
             "priority_change": change or 0,
             "fault": change is None,
             "last": self._last(each.kind, each.name).get("last", ""),
+            "output": self._outputs.get(each.name, "") if each.kind == "script" else "",
+            "unchecked": self._is_unchecked(each),
         }
+
+    def describe_left_out(self, instance: str) -> list[dict[str, object]]:
+        """JSON-able, as `describe`: the scripts that an instance would track if they could be run."""
+        effect = {"state": LEFT_OUT, "failing": False, "priority_change": 0, "fault": False, "unchecked": True}
+        return [{**self.describe(each), **effect, "last": reason} for each, reason in self._left_out.get(instance, ())]
+
+    def _is_unchecked(self, each: track.Tracked) -> bool:
+        if each.kind == "script":
+            return self._exit_statuses.get(each.name) == NOT_STARTED
+        return each.kind == "check" and each.name in self._unchecked
 
     def _last(self, kind: str, name: str) -> dict[str, object]:
         if kind == "check":
@@ -194,7 +212,7 @@ class Tracking:
             return
         self._running.add(name)
         ident = f"{name}\0{self._generations[name]}"
-        self._start(Job(plan.argv, plan.user, plan.group, plan.timeout, ident=ident))
+        self._start(Job(plan.argv, plan.user, plan.group, plan.timeout, ident=ident, capture=True))
 
 
 def _never(_now: float) -> None:

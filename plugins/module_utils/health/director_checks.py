@@ -17,7 +17,7 @@ from .ruleset import Packet
 if TYPE_CHECKING:
     from .records import Expected, Link, Router, Service
 
-PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing")
+PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit")
 """The codes of the faults that no play repairs and that keep the engine from working."""
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
@@ -40,6 +40,7 @@ class Facts(NamedTuple):
     buckets: int
     engines: list[str]
     is_clock_synchronised: bool
+    missing_units: tuple[str, ...] = ()
 
 
 def check_director(expected: Expected, facts: Facts) -> list[Finding]:
@@ -83,6 +84,12 @@ def _check_prerequisites(expected: Expected, facts: Facts) -> Iterator[Finding]:
             " upgraded, or load the module on the host of a container"
         )
         yield Finding(ERROR, "module-missing", f"the kernel module {module} cannot be loaded", remedy)
+    for unit in facts.missing_units:
+        remedy = (
+            "use a name that `systemctl list-unit-files` shows there, or install the service; if it comes later, run"
+            " the play with -e lvs_ignore_findings=no-such-unit"
+        )
+        yield Finding(ERROR, "no-such-unit", f"this host has no unit {unit} ({expected['units'][unit]})", remedy)
 
 
 def _check_host(expected: Expected, facts: Facts) -> Iterator[Finding]:

@@ -9,6 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ..text import printable
 from .records import ERROR, WARNING, Finding
 
 if TYPE_CHECKING:
@@ -21,6 +22,7 @@ _PRIORITY = re.compile(r"\((\S+)\):? Changing effective priority from \d+ to (\d
 _JUDGED_ELSEWHERE = ("all-servers-down", "kernel-refuses", "no-ipvs", "process-down", "tracked-failing", "vrrp-fault")
 """The agent's own problems that have a finding of their own."""
 _RESTART = "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause"
+_RESTORE = "restore the script's file; until then it counts as a success"
 
 
 def parse_status(status: Mapping[str, Any], routers: Sequence[Router]) -> dict[str, Instance]:
@@ -32,11 +34,17 @@ def parse_status(status: Mapping[str, Any], routers: Sequence[Router]) -> dict[s
         name: {
             "state": instance["state"],
             "priority": instance["effective_priority"],
-            "faults": list(instance["faults"]),
+            "faults": _explain_faults(instance),
             "failed": [tracker for tracker in trackers.get(name, ()) if tracker in down],
         }
         for name, instance in vrrp.get("instances", {}).items()
     }
+
+
+def _explain_faults(instance: Mapping[str, Any]) -> list[str]:
+    """The faults, with the last result of each tracked check: it tells a standby from a server that is down."""
+    results = {f"check {one['name']}": one["last"] for one in instance.get("tracked", ()) if one["kind"] == "check"}
+    return [f"{one}: {printable(results[one])}" if results.get(one) else one for one in instance["faults"]]
 
 
 def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
@@ -52,6 +60,12 @@ def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
     if kernel != "ok":
         cause = f"lvs-agent cannot set the kernel's table: {kernel}"
         findings.append(Finding(ERROR, "engine-stuck", cause, "`journalctl -u lvs-agent` has the details"))
+    findings += [
+        Finding(WARNING, "tracked-unchecked", f"{name} tracks script {one['name']}, which {one['last']}", _RESTORE)
+        for name, instance in (status.get("vrrp") or {}).get("instances", {}).items()
+        for one in instance.get("tracked", ())
+        if one["kind"] == "script" and one.get("unchecked") and one["state"] == "up"
+    ]
     # Whether clients fail is decided by the holders and the table, which are observed and not taken from the agent.
     return findings + [
         Finding(WARNING, problem["code"], problem["text"], "`lvs-agent status` has the details")

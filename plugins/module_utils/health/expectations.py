@@ -9,7 +9,7 @@ import ipaddress
 from collections.abc import Iterator
 
 from ..conf import model
-from ..conf.model import effective
+from ..conf.model import effective, track_check
 from .records import Address, Expected, Router, Server, Service, name_service
 
 _TCP_CHECKS = (model.TcpCheck, model.HttpGet, model.SmtpCheck)
@@ -24,6 +24,11 @@ def derive(document: model.Document) -> Expected:
         "services": [service for server in document.virtual_servers for service in _derive_services(document, server)],
         "interfaces": {} if settings.dynamic_interfaces else _list_interfaces(document),
         "sources": _list_sources(document),
+        "units": {
+            track_check.unit_name(block.unit): f"unit of vrrp_track_check {block.name}"
+            for block in track_check.tracked(document)
+            if block.unit
+        },
         "modules": _list_modules(document),
         "gateways": [_normalise(route.via) for route in routes if route.via],
         "routed": settings.announce_table is not None,

@@ -42,6 +42,7 @@ def collect_facts(expected: Expected, links: dict[str, Link]) -> checks.Facts:
         buckets=int(size.group(1)) if size else 0,
         engines=list_engines(),
         is_clock_synchronised=not expected["needs_clock"] or _is_clock_synchronised(),
+        missing_units=tuple(name for name in expected["units"] if host_io.is_unit_missing(name)),
     )
 
 

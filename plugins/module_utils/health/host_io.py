@@ -121,6 +121,12 @@ def is_module_available(name: str) -> bool:
     return last[0] == "builtin" or read_sysctl("kernel/modules_disabled") != "1"
 
 
+def is_unit_missing(name: str) -> bool:
+    """Whether systemd has no such unit. False if it does not answer."""
+    lines = (run("systemctl", "show", "--property=LoadState,ActiveState", "--", name) or "").split()
+    return sorted(lines) == ["ActiveState=inactive", "LoadState=not-found"]  # a unit can run on without its file
+
+
 def read_firewall() -> list[Table] | None:
     """The tables of nftables and iptables. None if there may be rules that cannot be read."""
     tables: list[Table] = []

@@ -85,7 +85,7 @@ class Service(TypedDict):
 class Expected(TypedDict):
     """What one director's file needs.
 
-    interfaces, sources: the keyword that names each. gateways: of the file's routes. routed: routers learn the
+    interfaces, sources, units: the keyword that names each. gateways: of the file's routes. routed: routers learn the
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
     """
 
@@ -93,6 +93,7 @@ class Expected(TypedDict):
     services: list[Service]
     interfaces: dict[str, str]
     sources: dict[str, str]
+    units: dict[str, str]
     modules: list[str]
     gateways: list[str]
     routed: bool

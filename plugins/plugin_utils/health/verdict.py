@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
@@ -18,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import P
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
-_HARMLESS_NOW = ("vrrp-blocked", "engine-stuck", "link-down", "no-such-interface", "no-such-address", "module-missing")
+_HARMLESS_NOW = ("vrrp-blocked", "engine-stuck", "link-down", *PREREQUISITES)
 """Faults of a director whose effect on clients shows in the holders or in the table, if they have any."""
 
 

@@ -121,3 +121,20 @@ def test_the_address_follows_the_quorum_of_a_virtual_server(pair):
     assert tracked(pair)["last"] == "virtual_server 10.0.0.100 80: no quorum"
     serve(pair)
     pair.moved(pair.ours)
+
+
+def test_a_missing_script_is_listed_and_after_a_reload_its_output(pair):
+    script = pair.folder(pair.ours) / "check"
+    text = f"vrrp_script web {{\nscript {script}\nuser root\n}}\n" + instance(110, "track_script {\nweb\n}")
+    pair.play(text)
+    pair.moved(pair.ours)
+    assert (tracked(pair)["state"], tracked(pair)["last"]) == ("left out", f"{script} does not exist")
+    assert [each["code"] for each in status(pair)["problems"]] == ["tracked-unchecked"]
+    assert "script web  left out" in pair.ours.run(*pair.agent, "status", *pair.socket)
+
+    script.write_text("#!/bin/sh\necho all is well\n")
+    script.chmod(0o755)
+    pair.play(text)
+    assert wait(lambda: tracked(pair)["output"] == "all is well", 10) is not None
+    assert status(pair)["problems"] == []
+    assert "exit status 0: all is well" in pair.ours.run(*pair.agent, "status", *pair.socket)

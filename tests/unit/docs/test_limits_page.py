@@ -17,7 +17,7 @@ from lvs_agent.checks.protocols import dialogue, http, ldap, match, pgsql, simpl
 from lvs_agent.config import prepared_table
 from lvs_agent.control import client, logs, unix
 from lvs_agent.monitoring import http_io
-from lvs_agent.notify import mail, scripts
+from lvs_agent.notify import mail, output, scripts
 from lvs_agent.peers import session, stream_io
 
 PAGE = (Path(__file__).parents[3] / "docs" / "limits.md").read_text()
@@ -51,6 +51,10 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP", [dialogue.MAX_REPLY_SIZE]),
         ("LDAP, PGSQL, MYSQL", [ldap.MAX_MESSAGE_SIZE >> 20]),
         ("PGSQL with SCRAM", [pgsql.MAX_ITERATIONS]),
+        ("output shown in the status", [output.KEPT_BYTES]),
+        ("output of one run", [output.FLOOD_BYTES >> 20]),
+        ("runs of a script whose output is still held open", [output.MAX_DRAINS]),
+        ("running scripts whose output is kept", [output.MAX_PIPES]),
         ("notify scripts waiting to start", [scripts.MAX_WAITING]),
         ("mails waiting for the mail server", [mail.MAX_WAITING]),
         ("a journal entry", [logs.MAX_RECORD_LENGTH]),

@@ -5,7 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state, ruleset_iptables, server_checks
+from ansible_collections.lvs.cluster.plugins.module_utils.health import (
+    engine_state,
+    host_io,
+    ruleset_iptables,
+    server_checks,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import (
     CONNTRACK,
     CONNTRACK_COUNT,
@@ -124,3 +129,38 @@ def test_the_agent_s_status_has_failed_trackers_and_problems_of_its_own():
     instances = engine_state.parse_status(status, expect(blocks + router(tracking))["routers"])
     assert instances["V"]["failed"] == ["check db"]
     assert [one.code for one in engine_state.check_status(status)] == ["engine-stuck", "bgp-session-down"]
+
+
+def test_a_tracked_unit_that_the_host_lacks_is_an_error():
+    blocks = "".join(f"@lvs_agent vrrp_track_check {name} {{\n@lvs_agent unit {name}\n@lvs_agent }}\n" for name in "ab")
+    expected = expect(blocks + router("@lvs_agent track_check {\n@lvs_agent a\n@lvs_agent }"))
+    assert list(expected["units"]) == ["a.service"]
+    (finding,) = check_director(expected, HEALTHY._replace(missing_units=("a.service",)))
+    assert finding[:3] == ("error", "no-such-unit", "this host has no unit a.service (unit of vrrp_track_check a)")
+
+
+@pytest.mark.parametrize(
+    ("output", "is_missing"),
+    [
+        ("LoadState=not-found\nActiveState=inactive\n", True),
+        ("LoadState=not-found\nActiveState=active\n", False),
+        ("LoadState=masked\nActiveState=inactive\n", False),
+        ("LoadState=loaded\nActiveState=inactive\n", False),
+        (None, False),
+    ],
+)
+def test_a_stopped_unit_is_not_missing(monkeypatch, output, is_missing):
+    monkeypatch.setattr(host_io, "run", lambda *_words: output)
+    assert host_io.is_unit_missing("a.service") is is_missing
+
+
+def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
+    tracked = [
+        {"kind": "check", "name": "db", "state": "down", "last": "PGSQL_CHECK: login: refused", "unchecked": True},
+        {"kind": "script", "name": "web", "state": "up", "last": "could not be started", "unchecked": True},
+    ]
+    instance = {"state": "FAULT", "effective_priority": 100, "faults": ["check db", "eth1"], "tracked": tracked}
+    status = {"vrrp": {"instances": {"V": instance}}, "problems": [{"code": "tracked-unchecked", "text": "db"}]}
+    assert engine_state.parse_status(status, [])["V"]["faults"] == ["check db: PGSQL_CHECK: login: refused", "eth1"]
+    causes = [one.cause for one in engine_state.check_status(status)]
+    assert causes == ["V tracks script web, which could not be started", "db"]

@@ -31,9 +31,10 @@ def test_an_ordinary_user_is_told_how_to_become_root():
 
 def test_only_faults_that_no_play_repairs_stop_it():
     cluster = Cluster()
-    codes = ("no-such-interface", "no-such-address", "module-missing", "forwarding-off", "vrrp-blocked", "port-closed")
+    codes = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit")
+    codes += ("forwarding-off", "vrrp-blocked", "port-closed")
     cluster.director("d2")["findings"] = [Finding(ERROR, code, "", "") for code in codes]
-    assert check(cluster) == [f"d2 error {code}" for code in codes[:3]]
+    assert check(cluster) == [f"d2 error {code}" for code in codes[:4]]
 
 
 @pytest.mark.parametrize(

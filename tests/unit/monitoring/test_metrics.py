@@ -47,6 +47,8 @@ STATUS = {
                         "priority_change": -20,
                         "fault": False,
                         "last": "exit status 1",
+                        "output": 'no "web"\nat all',
+                        "unchecked": False,
                     },
                 ],
                 "counters": {"advert_sent": 7},
@@ -136,6 +138,9 @@ def test_exposition() -> None:
     tracked = f'vrrp_instance="{escaped}",kind="script",name="web"'
     assert families["lvs_agent_vrrp_tracked_failing"]["samples"] == {tracked: 1}
     assert families["lvs_agent_vrrp_tracked_priority_change"]["samples"] == {tracked: -20}
+    assert families["lvs_agent_vrrp_tracked_unchecked"]["samples"] == {tracked: 0}
+    result = r'state="down",last="exit status 1",output="no \"web\"\\nat all"'
+    assert families["lvs_agent_vrrp_tracked_info"]["samples"] == {f"{tracked},{result}": 1}
     assert families["lvs_agent_real_server_weight"]["samples"] == {
         'virtual_server="[192.0.2.80]:tcp:80",real_server="one"': 3
     }

@@ -6,12 +6,15 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
+import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 
+from lvs_agent.loop import Loop
 from lvs_agent.monitoring import problems
 from lvs_agent.notify.scripts import NOT_STARTED
 from lvs_agent.plan import tracking as plan
 from lvs_agent.vrrp.track import Tracked
+from lvs_agent.vrrp_process.child import make_plan
 from lvs_agent.vrrp_process.tracking import Tracking
 
 
@@ -35,3 +38,31 @@ def test_a_script_that_cannot_be_started_is_a_problem():
     tracked = [tracking.describe(Tracked("script", "web", 0))]
     (text,) = list_texts(V={"state": "MASTER", "effective_priority": 100, "tracked": tracked})
     assert "V tracks script web, which could not be started" in text
+
+
+def test_a_fault_has_the_output_of_its_script_in_one_line():
+    jobs = []
+    tracking = Tracking(Loop(), jobs.append, tuple, len)
+    script = plan.TrackScript("web", ("/check",), None, None, 1.0, 1.0, 1, 1, False)
+    tracking.configure(plan.Tracks({"web": script}), presumed=True)
+    tracking.ended([(jobs[0].ident, 7)], {jobs[0].ident: "no\nanswer"})
+    instance = {"faults": ["script web"], "tracked": [tracking.describe(Tracked("script", "web", 0))]}
+    assert list_texts(V=instance) == ["V is in FAULT: script web (exit status 7: no\\nanswer)"]
+
+
+@pytest.mark.parametrize("place", ["instance", "group"])
+def test_a_script_that_is_missing_at_load_is_listed_for_those_that_track_it(place):
+    lines = {"instance": "", "group": "", place: "track_script {\nweb weight -20\n}"}
+    text = (
+        f"vrrp_script web {{\nscript /no/such/file\n}}\nvrrp_sync_group G {{\ngroup {{\nV\n}}\n{lines['group']}\n}}\n"
+    )
+    for name, number, extra in (("V", 1, lines["instance"]), ("W", 2, "")):
+        text += f"vrrp_instance {name} {{\ninterface eth0\nvirtual_router_id {number}\n{extra}\n"
+        text += f"virtual_ipaddress {{\n10.0.0.{number}\n}}\n}}\n"
+    made, tracking = make_plan(conf.read(text, "f").document), Tracking(Loop(), list, tuple, len)
+    tracking.configure(made.tracking, presumed=False)
+    assert (made.instances["V"].tracked, tracking.describe_left_out("W")) == ((), [])
+    (listed,) = tracking.describe_left_out("V")
+    assert [listed[key] for key in ("state", "weight", "fault", "priority_change")] == ["left out", -20, False, 0]
+    (problem,) = list_texts(V={"tracked": [listed]})
+    assert "script web, which is left out and so detects no failure (/no/such/file does not exist)" in problem

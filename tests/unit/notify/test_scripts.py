@@ -278,7 +278,7 @@ def test_thousands_of_scripts_take_thousands_of_steps(monkeypatch) -> None:
     ends = [SimpleNamespace(si_pid=pid) for pid in range(1, 1001)]
     monkeypatch.setattr(os, "waitid", lambda *_words: ends.pop(0) if ends else None)
     made = object.__new__(helper.Helper)  # its signals are not this process's
-    made._running = {}
+    made._running, made._outputs = {}, helper.Outputs(select.poll())
     process = SimpleNamespace(wait=lambda: looked.append(1) or 0, poll=lambda: looked.append(1))
     for pid in range(1, 3001):
         made._running[pid] = helper._Running(Job(("x",)), process, float("inf"))

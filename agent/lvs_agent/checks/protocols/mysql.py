@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
 
 from ...text import octets
-from ..outcome import Conversation, Outcome, Step
+from ..outcome import NO_ROW, Conversation, Outcome, Step
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -192,14 +192,14 @@ class _Session(Conversation):
         last = content[0] == _SWITCH and len(content) <= _MAX_EOF_SIZE
         if self._columns < 0:
             if content[0] in (_OK, _LOCAL_FILE):
-                return encode_packet(0, _QUIT), Outcome(False, "query: no row")
+                return encode_packet(0, _QUIT), NO_ROW
             self._columns = content[0]
         elif self._columns:
             self._columns -= 1
         elif not self._rows:
             self._rows = last
         else:
-            return encode_packet(0, _QUIT), Outcome(not last, "query: no row" if last else "the query gives a row")
+            return encode_packet(0, _QUIT), NO_ROW if last else Outcome(True, "the query gives a row")
         return b"", None
 
 

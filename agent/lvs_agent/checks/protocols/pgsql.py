@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING
 
 from ...system import md5
 from ...text import octets
-from ..outcome import Conversation, Outcome, Step
+from ..outcome import NO_ROW, Conversation, Outcome, Step
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -191,7 +191,7 @@ class _Session(Conversation):
             self._logged_in = True
             return message(b"Q", octets(query) + b"\0"), None
         if query is not None and not self._rows:
-            return _TERMINATE, Outcome(False, "query: no row")
+            return _TERMINATE, NO_ROW
         return _TERMINATE, Outcome(True, "takes the login" if query is None else "the query gives a row")
 
     def _authenticate(self, content: bytes) -> bytes:

@@ -1,0 +1,80 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of a tracked unit, from a mock of systemd on a socket of the test."""
+
+from __future__ import annotations
+
+import socket
+import threading
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from jeepney.low_level import Parser
+from jeepney.wrappers import new_method_return
+
+from lvs_agent.ipc import messages
+from lvs_agent.loop import Loop
+from lvs_agent.tracker_process.child import Tracker
+
+FILE = """@lvs_agent vrrp_track_check web {
+@lvs_agent   unit a
+@lvs_agent }
+vrrp_instance V {
+  interface eth0
+  virtual_router_id 5
+  virtual_ipaddress {
+    10.0.0.9
+  }
+  @lvs_agent track_check {
+  @lvs_agent   web
+  @lvs_agent }
+}
+"""
+
+
+def serve(listener, properties):
+    connection, parser = listener.accept()[0], Parser()
+    with connection:
+        connection.recv(4096)
+        connection.sendall(b"OK " + b"0" * 32 + b"\r\n")
+        while data := connection.recv(4096):
+            for call in parser.feed(data.removeprefix(b"BEGIN\r\n")):
+                if call.body:
+                    answer = new_method_return(call, "v", (("s", properties[call.body[1]]),))
+                    connection.sendall(answer.serialise(serial=1))
+
+
+@pytest.mark.parametrize(
+    ("active", "load", "text", "up", "unchecked"),
+    [
+        ("active", "loaded", "active", True, False),
+        ("active", "not-found", "active", True, False),
+        ("failed", "loaded", "failed", False, False),
+        ("inactive", "loaded", "inactive", False, False),
+        ("inactive", "masked", "masked", False, False),
+        ("inactive", "not-found", "not-found", False, True),
+        ("inactive", "bad-setting", "bad-setting", False, True),
+    ],
+)
+def test_a_unit_that_does_not_exist_differs_from_a_stopped_one(
+    tmp_path, monkeypatch, active, load, text, up, unchecked
+):
+    monkeypatch.setenv("DBUS_SYSTEM_BUS_ADDRESS", f"unix:path={tmp_path}/bus")
+    loop, reports = Loop(), []
+
+    def receive(message):
+        if isinstance(message, messages.TrackedChecks) and message.verdicts:
+            reports.append(message)
+            loop.stop()
+
+    with socket.create_server(f"{tmp_path}/bus", family=socket.AF_UNIX) as listener:
+        properties = {"ActiveState": active, "LoadState": load}
+        threading.Thread(target=serve, args=(listener, properties), daemon=True).start()
+        tracker = Tracker(loop, receive, {})
+        tracker.configure(conf.read(FILE, "f").document)
+        loop.wake("limit", loop.now() + 20, lambda _now: loop.stop())
+        loop.run()
+        tracker._units._close("")
+    (report,) = reports
+    assert report.texts["web"] == f"a.service: {text}"
+    assert (report.verdicts["web"], "web" in report.unchecked) == (up, unchecked)
