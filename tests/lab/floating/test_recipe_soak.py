@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import os
 import sys
+from contextlib import closing
 from pathlib import Path
 
 import pytest
-from netns import wait
-from recipes import ADDRESSES, Site
+from netns import Poller
+from recipes import ADDRESSES, SCRIPTS, VIP, Site
 
 pytestmark = pytest.mark.netns(limit=800)
 
@@ -21,23 +22,22 @@ DURATION = 600  # s
 BUSY_LOOP = f"import time\nend = time.monotonic() + {DURATION}\nwhile time.monotonic() < end: pass"
 
 
-def count_transitions():
-    return [Path("/run", name, "log").read_text().count(" -> ") for name in ADDRESSES]
+def count_changes():
+    """Changes of state, and of a check's verdict: with a weight that need not change a state."""
+    logs = [Path("/run", name, "log").read_text() for name in ADDRESSES]
+    return [(log.count(" -> "), log.count(" is down: ")) for log in logs]
 
 
-@pytest.mark.parametrize("check", ["proxy", "primary"])
-def test_the_address_stays_for_ten_minutes(check):
-    site = Site()
-    try:
-        site.start_databases() if check == "primary" else site.start_proxies()
-        site.start_engines(check, "agent")
-        assert wait(lambda: site.ask(check) == "d1", 10) is not None
-        before = count_transitions()
+def test_the_addresses_of_all_recipes_stay_for_ten_minutes():
+    with closing(Site()) as site:
+        site.start_databases()
+        site.start_proxies()
+        site.start_engines("agent", *SCRIPTS)
+        before, clients = count_changes(), Poller(site.client, VIP, every=0.01, timeout=10)
         for _number in range(int(os.environ.get("BUSY_PROCESSES", os.cpu_count()))):
             site.client.start(sys.executable, "-c", BUSY_LOOP, log="/run/busy.log")
         site.client.run("sleep", str(DURATION))
-        print(f"{check}: load average {os.getloadavg()[2]:.1f}")
-        assert count_transitions() == before
-        assert site.ask(check) == "d1"
-    finally:
-        site.close()
+        answers = [answer for _start, _end, answer in clients.stop().log]
+        print(f"{len(answers)} requests, load average {os.getloadavg()[1]:.1f}")
+        assert count_changes() == before
+        assert set(answers) == {"d1"}

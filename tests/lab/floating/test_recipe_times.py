@@ -7,35 +7,72 @@ from __future__ import annotations
 
 import os
 import signal
-import time
+from contextlib import closing
+from functools import partial
 
 import pytest
 from netns import wait
-from recipes import SCRIPTS, VIP, Site
+from recipe_clients import Database, ask_proxy, time_failover
+from recipes import ADDRESSES, VIP, Site
 
-pytestmark = pytest.mark.netns(limit=400)
+pytestmark = pytest.mark.netns(limit=600)
+
+SERVICES = {
+    "haproxy": ("proxy", Site.start_proxies),
+    "nginx": ("proxy", Site.start_nginx),
+    "apiserver": ("apiserver", Site.start_proxies),
+    "postgresql": ("primary", Site.start_databases),
+}
 
 
-def measure_failover(check, engine):
-    site = Site()
-    try:
-        first, _second = site.start_databases() if check == "primary" else site.start_proxies()
-        site.start_engines(check, engine)
-        assert wait(lambda: site.ask(check) == "d1", 10) is not None
-        began = time.monotonic()
-        site.hosts["d1"].stop(first, signal.SIGQUIT if check == "primary" else signal.SIGKILL)
-        if check == "primary":
-            site.sql("d2", "select pg_promote(false)")
-        assert wait(lambda: site.ask(check) == "d2", 20, 0.01) is not None
-        took = time.monotonic() - began
+def measure_failover(service, engine, number):
+    """(seconds, of which the promotion) after this signal to the service's process group on d1."""
+    check, start = SERVICES[service]
+    with closing(Site()) as site, closing(Database(VIP, "vip")) as database:
+        first, _second = start(site)
+        site.start_engines(engine, check)
+        ask = database.ask_primary if check == "primary" else partial(ask_proxy, VIP)
+        with site.client, closing(Database(ADDRESSES["d2"], "postgres")) as standby:
+            times = time_failover(ask, partial(os.killpg, first.pid, number), standby if check == "primary" else None)
         assert wait(lambda: not site.hosts["d1"].has(VIP), 10) is not None
-        return took
-    finally:
-        site.close()
+        return times
 
 
-@pytest.mark.parametrize("check", list(SCRIPTS))
-def test_the_other_host_answers_sooner_than_with_keepalived_and_a_script(check):
-    ours, theirs = measure_failover(check, "agent"), measure_failover(check, "keepalived")
-    print(f"{check}: agent {ours:.2f} s, keepalived {theirs:.2f} s, load {os.getloadavg()[0]:.1f}")
+@pytest.mark.parametrize("service", list(SERVICES))
+def test_the_other_host_answers_sooner_than_with_keepalived_and_a_script(service):
+    number = signal.SIGQUIT if service == "postgresql" else signal.SIGKILL
+    (ours, promotion), (theirs, _promotion) = (
+        measure_failover(service, one, number) for one in ("agent", "keepalived")
+    )
+    print(f"{service}: agent {ours:.2f} s (promotion {promotion:.2f} s), keepalived {theirs:.2f} s", end=", ")
+    print(f"load {os.getloadavg()[0]:.1f}")
     assert ours < theirs
+
+
+@pytest.mark.parametrize("service", ["haproxy", "nginx", "apiserver"])
+def test_a_frozen_service_loses_the_address(service):
+    print(f"{service}, frozen: agent {measure_failover(service, 'agent', signal.SIGSTOP)[0]:.2f} s")
+
+
+def test_a_standby_that_cannot_be_checked_differs_from_one_that_works():
+    with closing(Site()) as site:
+        _primary, standby = site.start_databases()
+        site.start_engines("agent", "primary")
+
+        def expect(words, codes):
+            def is_shown():
+                problems = site.status("d2")["problems"]
+                return [one["code"] for one in problems] == codes and words in problems[-1]["text"]
+
+            assert wait(is_shown, 10, 0.2) is not None, site.status("d2")["problems"]
+
+        working, broken = ["vrrp-fault"], ["vrrp-fault", "tracked-unchecked"]
+        expect("query: no row", working)
+        site.sql("d1", "ALTER ROLE vip PASSWORD 'other'")
+        expect("cannot be checked (PGSQL_CHECK: login: password authentication failed", broken)
+        site.sql("d1", "ALTER ROLE vip PASSWORD 'secret'; REVOKE EXECUTE ON FUNCTION pg_is_in_recovery FROM PUBLIC")
+        expect("cannot be checked (PGSQL_CHECK: query: permission denied", broken)
+        site.sql("d1", "GRANT EXECUTE ON FUNCTION pg_is_in_recovery TO PUBLIC")
+        expect("query: no row", working)
+        site.hosts["d2"].stop(standby, signal.SIGQUIT)
+        expect("cannot be checked (PGSQL_CHECK: Connection refused", broken)

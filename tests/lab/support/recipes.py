@@ -4,45 +4,69 @@
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
+from functools import partial
+from ipaddress import ip_address
 from pathlib import Path
 
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, render
-from netns import Host, bridge, get, plug, wait
-from pages import HOWTO, blocks
+from netns import Host, bridge, plug, wait
+from pages import HOWTO, blocks, shown
 from service_servers import AS_POSTGRES, PGBIN
 from speaker import ENVIRONMENT
 
 VIP = "10.7.0.100"
+AGENT = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent")
 ADDRESSES = {"d1": "10.7.0.1", "d2": "10.7.0.2"}
-PROXY = "defaults\n mode http\n timeout client 5s\nfrontend f\n bind :80\n bind :6443 ssl crt {pem}\n"
-PROXY += " http-request return status 200 content-type text/plain string {name}\n"
+PAGE = HOWTO / "floating-address.md"
+MONITOR_URI, LOCATION = re.findall(r"^\| (?:HAProxy|nginx) \| `(.*?)` \|", PAGE.read_text(), re.MULTILINE)
+PROXY = f"""defaults
+ mode http
+ timeout client 5s
+frontend f
+ bind :80
+ {MONITOR_URI}
+ http-request return status 200 content-type text/plain string NAME if {{ path / /readyz }}
+"""
+NGINX = f"""daemon off; pid /run/NAME/nginx.pid; events {{ }}
+http {{ access_log off; server {{ listen 80; {LOCATION} location = / {{ return 200 NAME; }} }} }}
+"""
+DATABASE_SETTINGS = shown("floating-address", "listen_addresses")
+ACCESS_RULES = "local all all trust\nhost replication all all trust\nhost all all all scram-sha-256\n"
 IS_PRIMARY = "psql -h /run/{name} -U postgres -Atc 'select pg_is_in_recovery()' | grep -q f"
 SCRIPTS = {
-    "proxy": "curl -fs http://127.0.0.1/",
+    "proxy": "curl -fs http://127.0.0.1/health",
     "primary": IS_PRIMARY,
     "apiserver": "curl -fsk https://127.0.0.1:6443/readyz",
 }
 
 
-def description(check, engine, folder):
-    """The page's description with that check. For keepalived: with a script instead, and its usual times."""
-    texts = (block.text for block in blocks(HOWTO / "floating-address.md") if f"- name: {check}\n" in block.text)
-    made = yaml.safe_load(next(texts).replace("{{ vault_vip_password }}", "secret"))["lvs_cluster"]
+def description(check, script=None, address=VIP):
+    """The page's description with that check, without its unit. script: track that instead, with the usual times."""
+    text = next(block.text for block in blocks(PAGE) if f"- name: {check}\n" in block.text)
+    made = yaml.safe_load(text.replace("{{ vault_vip_password }}", "secret").replace(VIP, address))["lvs_cluster"]
     made["vrrp_track_checks"][0].pop("unit", None)  # namespaces have no systemd; test_page_floating_address.py has
-    if engine == "keepalived":
-        (folder / "check").write_text(f"#!/bin/sh\n{SCRIPTS[check].format(name=folder.name)}\n")
-        (folder / "check").chmod(0o755)
+    if script:
         weight = {"weight": -120} if "weight" in made.pop("vrrp_track_checks")[0] else {}
-        made["vrrp_scripts"] = [{"name": check, "script": f"{folder}/check", "interval": 2, "fall": 2, **weight}]
+        made["vrrp_scripts"] = [{"name": check, "script": script, "interval": 2, "fall": 2, **weight}]
         instance = made["vrrp_instances"][0]
         instance.update(track_script=instance.pop("track_check"), advert_int=1)
     return made
+
+
+def render_file(cluster, name):
+    """The keepalived.conf of a host for this description."""
+    known = inventory.Inventory({"directors": list(ADDRESSES)}, lambda host: {"lvs_address": ADDRESSES[host]})
+    made = render.of_host(cluster, name, known, "lvs_cluster")
+    assert (made.errors, made.notes) == ([], [])
+    return made.text
 
 
 class Site:
@@ -62,20 +86,44 @@ class Site:
     def start(self, name, *command):
         return self.hosts[name].start(*command, log=f"/run/{name}/log")
 
-    def start_engines(self, check, engine):
-        known = inventory.Inventory({"directors": list(ADDRESSES)}, lambda name: {"lvs_address": ADDRESSES[name]})
+    def start_engines(self, engine, *checks):
+        """Run these recipes; the first has VIP and the others the following addresses."""
+        addresses = [str(ip_address(VIP) + number) for number in range(len(checks))]
         for name in ADDRESSES:
-            folder = Path(self.data, name)
+            folder, cluster = Path(self.data, name), {}
             folder.mkdir()
-            made = render.of_host(description(check, engine, folder), name, known, "lvs_cluster")
-            assert (made.errors, made.notes) == ([], [])
-            (folder / "conf").write_text(made.text)
-            agent = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "--socket", f"{folder}/socket")
+            for check, address in zip(checks, addresses):
+                (folder / check).write_text(f"#!/bin/sh\n{SCRIPTS[check].format(name=name)}\n")
+                (folder / check).chmod(0o755)
+                script = f"{folder}/{check}" if engine == "keepalived" else None
+                for key, items in description(check, script, address).items():
+                    cluster.setdefault(key, []).extend(items)
+            (folder / "conf").write_text(render_file(cluster, name))
+            agent = (*AGENT, "run", "--socket", f"{folder}/socket")
             program = agent if engine == "agent" else ("keepalived", "-p", f"{folder}/pid", "-r", f"{folder}/vrrp")
             self.start(name, *program, "-n", "-l", "-P", "-f", f"{folder}/conf")
-            assert wait(lambda: self.hosts["d1"].has(VIP), 30) is not None
-        state = "BACKUP" if check != "primary" else "FAULT" if engine == "agent" else "failed"
-        assert wait(lambda: state in Path("/run/d2/log").read_text(), 30) is not None
+            assert wait(lambda: all(map(self.hosts["d1"].has, addresses)), 30) is not None
+        for check in checks:
+            assert wait(partial(self._is_standing_by, engine, check), 30, 0.2) is not None
+
+    def _is_standing_by(self, engine, check):
+        if engine == "keepalived":
+            return ("failed" if check == "primary" else "BACKUP") in Path("/run/d2/log").read_text()
+        instances = (self.status("d2").get("vrrp") or {}).get("instances", {}).values()
+        states = [
+            (one["state"], each["state"]) for one in instances for each in one["tracked"] if each["name"] == check
+        ]
+        return states == [("FAULT", "down") if check == "primary" else ("BACKUP", "up")]
+
+    def status(self, name):
+        """The agent's status, empty if it does not answer."""
+        text = self.hosts[name].run(*AGENT, "status", "--json", "--socket", f"{self.data}/{name}/socket", check=False)
+        return json.loads(text) if text.startswith("{") else {}
+
+    def start_nginx(self):
+        for name in ADDRESSES:
+            (self.data / f"{name}.cfg").write_text(NGINX.replace("NAME", name))
+        return [self.start(name, "nginx", "-e", "stderr", "-c", f"{self.data}/{name}.cfg") for name in ADDRESSES]
 
     def start_proxies(self):
         pem = self.data / "pem"
@@ -84,22 +132,22 @@ class Site:
             [*request, "-subj", "/CN=a", "-keyout", f"{pem}.key", "-out", pem], check=True, capture_output=True
         )
         for name in ADDRESSES:
-            (self.data / f"{name}.cfg").write_text(PROXY.format(name=name, pem=pem))
+            (self.data / f"{name}.cfg").write_text(PROXY.replace("NAME", name) + f" bind :6443 ssl crt {pem}\n")
         return [self.start(name, "haproxy", "-db", "-f", f"{self.data}/{name}.cfg") for name in ADDRESSES]
 
     def start_databases(self):
         one, two = self.data / "pg1", self.data / "pg2"
         self.hosts["d1"].run(*AS_POSTGRES, f"{PGBIN}/initdb", "-D", str(one), "-U", "postgres", "-N", "--locale=C")
-        rules = "local all all trust\nhost replication all all trust\nhost all all all scram-sha-256\n"
-        (one / "pg_hba.conf").write_text(rules)
+        (one / "pg_hba.conf").write_text(ACCESS_RULES)
+        (one / "postgresql.conf").write_text(DATABASE_SETTINGS)
         primary = self._start_database("d1", one)
-        self.sql("d1", "CREATE ROLE vip LOGIN PASSWORD 'secret'")
+        self.sql("d1", "CREATE ROLE vip LOGIN PASSWORD 'secret'; ALTER ROLE postgres PASSWORD 'secret'")
         copy = (f"{PGBIN}/pg_basebackup", "-h", ADDRESSES["d1"], "-U", "postgres", "-RN", "-c", "fast", "-D", str(two))
         self.hosts["d2"].run(*AS_POSTGRES, *copy)
         return [primary, self._start_database("d2", two)]
 
     def _start_database(self, name, data):
-        options = ("-D", str(data), "-k", f"/run/{name}", "-F", "-h", "*", "-c", f"cluster_name={name}")
+        options = ("-D", str(data), "-k", f"/run/{name}", "-F", "-c", f"cluster_name={name}")
         server = self.start(name, *AS_POSTGRES, f"{PGBIN}/postgres", *options, "-c", "shared_buffers=8MB")
         assert wait(lambda: self.sql(name, "select 7") == "7", 30) is not None
         return server
@@ -110,18 +158,6 @@ class Site:
             .run(f"{PGBIN}/psql", "-h", f"/run/{name}", "-U", "postgres", "-Atc", query, check=False)
             .strip()
         )
-
-    def ask(self, check):
-        """The name of the host that answers at the address."""
-        with self.client:
-            page = get(VIP, 80, 0.05) if check != "primary" else None
-        if check != "primary":
-            return (page or "").strip()
-        if not self.hosts["d1"].has(VIP) and not self.hosts["d2"].has(VIP):
-            return ""  # psql would wait for a second before its next SYN
-        query = "select current_setting('cluster_name') where not pg_is_in_recovery()"
-        url = f"postgresql://vip:secret@{VIP}/postgres?connect_timeout=2"
-        return self.client.run(f"{PGBIN}/psql", url, "-Atc", query, check=False).strip()
 
     def close(self):
         for name, host in self.hosts.items():

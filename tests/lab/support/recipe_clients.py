@@ -1,0 +1,97 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Clients that time the failover of a floating address. They start no process, and try again after CONNECT_TIMEOUT."""
+
+from __future__ import annotations
+
+import ctypes
+import select
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from netns import SLOWER, get, wait
+
+CONNECT_TIMEOUT = 0.05  # s; the kernel would repeat a lost SYN only after a second
+_POLLING_FAILED, _POLLING_READING, _POLLING_OK = 0, 1, 3
+_CONNECTION_STARTED, _TUPLES_OK = 2, 2
+
+
+class Database:
+    """A session of libpq, which is opened again after it broke."""
+
+    def __init__(self, address, user):
+        self._settings = (
+            f"hostaddr={address} user={user} password=secret dbname=postgres sslmode=disable gssencmode=disable"
+        )
+        self._library, self._session = ctypes.CDLL("libpq.so.5"), None
+        self._library.PQconnectStart.restype = self._library.PQexec.restype = ctypes.c_void_p
+        self._library.PQgetvalue.restype = ctypes.c_char_p
+
+    def _connect(self):
+        library, step = self._library, None
+        self._session = ctypes.c_void_p(library.PQconnectStart(self._settings.encode()))
+        while step not in (_POLLING_OK, _POLLING_FAILED) and library.PQsocket(self._session) >= 0:
+            descriptors = [library.PQsocket(self._session)]
+            limit = CONNECT_TIMEOUT if library.PQstatus(self._session) == _CONNECTION_STARTED else 10
+            if not any(
+                select.select(*((descriptors, []) if step == _POLLING_READING else ([], descriptors)), [], limit)
+            ):
+                return False
+            step = library.PQconnectPoll(self._session)
+        return step == _POLLING_OK
+
+    def query(self, text):
+        """The first value of the result, or '' after any failure."""
+        library, value = self._library, b""
+        if self._session is not None or self._connect():
+            result = ctypes.c_void_p(library.PQexec(self._session, text.encode()))
+            if library.PQresultStatus(result) == _TUPLES_OK and library.PQntuples(result):
+                value = library.PQgetvalue(result, 0, 0)
+            library.PQclear(result)
+        if not value:
+            self.close()
+        return value.decode()
+
+    def close(self):
+        if self._session is not None:
+            self._library.PQfinish(self._session)
+        self._session = None
+
+    def ask_primary(self):
+        """The name of the server, if it accepts writes."""
+        return self.query("select current_setting('cluster_name') where not pg_is_in_recovery()")
+
+
+def ask_proxy(address):
+    """The name of the host that answers."""
+    return (get(address, 80, CONNECT_TIMEOUT) or "").strip()
+
+
+def promote(standby):
+    """Promote a standby; the seconds until it accepts writes."""
+    began = time.monotonic()
+    assert standby.query("select pg_promote(false)") == "t"
+    assert wait(lambda: standby.query("select pg_is_in_recovery()") == "f", 20, 0.01) is not None
+    return time.monotonic() - began
+
+
+def time_failover(ask, kill, standby=None):
+    """Seconds from the last request that d1 answered to the first answer of d2, and the part that the promotion took.
+
+    The standby is promoted as soon as a request fails, which stands for a failover manager that takes no time.
+    """
+    assert wait(lambda: ask() == "d1", 10) is not None
+    assert standby is None or wait(lambda: standby.query("select pg_is_in_recovery()") == "t", 10) is not None
+    last, promotion = time.monotonic(), None
+    with ThreadPoolExecutor(2) as threads:
+        killing, deadline = threads.submit(kill), last + 20 * SLOWER
+        while (asked := time.monotonic()) < deadline and (name := ask()) != "d2":
+            if name == "d1":
+                last = asked
+            elif standby is not None and promotion is None:
+                promotion = threads.submit(promote, standby)
+            time.sleep(0.01)
+        took = time.monotonic() - last
+    killing.result()
+    assert name == "d2"
+    return took, promotion.result() if promotion else 0.0
