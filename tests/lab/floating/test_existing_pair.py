@@ -33,6 +33,18 @@ def cluster():
             made.down()
 
 
+def test_adopt_fails_if_its_preview_reaches_no_host(cluster):
+    """The preview does not get the options of the command, and without this one ssh fails."""
+    folder = cluster.folder.parent
+    inventory = (folder / "lab/inventory.ini").read_text()
+    (folder / "closed.ini").write_text(inventory.partition("ansible_ssh_args=")[0])
+    options = f"-e adopt_dest=unseen --ssh-extra-args='-F {cluster.folder}/ssh_config'"
+    done = run(cluster, folder, f"ansible-playbook -i closed.ini lvs.cluster.adopt {options}")
+    assert done.returncode == 2, done.stdout
+    assert "did not reach every host (d" in " ".join(done.stdout.split())
+    assert "would change no service" not in " ".join(done.stdout.split())
+
+
 def test_adopt_carries_everything_and_its_preview_runs(cluster):
     folder = cluster.folder.parent
     done = run(cluster, folder, "ansible-playbook -i lab/inventory.ini lvs.cluster.adopt -e adopt_dest=adopted")

@@ -4,53 +4,60 @@
 
 from __future__ import annotations
 
-import json
-import re
-import subprocess
-import tempfile
-from pathlib import Path
+import os
+from functools import partial
 
 import pytest
-from cluster import Cluster
-from existing_pair import PAIR, VIP, holders, write
+from existing_pair import VIP, holders, write
 from netns import wait
-from pages import HOWTO, blocks, installed, typed
+from pages import typed
+from recipe_clients import ask_proxy
+from recipe_hosts import copy_programs, paste_recipe, read_status, run_keepalived, time_on_hosts
+from recipes import PROXY, SCRIPTS
 
 pytestmark = pytest.mark.hosts
 
 PAGE = "floating-address"
-PROXY = "defaults\n mode http\n timeout client 5s\nfrontend f\n bind :80\n"
-PROXY += " http-request return status 200 content-type text/plain string {name}\n"
+UNIT_FILE = "/etc/systemd/system/haproxy.service"
 UNIT = "[Service]\nType=notify\nExecStart=/usr/sbin/haproxy -Ws -f /etc/haproxy.cfg\n"
-
-
-def install_haproxy(cluster, folder):
-    """This machine's HAProxy, with the libraries that the hosts lack."""
-    linked = subprocess.run(["ldd", "/usr/sbin/haproxy"], check=True, capture_output=True, text=True).stdout
-    missing = cluster.ssh(
-        "d1", f"for f in {' '.join(re.findall(r'=> (/[^ ]+)', linked))}; do [ -e $f ] || echo $f; done"
-    )
-    archive = folder / "haproxy.tar"
-    subprocess.run(["tar", "chPf", archive, "/usr/sbin/haproxy", *missing.stdout.split()], check=True)
-    for name in cluster.hosts:
-        cluster.unpack(name, archive)
-        write(cluster, name, {"/etc/haproxy.cfg": PROXY.format(name=name), "/etc/systemd/system/haproxy.service": UNIT})
-        cluster.ssh(name, "systemctl start haproxy")
 
 
 @pytest.fixture(scope="module")
 def user():
-    with tempfile.TemporaryDirectory(prefix="page") as name:
-        folder = Path(name)
-        cluster = Cluster.up(folder / "lab", PAIR, ttl=2400)
-        try:
-            install_haproxy(cluster, folder)
-            inventory, description = blocks(HOWTO / f"{PAGE}.md")[:2]
-            made = installed(cluster, folder / "home", inventory.text)
-            (made.folder / description.caption).write_text(description.text)
-            yield made
-        finally:
-            cluster.down()
+    with paste_recipe("proxy") as made:
+        copy_programs(made.cluster, ["/usr/sbin/haproxy"])
+        for name in made.cluster.hosts:
+            write(made.cluster, name, {"/etc/haproxy.cfg": PROXY.replace("NAME", name), UNIT_FILE: UNIT})
+            made.cluster.ssh(name, "systemctl start haproxy")
+        yield made
+
+
+def measure(cluster, engine, signal):
+    """Print the time of a failover after this signal to HAProxy on d1, and start it again."""
+    took, _promotion = time_on_hosts(cluster, partial(ask_proxy, VIP), f"systemctl kill -s {signal} haproxy")
+    print(f"haproxy, SIG{signal}: {engine} {took:.2f} s, load {os.getloadavg()[0]:.1f}")
+    assert wait(lambda: holders(cluster) == ["d2"], 20, 0.5) is not None
+    cluster.ssh("d1", "systemctl restart haproxy")
+
+
+def read_instance(cluster, name):
+    return read_status(cluster, name)["vrrp"]["instances"]["web"]
+
+
+def test_the_time_of_keepalived_with_a_script(user):
+    with run_keepalived(user.cluster, "proxy", SCRIPTS["proxy"]):
+        measure(user.cluster, "keepalived", "KILL")
+
+
+def test_a_misspelt_unit_is_refused_in_check_mode(user):
+    path = user.folder / "group_vars" / "all.yml"
+    text = path.read_text()
+    path.write_text(text.replace("unit: haproxy", "unit: haprxy"))
+    try:
+        output = user.type("! ansible-playbook -i inventory.yml lvs.cluster.site --check")
+    finally:
+        path.write_text(text)
+    assert "error[no-such-unit]: this host has no unit haprxy.service" in " ".join(output.split())
 
 
 def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
@@ -59,10 +66,40 @@ def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     assert wait(lambda: len(holders(user.cluster)) == 1, 20, 0.5) is not None
     assert "ip_vs" not in user.cluster.ssh("d1", "cat /proc/modules").stdout
     user.cluster.ssh("d1", "systemctl daemon-reload")
-    status = json.loads(user.cluster.ssh("d1", "lvs-agent status --json").stdout)
+    status = read_status(user.cluster, "d1")
     (tracked,) = status["vrrp"]["instances"]["web"]["tracked"]
     assert (tracked["state"], tracked["last"].partition(";")[0]) == ("up", "haproxy.service: active")
     assert status["problems"] == []
+
+
+@pytest.mark.parametrize("signal", ["KILL", "STOP"])
+def test_a_dead_or_frozen_proxy_loses_the_address(user, signal):
+    cluster = user.cluster
+    if holders(cluster) != ["d1"]:
+        assert wait(lambda: read_instance(cluster, "d1")["state"] == "BACKUP", 20, 0.5) is not None
+        cluster.ssh("d2", "systemctl stop haproxy")
+        assert wait(lambda: holders(cluster) == ["d1"], 20, 0.5) is not None
+        cluster.ssh("d2", "systemctl start haproxy")
+    assert wait(lambda: read_instance(cluster, "d2")["state"] == "BACKUP", 20, 0.5) is not None
+    measure(cluster, "agent", signal)
+
+
+def test_a_unit_without_a_file_differs_from_a_stopped_one(user):
+    cluster = user.cluster
+    (backup,) = set(cluster.hosts) - set(holders(cluster))
+    for command, text, unchecked in (
+        ("systemctl stop haproxy; systemctl reset-failed", "inactive", False),
+        (f"mv {UNIT_FILE} /root; systemctl daemon-reload", "not-found", True),
+        (f"mv /root/haproxy.service {UNIT_FILE}; systemctl daemon-reload; systemctl start haproxy", "active", False),
+    ):
+        cluster.ssh(backup, command)
+
+        def is_shown(text=text, unchecked=unchecked):
+            (tracked,) = read_instance(cluster, backup)["tracked"]
+            return tracked["last"].startswith(f"haproxy.service: {text};") and tracked["unchecked"] is unchecked
+
+        assert wait(is_shown, 20, 0.5) is not None, text
+    assert wait(lambda: read_instance(cluster, backup)["state"] == "BACKUP", 20, 0.5) is not None
 
 
 def test_the_drill_kills_haproxy_and_the_other_host_answers(user):
