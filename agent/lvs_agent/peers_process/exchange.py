@@ -72,17 +72,23 @@ class Exchange:
         try:
             with self._inside(), Ipvs() as ipvs:
                 daemon = next((one for one in ipvs.daemons() if one.state == STATE_BACKUP and not is_deaf(one)), None)
-                if daemon is not None and (daemon, index := find_index(daemon.interface)) != (
-                    self._daemon,
-                    self._index,
-                ):
-                    self.close()
-                    self.taker, self._index = ConnectionReceiver(self._loop, daemon, self.connections), index
+                if daemon is not None:
+                    self._open_receiver(daemon)
         except OSError as error:
             log.debug("no sync daemon to be seen: %s", error)
             daemon = None
         self._daemon = daemon
         return -1 if daemon is None else daemon.syncid
+
+    def _open_receiver(self, daemon: Daemon) -> None:
+        index = find_index(daemon.interface)
+        if (daemon, index) == (self._daemon, self._index):
+            return
+        if self.taker is not None:
+            self.taker.close()
+            for taken in self.taken.values():  # the end of an answer that it was passing on never comes
+                taken.asking = False
+        self.taker, self._index = ConnectionReceiver(self._loop, daemon, self.connections), index
 
     def ask(self, name: str, stream: Stream | None, *, last: bool, whole: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
@@ -128,6 +134,7 @@ class Exchange:
         taken.rounds, taken.connections = taken.rounds + 1, taken.connections + count
 
         def compared(lacking: int) -> None:
+            taken = self.taken.setdefault(name, TransferProgress())  # `restart` may have replaced it meanwhile
             taken.lacking, taken.asking = lacking, False
             slow = self._loop.now() - taken.asked_at > SLOW
             taken.last = taken.last or slow

@@ -111,8 +111,9 @@ class Handover:
         )
         if waits and waits != self.waits:
             log.info("before it takes over, this director waits for %s", ", ".join(waits))
-        self.waits, serving = waits, cluster.find_serving(now)
+        serving = cluster.find_serving(now)
         late = [name for name in serving if cluster.peers[name].given and not self._has_last_answer(name)]
+        self.waits = waits or tuple(f"the newest connections of {name}" for name in late)
         effect = self._step_gate(gate.Event.BLOCKED if waits else gate.Event.NEARLY_READY if late else gate.Event.READY)
         if effect is gate.Effect.REPEAT_LAST:
             for taken in self._exchange.taken.values():

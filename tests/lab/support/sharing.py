@@ -27,8 +27,10 @@ NAMES = ("d1", "d2", "d3")
 GUEST = os.environ.get("LAB") == "uml"
 NFT = """#!/bin/sh
 [ "$1" = -f ] || exec /usr/sbin/nft "$@"
-sed -e 's/netdev lvs/bridge lvs/; s/arp lvs/bridge arp_lvs/; s/ingress device "eth0"/prerouting/; s/oifname "eth0" //' |
-    exec /usr/sbin/nft -f -
+# no pipeline: its nft would outlive a kill of this program
+exec /usr/sbin/nft -f - <<END
+$(sed -e 's/netdev lvs/bridge lvs/; s/arp lvs/bridge arp_lvs/; s/ingress device "eth0"/prerouting/; s/oifname "eth0" //')
+END
 """
 CONF = """global_defs {{
     router_id {name}

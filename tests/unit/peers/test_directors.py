@@ -135,6 +135,30 @@ def until(loop: Loop, condition: Callable[[], object], limit: float = 20.0) -> N
         loop.turn(0.01)
 
 
+@pytest.mark.parametrize("is_remade", [False, True], ids=["same interface", "interface made again"])
+def test_a_return_that_begins_while_an_answer_is_entered(
+    pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, is_remade: bool
+) -> None:
+    loop, (serves, _told, _kernel, plan), (returns, told, _other_kernel, other) = pair(500)
+    serves.on_states({"VI_1": "MASTER"})
+    serves.configure(plan)
+    returns.configure(other)
+    until(loop, lambda: returns.cluster.find_serving(loop.now()))
+    transfers, (name,) = returns.host.exchange, returns.cluster.peers
+    returns.handover.find_daemon()
+    transfers.ask(name, returns.host.streams.find_stream(name), last=False, whole=True)
+    until(loop, lambda: transfers.taken[name].rounds and transfers.taker._waiting)
+    if is_remade:
+        monkeypatch.setattr(exchange, "find_index", lambda _name: 99)
+
+    def may_take_over() -> bool:
+        returns.on_returning()
+        assert report(returns)["waits_for"] or not returns.handover.gate.is_closed
+        return messages.Returned(switch=True) in told
+
+    until(loop, may_take_over)
+
+
 @pytest.mark.parametrize("loses", [0, 2])
 def test_one_that_returns_gets_everything(pair: Callable[..., Any], loses: int) -> None:
     loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500, loses)
