@@ -48,7 +48,7 @@ class ActionModule(ActionBase):
         directors: dict[str, Any] = {}
         if args["directors"] is None:
             out = check.check_all(known)
-            out.odd.extend(yaml_numbers_io.find_in_inventory(known))
+            out.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
             if not out.errors:
                 memberships, unknown = check.all_memberships(out.documents, known)
                 out.errors.extend(unknown)
@@ -67,7 +67,7 @@ class ActionModule(ActionBase):
             }
             out = check.check(rendered, args["engines"])
             configs = self._task.args["directors"]  # validation can drop the positions of the values
-            out.odd.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
+            out.cluster_warnings.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
         warnings = check.fold_warnings(out)
         if out.errors:
             result.update(failed=True, msg="\n".join([*out.errors, *warnings]))
@@ -93,7 +93,7 @@ def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, Any]
     return {
         host: {
             "digest": digest(octets(out.texts[host])),
-            "needs": director_needs.wanted(document, host, known),
+            "needs": director_needs.all_needs(document, host, known),
             "routers": standing.dump_routers(adverts.list_routers(document)),
             "version": version if engines[host] == "agent" else "",
         }

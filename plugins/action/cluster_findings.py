@@ -35,7 +35,7 @@ class ActionModule(ActionBase):
         except ValueError as error:
             result.update(failed=True, msg=f"address: {error}")
             return result
-        views = {host: view for host, view in args["views"].items() if isinstance(view, dict)}
+        views: dict[str, Any] = {host: view for host, view in args["views"].items() if isinstance(view, dict)}
         cluster = findings.Cluster(
             addresses=addresses,
             roles={

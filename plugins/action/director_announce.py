@@ -23,7 +23,9 @@ class ActionModule(KeepalivedConfig):
         if args.get("state", "present") == "present" and isinstance(description, dict) and "announce" in description:
             rendered = self._described(args, variables)
             host, known = str(variables["inventory_hostname"]), inventory.of_task(variables)
-            checked = director_needs.check(rendered.text or "", PATH, host.split(".", 1)[0], "agent", rendered.shown)
+            checked = director_needs.check(
+                rendered.text or "", PATH, host.split(".", 1)[0], "agent", rendered.render_finding
+            )
             if rendered.text is None or checked.document is None:
                 result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes, *checked.errors]))
                 return result

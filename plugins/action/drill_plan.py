@@ -43,7 +43,7 @@ class ActionModule(ActionBase):
         path = os.path.abspath(args["path"])
         try:
             content = inventory.plain(self._loader.load_from_file(path))
-            known = drill_plan.Known(
+            known = drill_plan.Catalogue(
                 options,
                 inventory.plain(args["scenarios"]),
                 inventory.of_task(variables).groups["all"],

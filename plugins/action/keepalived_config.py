@@ -104,12 +104,12 @@ class ActionModule(ActionBase):
         self, rendered: render.Described, path: str, engine: str, task_vars: dict[str, Any]
     ) -> tuple[dict[str, Any], bool]:
         config_id = str(task_vars.get("inventory_hostname", "")).split(".", 1)[0]
-        checked = director_needs.check(rendered.text or "", path, config_id, engine, rendered.shown)
+        checked = director_needs.check(rendered.text or "", path, config_id, engine, rendered.render_finding)
         if checked.document is None:
             return {"failed": True, "msg": "\n".join([*checked.errors, *checked.warnings])}, False
         known, host = inventory.of_task(task_vars), str(task_vars["inventory_hostname"])
         return {
             "findings": checked.warnings,
             "warnings": list(checked.warnings),
-            "needs": director_needs.wanted(checked.document, host, known),
+            "needs": director_needs.all_needs(checked.document, host, known),
         }, True

@@ -29,7 +29,7 @@ class ActionModule(ActionBase):
         try:
             if not args.get("interface"):
                 args = segment_interface.completed(args, host, inventory.of_task(variables))
-            clock = clock_io.measured(lambda words: self._low_level_execute_command(words, sudoable=False))
+            clock = clock_io.measure(lambda words: self._low_level_execute_command(words, sudoable=False))
         except ValueError as error:
             result.update(failed=True, msg=str(error))
             return result
@@ -38,7 +38,7 @@ class ActionModule(ActionBase):
         packed = result.pop("capture", None)
         if packed is None or result.get("failed"):
             return result
-        data = capture.shifted(zlib.decompress(base64.b64decode(packed)), -clock.offset)
+        data = capture.shift_times(zlib.decompress(base64.b64decode(packed)), -clock.offset)
         place = pathlib.Path(str(args["dest"])) / captures_io.name(host, time.time())
         try:
             place.parent.mkdir(parents=True, exist_ok=True)

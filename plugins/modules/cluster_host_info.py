@@ -118,7 +118,7 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg=f"keepalived's setup cannot be read: {error}. Run the play as root, with --become")
     files = other_tools.files()
-    addresses = other_tools.held(output_of("ip", "-o", "address", "show"))
+    addresses = other_tools.parse_addresses(output_of("ip", "-o", "address", "show"))
     virtual = {one.address for one in addresses if one.link in LINKS and one.address not in ("127.0.0.1", "::1")}
     facts = {
         "node": platform.node(),

@@ -142,7 +142,7 @@ def places(texts: list[str]) -> tuple[tuple[str, int], ...]:
 
 def arm(module: AnsibleModule) -> None:
     options = module.params
-    asked = fault.Fault(
+    requested = fault.Fault(
         name=options["name"],
         do=tuple(options["do"]),
         undo=tuple(options["undo"]),
@@ -153,7 +153,7 @@ def arm(module: AnsibleModule) -> None:
         host=os.uname().nodename,
     )
     if not module.check_mode:
-        fault.arm(asked)
+        fault.arm(requested)
     module.exit_json(changed=True)
 
 

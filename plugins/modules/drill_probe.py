@@ -238,7 +238,7 @@ OPTIONS = {
 }
 
 
-def proved(module: AnsibleModule, settings: Settings) -> Settings:
+def with_proof(module: AnsibleModule, settings: Settings) -> Settings:
     """The settings, after checking that a director answers on this segment.
 
     Otherwise, or if this user may not listen on the segment, the probe has to wait for a director's datagram. Fails if
@@ -253,10 +253,10 @@ def proved(module: AnsibleModule, settings: Settings) -> Settings:
             reason = f"nothing was sent: {address} {where}, so a director has to prove that it has it"
             module.fail_json(msg=f"{reason}. Set mark_port and mark_token (drill_probe_address in the role drill)")
         return waiting
-    seen = []
+    sightings = []
     if way and way["dev"] != "lo":
-        seen = observe.observe(module.run_command, way["dev"], [address], 1.2, 0.3)["sightings"]
-    reason = proof.refusal(address, way, seen, module.params["director_mac"])
+        sightings = observe.observe(module.run_command, way["dev"], [address], 1.2, 0.3)["sightings"]
+    reason = proof.refusal(address, way, sightings, module.params["director_mac"])
     if reason:
         module.fail_json(msg=f"nothing was sent: {reason}")
     return settings
@@ -276,7 +276,7 @@ def start(module: AnsibleModule) -> None:
     if module.check_mode:
         module.exit_json(changed=True, log=settings.log, waits=False)
     if options["director_mac"]:
-        settings = proved(module, settings)
+        settings = with_proof(module, settings)
     if os.path.exists(settings.log):
         os.unlink(settings.log)
     module.exit_json(changed=True, log=settings.log, pid=probe.start(settings), waits=settings.waits)

@@ -108,7 +108,7 @@ BOOT = "/proc/sys/kernel/random/boot_id"
 
 
 def own_addresses(module: AnsibleModule) -> list[str]:
-    """This host's addresses, so that captures can be told with its name."""
+    """This host's addresses, so that its name can be shown for them in captures."""
     try:
         return [address for address, _interface in observe.own_addresses(module.run_command)]
     except observe.ObserveError:
@@ -127,27 +127,27 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    asked = module.params
+    params = module.params
     try:
-        since, until = int(float(asked["since"])), int(float(asked["until"])) + 1
+        since, until = int(float(params["since"])), int(float(params["until"])) + 1
     except ValueError:
         module.fail_json(msg="since and until: the action plugin of this module gives them as seconds since 1970")
     try:
         with open(BOOT, encoding="ascii") as file:
             boot = file.read().strip().replace("-", "")
-        bounds = journal_io.Bounds(asked["lines"], asked["mebibytes"] << 20)
+        bounds = journal_io.Bounds(params["lines"], params["mebibytes"] << 20)
         window = [f"--since=@{since}", f"--until=@{until}"]
         entries = journal_io.read(window, journal.ENGINES, bounds)
         before = journal_io.before(since, 1000, journal.STATES)
         kernel = journal_io.read(window, journal.KERNEL, bounds, journal.is_relevant)
-        now = {"at": time.time(), "mono": time.clock_gettime(time.CLOCK_MONOTONIC), "boot": boot}
+        now: journal.Moment = {"at": time.time(), "mono": time.clock_gettime(time.CLOCK_MONOTONIC), "boot": boot}
         starts = journal_io.starts([*entries, *kernel], since, now)
     except (OSError, journal_io.JournalError) as error:
         module.fail_json(msg=str(error))
     if os.geteuid():
         bounds.left_out.append("lines that only root may read: the play runs without become")
-    texts, served = changes_io.texts(asked["path"]), changes_io.document(asked["path"])
-    hide = changes_io.hider(texts, served)
+    texts, served = changes_io.texts(params["path"]), changes_io.document(params["path"])
+    hide = changes_io.make_masker(texts, served)
     log = {
         "now": now,
         "entries": journal.without_secrets(entries, hide),
@@ -155,10 +155,10 @@ def main() -> None:
         "before": journal.without_secrets(before, hide),
         "starts": starts,
         "left_out": bounds.left_out,
-        "changes": changes_io.history(asked["path"], texts),
+        "changes": changes_io.history(params["path"], texts),
         "routers": changes_io.known_routers(served),
         "addresses": own_addresses(module),
-        "captures": capture_io.kept(asked["captures"], since, bounds.left_out),
+        "captures": capture_io.read_stored(params["captures"], since, bounds.left_out),
     }
     packed = base64.b64encode(zlib.compress(json.dumps(readable(log)).encode(), 6)).decode()
     module.exit_json(changed=False, log=packed, lines=len(entries) + len(kernel))

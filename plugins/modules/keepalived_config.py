@@ -153,7 +153,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FI
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 
-def shown(data: bytes) -> str:
+def encode_for_diff(data: bytes) -> str:
     """The masked text for the diff of the action plugin. It is in hexadecimal, because Ansible would otherwise find and
     hide the option `content` in it."""
     return octets(output.masked(from_octets(data))).hex()
@@ -163,11 +163,11 @@ def write(module: AnsibleModule) -> None:
     """Compare the current file with the digest. If the action plugin has copied the new file, test it and install
     it."""
     path, source = module.params["path"], module.params["_source"]
-    before, was = file_io.content(path), original_state.read_file_state(path)
+    before, original = file_io.content(path), original_state.read_file_state(path)
     differ = before is None or file_io.digest(before) != module.params["_digest"]
     if before is not None and not differ and file_io.is_private(path):
         module.exit_json(changed=False)
-    result: dict[str, Any] = {"changed": True, "_before": shown(before or b""), "_differ": differ}
+    result: dict[str, Any] = {"changed": True, "_before": encode_for_diff(before or b""), "_differ": differ}
     if module.check_mode or source is None:
         module.exit_json(**result)
     data = file_io.consume(source)
@@ -181,7 +181,7 @@ def write(module: AnsibleModule) -> None:
             module.fail_json(msg="\n".join(refused))
         if module.params["backup"] and before is not None:
             result["backup_file"] = file_io.keep(path, before)
-        original_state.remember(path, was)
+        original_state.remember(path, original)
         os.replace(staged, path)
     finally:
         if os.path.exists(staged):
@@ -192,11 +192,15 @@ def write(module: AnsibleModule) -> None:
 def remove(module: AnsibleModule) -> None:
     """Restore the original file. A file that this collection never changed stays as it is."""
     path = module.params["path"]
-    was, before = original_state.file(path), file_io.content(path)
-    if was is None:
+    original, before = original_state.file(path), file_io.content(path)
+    if original is None:
         module.exit_json(changed=False)
-    result = {"changed": True, "_before": shown(before or b""), "_after": shown(was.data or b"")}
-    result["_differ"] = before != was.data
+    result = {
+        "changed": True,
+        "_before": encode_for_diff(before or b""),
+        "_after": encode_for_diff(original.data or b""),
+    }
+    result["_differ"] = before != original.data
     if not module.check_mode:
         if module.params["backup"] and before is not None:
             result["backup_file"] = file_io.keep(path, before)

@@ -332,54 +332,56 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import H
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record, runner, settle_all
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import OWNER
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server_firewall import HostRules
-from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Record, Want, with_owners
-from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, beside
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Desired, Kind, Record, with_owners
+from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, combine
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
 
 
-def wanted_by(module: AnsibleModule, rules: HostRules, cluster: dict[str, Any]) -> Want:
+def cluster_settings(module: AnsibleModule, rules: HostRules, cluster: dict[str, Any]) -> Desired:
     """The settings for the services of one cluster."""
     name, services, director = cluster["name"], cluster["services"], cluster.get("director")
     if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
         module.fail_json(msg=f"name: {name!r} has other signs than letters, digits, '-' and '_'")
     try:
-        want = {**real_server.live(services, module.params["route"]), **(real_server.DIRECTOR if director else {})}
+        desired = {**real_server.live(services, module.params["route"]), **(real_server.DIRECTOR if director else {})}
     except real_server.AddressError as error:
         module.fail_json(msg=f"virtual_ipaddress: {error}")
     if module.params["service_manager"] == "systemd":
-        want.update(at_boot(name, want, has_systemd()))
-    return {**want, **rules.of_cluster(name, cluster)}
+        desired.update(at_boot(name, desired, has_systemd()))
+    return {**desired, **rules.of_cluster(name, cluster)}
 
 
-def asked(module: AnsibleModule, record: Record, rules: HostRules) -> dict[str, Want | None]:
+def settings_by_owner(module: AnsibleModule, record: Record, rules: HostRules) -> dict[str, Desired | None]:
     """The settings for each cluster. None for a cluster that the host leaves, such as one that is missing in
     `clusters`."""
     options = module.params
     if options["clusters"] is not None:
-        wanted: dict[str, Want | None] = {OWNER + name: None for name in real_server.owners(record)}
+        by_owner: dict[str, Desired | None] = {OWNER + name: None for name in real_server.owners(record)}
         clusters = options["clusters"] if options["state"] == "present" else ()
-        wanted.update({OWNER + one["name"]: wanted_by(module, rules, one) for one in clusters})
-        wants = [want for want in wanted.values() if want]
-        real_server.one_way(wants, options["route"])
-        real_server.check_together([service for one in clusters for service in one["services"]], wants)
-        return wanted
+        by_owner.update({OWNER + one["name"]: cluster_settings(module, rules, one) for one in clusters})
+        desired_sets = [desired for desired in by_owner.values() if desired]
+        real_server.one_way(desired_sets, options["route"])
+        real_server.check_together([service for one in clusters for service in one["services"]], desired_sets)
+        return by_owner
     if options["state"] == "absent":
         return {OWNER + options["name"]: None}
     if not options["virtual_ipaddress"]:
         module.fail_json(msg="virtual_ipaddress: a real server that is present needs at least one address")
     service = {"lvs_method": options["lvs_method"], "virtual_ipaddress": options["virtual_ipaddress"]}
-    return {OWNER + options["name"]: wanted_by(module, rules, {"name": options["name"], "services": [service]})}
+    return {OWNER + options["name"]: cluster_settings(module, rules, {"name": options["name"], "services": [service]})}
 
 
-def kept(owner: str, old: Want | None, want: Want | None) -> Want | None:
+def with_old_settings(owner: str, old: Desired | None, desired: Desired | None) -> Desired | None:
     """The new settings of a cluster together with its old ones."""
-    return beside(owner[len(OWNER) :], old, want) if old and want else want or old
+    return combine(owner[len(OWNER) :], old, desired) if old and desired else desired or old
 
 
-def agent(module: AnsibleModule, record: Record, rules: HostRules, wanted: dict[str, Want | None]) -> Want | None:
+def load_agent_settings(
+    module: AnsibleModule, record: Record, rules: HostRules, by_owner: dict[str, Desired | None]
+) -> Desired | None:
     """The settings for the load agent. None without that option, or if the host is no longer a real server."""
-    others = {OWNER + name for name in real_server.owners(record)} - set(wanted)
-    if module.params["load_agent"] is None or not (others or any(want is not None for want in wanted.values())):
+    others = {OWNER + name for name in real_server.owners(record)} - set(by_owner)
+    if module.params["load_agent"] is None or not (others or any(desired is not None for desired in by_owner.values())):
         return None
     if module.params["service_manager"] != "systemd":
         module.fail_json(msg="load_agent: it is a service of systemd: leave it out, or set service_manager: systemd")
@@ -387,7 +389,7 @@ def agent(module: AnsibleModule, record: Record, rules: HostRules, wanted: dict[
 
     try:
         options = module.params["load_agent"]
-        return {**deploy_io.want(options), **rules.of_load_agent(options["port"], options["allow"])}
+        return {**deploy_io.desired_settings(options), **rules.of_load_agent(options["port"], options["allow"])}
     except ValueError as error:
         module.fail_json(msg=f"load_agent: {error}")
         raise
@@ -444,21 +446,29 @@ def main() -> None:
     units = options["service_manager"] == "systemd"
     rules = HostRules(runner(module), options["firewall"], units=units, mtu=options["tunnel_mtu"])
     try:
-        wanted = asked(module, record, rules)
-        both = {owner: kept(owner, record.owners.get(owner), want) for owner, want in wanted.items()}
-        wanted[load_agent.OWNER] = both[load_agent.OWNER] = agent(module, record, rules, wanted)
+        by_owner = settings_by_owner(module, record, rules)
+        combined = {
+            owner: with_old_settings(owner, record.owners.get(owner), desired) for owner, desired in by_owner.items()
+        }
+        by_owner[load_agent.OWNER] = combined[load_agent.OWNER] = load_agent_settings(module, record, rules, by_owner)
     except (HostError, ValueError) as error:
         module.fail_json(msg=str(error))
     for warning in dict.fromkeys(rules.warnings):
         module.warn(warning)
     phase = module.params["phase"]
-    stages = [both] if phase == "add" else [both, wanted] if phase == "remove" and module.check_mode else [wanted]
-    addresses = sorted({s.name for want in stages[-1].values() for s in want or () if s.kind is Kind.ADDRESS})
-    needed = {s for want in with_owners(record, wanted).owners.values() for s in want}
-    stays = {s for want in both.values() for s in want or ()} - needed if phase == "add" else set()
+    stages = (
+        [combined]
+        if phase == "add"
+        else [combined, by_owner]
+        if phase == "remove" and module.check_mode
+        else [by_owner]
+    )
+    addresses = sorted({s.name for desired in stages[-1].values() for s in desired or () if s.kind is Kind.ADDRESS})
+    needed = {s for desired in with_owners(record, by_owner).owners.values() for s in desired}
+    stays = {s for desired in combined.values() for s in desired or ()} - needed if phase == "add" else set()
     extra = {} if module.params["clusters"] is None else {"clusters": module.params["clusters"]}
     extra["kept"] = [f"{one.kind.name.lower()} {one.name}" for one in sorted(stays)]
-    extra["joined"] = sorted(set(real_server.owners(with_owners(record, wanted))) - set(real_server.owners(record)))
+    extra["joined"] = sorted(set(real_server.owners(with_owners(record, by_owner))) - set(real_server.owners(record)))
     settle_all(module, record, stages, virtual_ipaddress=addresses, **extra)
 
 

@@ -124,75 +124,77 @@ def table() -> list[ipvs_table.Row]:
     return list(ipvs_table.rows(observer.read_text(observer.IP_VS)))
 
 
-def refuse_unknown(module: AnsibleModule, places: list[plan.Place], asked: plan.Asked) -> None:
+def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan.Target) -> None:
     """Fail if this director does not have the server. It may be mistyped, or belong to another cluster."""
-    why = plan.unknown(places, asked)
-    if why:
-        module.fail_json(msg=why, real_servers=list(dict.fromkeys(destination for _service, destination in places)))
+    reason = plan.unknown(places, target)
+    if reason:
+        module.fail_json(msg=reason, real_servers=list(dict.fromkeys(destination for _service, destination in places)))
 
 
-def by_agent(module: AnsibleModule, asked: plan.Asked, drains: list[dict[str, Any]]) -> dict[str, Any]:
+def by_agent(module: AnsibleModule, target: plan.Target, drains: list[dict[str, Any]]) -> dict[str, Any]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
-    if asked.service:
+    if target.service:
         module.fail_json(msg="service: the agent takes a server out of all its services; say port instead")
     out = {row["server"] for row in drains if "maintenance" not in row}
     places = plan.places_of_agent((ask_agent("status") or {}).get("status") or {})
-    names = {plan.as_asked(server, asked.port): asked._replace(servers=(server,)) for server in asked.servers}
-    here = [name for name, one in names.items() if name in out or not plan.unknown(places, one)]
-    if not here:
-        refuse_unknown(module, places, asked)
-    wanted = module.params["state"] != "serving"
-    todo = [name for name in here if (name in out) is not wanted]
+    names = {plan.format_server(server, target.port): target._replace(servers=(server,)) for server in target.servers}
+    served_names = [name for name, one in names.items() if name in out or not plan.unknown(places, one)]
+    if not served_names:
+        refuse_unknown(module, places, target)
+    draining = module.params["state"] != "serving"
+    todo = [name for name in served_names if (name in out) is not draining]
     rows = table()
-    planned = plan.drain(rows, plan.concerned(rows, asked), {}, module.params["floor"]) if wanted else plan.Plan()
+    planned = (
+        plan.drain(rows, plan.matching_rows(rows, target), {}, module.params["floor"]) if draining else plan.Plan()
+    )
     if planned.refused:
         module.fail_json(msg="\n".join(planned.refused))
     if not module.check_mode:
-        send_to_agent(module, todo, wanted)
-    words = ("serving", "drained") if wanted else ("drained", "serving")
+        send_to_agent(module, todo, draining)
+    words = ("serving", "drained") if draining else ("drained", "serving")
     before, after = ("".join(f"{name} {word}\n" for name in todo) for word in words)
     weights = {plan.place(row): weight for row, weight in planned.changes}
     return {"changed": bool(todo), "weights": weights, "diff": {"before": before, "after": after}}
 
 
-def send_to_agent(module: AnsibleModule, names: list[str], wanted: bool) -> None:
+def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> None:
     """Send the command for each address. If the agent refuses one of them, undo the earlier ones."""
-    command, words = ("drain", {"floor": module.params["floor"]}) if wanted else ("undrain", {})
+    command, words = ("drain", {"floor": module.params["floor"]}) if draining else ("undrain", {})
     for number, name in enumerate(names):
         answer = ask_agent(command, server=name, **words)
         if answer is None or not answer.get("ok"):
-            for done in names[:number] if wanted else ():
-                ask_agent("undrain", server=done)
+            for earlier in names[:number] if draining else ():
+                ask_agent("undrain", server=earlier)
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
 
 
-def by_kernel(module: AnsibleModule, asked: plan.Asked) -> dict[str, Any]:
+def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, Any]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
     rows, record, held, state = table(), records_io.weights(), records_io.held(), module.params["state"]
     document = records_io.document(module.params["path"])
     pool_entries = list(hold.pool_entries(document)) if document else []
     places = [*(entry.place for entry in pool_entries), *((row.service, row.destination) for row in rows)]
     places += [*map(plan.split, record), *((None, server) for one in held.values() for server in one.servers)]
-    refuse_unknown(module, places, asked)
-    mine = plan.concerned(rows, asked)
+    refuse_unknown(module, places, target)
+    matching = plan.matching_rows(rows, target)
     files: dict[str, Texts] = {}
     if state == "serving":
-        planned = plan.restore(mine, record, asked)
-        files = {path: (one.content, one.original) for path, one in held.items() if one.of(asked)}
+        planned = plan.restore(matching, record, target)
+        files = {path: (one.content, one.original) for path, one in held.items() if one.of(target)}
     else:
-        planned = plan.drain(rows, mine, record, module.params["floor"])
+        planned = plan.drain(rows, matching, record, module.params["floor"])
         if state == "maintenance" and document:
-            numbers = hold.numbers(pool_entries, hold.followed(document), asked)
+            numbers = hold.numbers(pool_entries, hold.followed(document), target)
             files = {path: (records_io.text(path), f"{number}\n") for path, number in numbers.items()}
-        for line in hold.doubts(pool_entries, set(files), mine, asked, lasting=state == "maintenance"):
+        for line in hold.list_warnings(pool_entries, set(files), matching, target, lasting=state == "maintenance"):
             module.warn(line)
         files = {path: texts for path, texts in files.items() if texts[0] != texts[1]}
     if planned.refused:
         module.fail_json(msg="\n".join(planned.refused))
     program = module.get_bin_path("ipvsadm", required=bool(planned.changes))  # type: ignore[no-untyped-call]
     if not module.check_mode:
-        servers = [entry.place[1] for entry in pool_entries if asked.means(entry.place[1], entry.place[0])]
-        carry_out(module, program, planned, files, asked, servers)
+        servers = [entry.place[1] for entry in pool_entries if target.matches(entry.place[1], entry.place[0])]
+        carry_out(module, program, planned, files, target, servers)
     notes = [
         *((plan.place(row), f"weight {row.weight}", f"weight {weight}") for row, weight in planned.changes),
         *((path, *((text or "is not there").strip() for text in texts)) for path, texts in files.items()),
@@ -207,25 +209,25 @@ def carry_out(
     program: str,
     planned: plan.Plan,
     files: dict[str, Texts],
-    asked: plan.Asked,
+    target: plan.Target,
     servers: list[str],
 ) -> None:
     """Save the current weights and file contents, then change them."""
     if planned.record != records_io.weights():
         records_io.remember_weights(planned.record)
     if module.params["state"] == "serving":
-        records_io.release_drain(asked)
+        records_io.release_drain(target)
     for row, weight in planned.changes:
         module.run_command([program, *plan.command(row, weight)], check_rc=True)  # type: ignore[no-untyped-call]
     if module.params["state"] == "maintenance" and files:
         records_io.hold({path: str(then) for path, (_now, then) in files.items()}, servers)
 
 
-def left(asked: plan.Asked, seconds: float) -> int:
+def wait_for_connections(target: plan.Target, seconds: float) -> int:
     """Wait up to `seconds` for the end of all connections. Returns the number of active ones that are left."""
     ends = time.monotonic() + seconds
     while True:
-        active = sum(row.active for row in plan.concerned(table(), asked))
+        active = sum(row.active for row in plan.matching_rows(table(), target))
         if not active or time.monotonic() >= ends:
             return active
         time.sleep(0.5)
@@ -249,14 +251,16 @@ def main() -> None:
         servers = tuple(str(ipaddress.ip_address(address)) for address in options["server"])
     except ValueError as error:
         module.fail_json(msg=f"server: {error}")
-    asked = plan.Asked(servers, options["port"], options["service"])
+    target = plan.Target(servers, options["port"], options["service"])
     answer = ask_agent("drains")
     try:
-        result = by_agent(module, asked, answer["drains"]) if answer and answer.get("ok") else by_kernel(module, asked)
+        result = (
+            by_agent(module, target, answer["drains"]) if answer and answer.get("ok") else by_kernel(module, target)
+        )
     except OSError as error:
         module.fail_json(msg=str(error))
     waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
-    active = left(asked, waits)
+    active = wait_for_connections(target, waits)
     if active and waits:
         module.warn(f"{' and '.join(servers)} has {active} active connections left after {waits} s")
     module.exit_json(active=active, **result)

@@ -121,25 +121,25 @@ def main() -> None:
         required_one_of=[("interface", "near")],
         supports_check_mode=True,
     )
-    asked = module.params
-    if not 0.2 <= asked["seconds"] <= 300:
-        module.fail_json(msg=f"seconds: {asked['seconds']} is not within 0.2 and 300")
-    if not 1 <= asked["mebibytes"] <= 64:
-        module.fail_json(msg=f"mebibytes: {asked['mebibytes']} is not within 1 and 64")
+    params = module.params
+    if not 0.2 <= params["seconds"] <= 300:
+        module.fail_json(msg=f"seconds: {params['seconds']} is not within 0.2 and 300")
+    if not 1 <= params["mebibytes"] <= 64:
+        module.fail_json(msg=f"mebibytes: {params['mebibytes']} is not within 1 and 64")
     if module.check_mode:
         module.exit_json(changed=False)
     try:
-        taken = capture_io.take(
-            asked["interface"] or interface_to(module.run_command, asked["near"]),
-            [str(ipaddress.ip_address(text)) for text in asked["address"]],
-            asked["seconds"],
-            asked["mebibytes"] << 20,
-            "" if asked["program"] == "auto" else asked["program"],
+        capture = capture_io.capture_frames(
+            params["interface"] or interface_to(module.run_command, params["near"]),
+            [str(ipaddress.ip_address(text)) for text in params["address"]],
+            params["seconds"],
+            params["mebibytes"] << 20,
+            "" if params["program"] == "auto" else params["program"],
         )
     except (ObserveError, capture_io.CaptureError, ValueError) as error:
         module.fail_json(msg=str(error))
-    packed = base64.b64encode(zlib.compress(taken.data, 6)).decode()
-    module.exit_json(changed=False, capture=packed, frames=taken.frames, program=taken.by, cut=taken.cut)
+    packed = base64.b64encode(zlib.compress(capture.data, 6)).decode()
+    module.exit_json(changed=False, capture=packed, frames=capture.frames, program=capture.by, cut=capture.cut)
 
 
 if __name__ == "__main__":

@@ -27,6 +27,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import render
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
+from ..module_utils.conf import model
+
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
@@ -60,7 +62,7 @@ class _Cluster(NamedTuple):
     services. files: scripts and the like, by their path in the folder. peers: the addresses of unicast adverts.
     """
 
-    documents: dict[str, Any]
+    documents: dict[str, model.Document]
     shared: str
     own: dict[str, str]
     servers: set[str]
@@ -111,9 +113,9 @@ def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any
         findings.append(
             f"no host of the inventory has {', '.join(unknown)}: these real servers are served and not prepared"
         )
-    named = cluster.servers | cluster.peers
+    used_addresses = cluster.servers | cluster.peers
     groups = {
-        name: {"hosts": {host: _host(variables(host), own[host], named) for host in hosts}}
+        name: {"hosts": {host: _host(variables(host), own[host], used_addresses) for host in hosts}}
         for name, hosts in (("directors", directors), ("real_servers", real_servers))
     }
     files = {
@@ -124,8 +126,8 @@ def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any
     tables = {
         host: _changes(cluster.documents[host], views[host]["table"]) for host in directors if host in cluster.documents
     }
-    written = {path: f"---\n{text}" for path, text in files.items() if text}
-    return Adopted({**written, **cluster.files}, findings, tables, directors, real_servers)
+    yaml_files = {path: f"---\n{text}" for path, text in files.items() if text}
+    return Adopted({**yaml_files, **cluster.files}, findings, tables, directors, real_servers)
 
 
 def _changes(document: model.Document, table: str) -> list[str]:
@@ -154,11 +156,11 @@ def _host_addresses(view: View) -> list[tuple[str, str, int]]:
     ]
 
 
-def _host(known: Mapping[str, object], own: list[str], servers: set[str]) -> dict[str, Any]:
+def _host(host_vars: Mapping[str, object], own: list[str], servers: set[str]) -> dict[str, object]:
     """The inventory variables of one host: its connection variables, and lvs_address."""
-    variables = {name: _plain(known[name]) for name in CONNECTION if known.get(name) not in (None, "")}
-    named = [address for address in own if address in servers] or own[:1]
-    return {**variables, "lvs_address": named} if named else variables
+    variables = {name: _plain(host_vars[name]) for name in CONNECTION if host_vars.get(name) not in (None, "")}
+    addresses = [address for address in own if address in servers] or own[:1]
+    return {**variables, "lvs_address": addresses} if addresses else variables
 
 
 def _plain(value: object) -> Any:
@@ -260,21 +262,21 @@ def _from_other_tools(views: Mapping[str, View], directors: list[str], findings:
     return _Cluster(documents, text, {}, addresses, services, peers=peers)
 
 
-def _proof(description: dict[str, Any], converted: Any, directors: list[str]) -> list[str]:
+def _proof(description: dict[str, Any], converted: model.Document, directors: list[str]) -> list[str]:
     """What differs between the converted files and the file that the roles write from the description."""
     inventory = Inventory({"all": directors, "directors": directors}, lambda _host: {"lvs_address": "192.0.2.1"})
     owners = (name for router in description.get("vrrp_instances", ()) for name in router.get("directors", ()))
     host = next(owners, directors[0])
-    written = render.of_host(description, host, inventory, "lvs_cluster")
-    if written.text is None:
-        return written.errors
-    differences = compare.differences(converted, read(written.text, host).document, ignore=compare.DERIVED)
+    rendered = render.of_host(description, host, inventory, "lvs_cluster")
+    if rendered.text is None:
+        return rendered.errors
+    differences = compare.differences(converted, read(rendered.text, host).document, ignore=compare.DERIVED)
     return [f"{host}: {difference.render()}" for difference in differences]
 
 
 def _names(view: View) -> bridge.names.Names:
     """The host and port names of the files, and the interfaces of their addresses, as on the director."""
-    known = view["names"]
+    resolved = view["names"]
 
     def link(address: str) -> tuple[str, int] | None:
         networks = [(name, ip_network(f"{own}/{length}", strict=False)) for name, own, length in _host_addresses(view)]
@@ -286,9 +288,9 @@ def _names(view: View) -> bridge.names.Names:
         return max(candidates, key=lambda one: one[1], default=None)
 
     def host(name: str, family: int) -> str | None:
-        return next((one for one in known["hosts"].get(name, ()) if (":" in one) is (family == 6)), None)
+        return next((one for one in resolved["hosts"].get(name, ()) if (":" in one) is (family == 6)), None)
 
-    return bridge.names.Names(host, lambda name, protocol: known["ports"].get(name, {}).get(protocol), link)
+    return bridge.names.Names(host, lambda name, protocol: resolved["ports"].get(name, {}).get(protocol), link)
 
 
 def _real_server_findings(host: str, view: View, services: set[str]) -> Iterator[str]:

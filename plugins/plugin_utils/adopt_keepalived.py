@@ -54,8 +54,8 @@ def adopt_director(host: str, config_id: str, setup: Setup) -> Director:
             text = includes.text_of(includes.join({"content": content, "includes": setup["includes"]}, config_id))
         except ValueError as error:
             raise ValueError(f"{host}: {error}") from None
-        listed = "".join(f"    {json.dumps(path)}: {unsafe(each, 4)}" for path, each in setup["includes"].items())
-        variables = f"director_config:\n  content: {unsafe(content, 2)}  includes:{'' if listed else ' {}'}\n{listed}"
+        entries = "".join(f"    {json.dumps(path)}: {unsafe(each, 4)}" for path, each in setup["includes"].items())
+        variables = f"director_config:\n  content: {unsafe(content, 2)}  includes:{'' if entries else ' {}'}\n{entries}"
         findings.append(
             f"{host}: the play joins keepalived.conf and its includes into one file. From then on, change and add"
             f" included files in host_vars/{host}.yml: those on the host are no longer read"
@@ -84,11 +84,11 @@ def _with_absolute_includes(content: str, folder: str) -> str:
 
 
 def _list_file_findings(host: str, setup: Setup, text: str, document: model.Document) -> Iterator[str]:
-    named = document.global_defs is not None and document.global_defs.process_name == "keepalived"
+    has_process_name = document.global_defs is not None and document.global_defs.process_name == "keepalived"
     scripts = {path: each["content"] for path, each in setup["files"].items() if each["role"] == "script"}
     for path, script in {"keepalived.conf": text, **scripts}.items():
         by_name = _PROCESS_BY_NAME.search(script)
-        if by_name and not named:
+        if by_name and not has_process_name:
             yield (
                 f"{host}: {path} looks for a process keepalived with {by_name[1]}: before a switch to the agent, use"
                 " systemctl there, or write `process_name keepalived` in global_defs"

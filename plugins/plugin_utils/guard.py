@@ -23,12 +23,12 @@ if TYPE_CHECKING:
 
     from lvs_agent.ipvs.table import ServiceKey
 
-MOST_SERVED = 50
+MAX_WATCHED_SERVICES = 50
 """The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the
 segment."""
-SHORTEST = 4.0
+MIN_WATCH_TIME = 4.0
 """The shortest time in seconds to watch a change."""
-SHORTEST_FOR_SERVICES = 1.0
+MIN_WATCH_TIME_FOR_SERVICES = 1.0
 """The same for a change that concerns only virtual servers."""
 
 
@@ -38,37 +38,37 @@ def document(text: str, file: str, config_id: str) -> model.Document | None:
     return None if reading.errors or not text else reading.document
 
 
-def expected(wanted: model.Document, engine: str) -> Expected:
-    """The addresses, virtual routers and services that the director should have when `engine` runs `wanted`."""
+def expected(new: model.Document, engine: str) -> Expected:
+    """The addresses, virtual routers and services that the director should have when `engine` runs `new`."""
     addresses: dict[str, None] = {}
     routers: dict[RouterKey, None] = {}
     interfaces: dict[str, None] = {}
     slowest = 0.0
-    for instance in wanted.vrrp_instances:
+    for instance in new.vrrp_instances:
         own = [*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded]
         addresses.update(dict.fromkeys(item.address for item in own))
-        slowest = max(slowest, effective.advert_int(wanted, instance))
+        slowest = max(slowest, effective.advert_int(new, instance))
         if instance.interface:
             interfaces[instance.interface] = None
             routers[RouterKey(instance.interface, effective.family(instance), instance.virtual_router_id or 0)] = None
     # Addresses of services that no instance has. They are set up by other means, or were removed by mistake.
-    served = (server.address for server in wanted.virtual_servers if server.address and server.address not in addresses)
+    served = (server.address for server in new.virtual_servers if server.address and server.address not in addresses)
     # Behind routers every director has all addresses, and cannot connect to real servers that have them too.
-    announced = effective.global_defs(wanted).announce_table is not None
+    announced = effective.global_defs(new).announce_table is not None
     if not announced:
-        addresses.update(dict.fromkeys(list(dict.fromkeys(served))[:MOST_SERVED]))
+        addresses.update(dict.fromkeys(list(dict.fromkeys(served))[:MAX_WATCHED_SERVICES]))
     servers = {
         place_name(place.key): frozenset(
             format_endpoint(*destination.key)
             for name, destination in service.destinations.items()
             if destination.weight and not name.startswith("sorry ")
         )
-        for service in bridge.checks.plan(wanted).services.values()
+        for service in bridge.checks.plan(new).services.values()
         for place in service.services
     }
     probes = {
         f"{key.address} {key.port}": any(one.forward for one in service.destinations.values())  # 0 is NAT
-        for service in bridge.checks.plan(wanted).services.values()
+        for service in bridge.checks.plan(new).services.values()
         for key in (place.key for place in service.services)
         if key.protocol == socket.IPPROTO_TCP and key.port
     }
@@ -92,15 +92,15 @@ def place_name(key: ServiceKey) -> str:
     return f"{names[key.protocol]} {format_endpoint(key.address, key.port)}"
 
 
-def changes_only_services(old: model.Document | None, wanted: model.Document) -> bool:
+def changes_only_services(old: model.Document | None, new: model.Document) -> bool:
     """Whether the files differ in nothing that can disturb VRRP: only inside of virtual servers that both have."""
-    if old is None or replace(old, virtual_servers=wanted.virtual_servers) != wanted:
+    if old is None or replace(old, virtual_servers=new.virtual_servers) != new:
         return False
-    return {one.address for one in old.virtual_servers} == {one.address for one in wanted.virtual_servers}
+    return {one.address for one in old.virtual_servers} == {one.address for one in new.virtual_servers}
 
 
 def watch_time(
-    old: model.Document | None, wanted: model.Document, *, restarts: bool, limit: float, others: bool = False
+    old: model.Document | None, new: model.Document, *, restarts: bool, limit: float, others: bool = False
 ) -> tuple[float, str]:
     """The time in seconds to watch the change, and a warning or ''.
 
@@ -109,19 +109,19 @@ def watch_time(
     scripts or settings of the host change too, so tracked scripts and checks get the time to fail.
     """
     before = None if old is None else bridge.checks.plan(old)
-    known = {} if before is None or restarts else before.checks
-    needs = [3 * expected(wanted, "").advert_int + 2 if wanted.vrrp_instances else 0.0, SHORTEST]
-    if not restarts and not others and changes_only_services(old, wanted):
-        needs = [SHORTEST_FOR_SERVICES]
-    for script in wanted.vrrp_scripts if old is not None else ():
+    old_checks = {} if before is None or restarts else before.checks
+    needs = [3 * expected(new, "").advert_int + 2 if new.vrrp_instances else 0.0, MIN_WATCH_TIME]
+    if not restarts and not others and changes_only_services(old, new):
+        needs = [MIN_WATCH_TIME_FOR_SERVICES]
+    for script in new.vrrp_scripts if old is not None else ():
         if restarts or others or (old is not None and script not in old.vrrp_scripts):
             needs.append((script.interval or 1.0) * (script.fall or 1) + effective.script_timeout(script) + 1.0)
     if old is not None:
         unchanged = [] if restarts or others else track_check.tracked(old)
-        needs += [_failure_time(block) + 1.0 for block in track_check.tracked(wanted) if block not in unchanged]
+        needs += [_failure_time(block) + 1.0 for block in track_check.tracked(new) if block not in unchanged]
     longest = 0.0
-    for key, (schedule, check) in bridge.checks.plan(wanted).checks.items():
-        is_new = known.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
+    for key, (schedule, check) in bridge.checks.plan(new).checks.items():
+        is_new = old_checks.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
         if before is not None and key.service in before.services and is_new:
             longest = max(longest, schedule.warmup + _attempt_time(check) + 1.0)
     needed = max(*needs, longest)
@@ -143,10 +143,10 @@ def _attempt_time(check: object) -> float:
     return float(endpoint.timeout if endpoint is not None else getattr(check, "timeout", 0.0))
 
 
-def model_diff(old: model.Document | None, wanted: model.Document) -> dict[str, str]:
+def model_diff(old: model.Document | None, new: model.Document) -> dict[str, str]:
     """The difference between two documents for --diff, with one line for each value and its path. Secrets are
     masked."""
-    before, after = ([] if one is None else lines(mapping.to_mapping(one, mask=True)) for one in (old, wanted))
+    before, after = ([] if one is None else lines(mapping.to_mapping(one, mask=True)) for one in (old, new))
     return {
         "before_header": "what the file means",
         "after_header": "what the file means",
@@ -180,7 +180,7 @@ def _block_name(part: object, number: int) -> str:
 
 
 def kernel_diff(
-    old: model.Document | None, wanted: model.Document, saved: str, counts: Mapping[str, Sequence[int]]
+    old: model.Document | None, new: model.Document, saved: str, counts: Mapping[str, Sequence[int]]
 ) -> list[str]:
     """One line for each change in the director's IPVS table, with the number of connections that it affects.
 
@@ -188,7 +188,7 @@ def kernel_diff(
     """
     preview, restore = bridge.table_diff, bridge.restore
     running = preview.Running() if old is None else preview.Running.of(preview.places(old))
-    return [_with_connections(line, counts) for line in preview.changes(wanted, restore.read(saved), running)]
+    return [_with_connections(line, counts) for line in preview.changes(new, restore.read(saved), running)]
 
 
 REMOVED_SERVER = re.compile(r"- -a (-[tuf]|--sctp-service) (\S+)(?: -6)? -r (\S+) .*# ([1-9]\d*) active")

@@ -180,9 +180,7 @@ def plan(document: model.Document) -> Plan:
     blocks = {block.name: block for block in document.vrrp_sync_groups}
     sync = {name: blocks[group.name] for group in groups for name in group.members}
     own = plan_devices.own(document)
-    own_interfaces = frozenset(
-        kernel_object.name for each in own.values() for kernel_object in each.holds if isinstance(kernel_object, Device)
-    )
+    own_interfaces = frozenset(item.name for each in own.values() for item in each.holds if isinstance(item, Device))
     instances = {
         block.name: _instance(document, block, sync.get(block.name), own[block.name], own_interfaces)
         for block in document.vrrp_instances
@@ -190,16 +188,14 @@ def plan(document: model.Document) -> Plan:
     }
     used = frozenset((each.kind, each.name) for instance in instances.values() for each in instance.tracked)
     owns = [instance.own for instance in instances.values()]
-    static_objects = dict.fromkeys(
-        (*(kernel_object for each in owns for kernel_object in each.holds), *plan_host.static(document))
-    )
+    static = dict.fromkeys((*(item for each in owns for item in each.holds), *plan_host.static(document)))
     interfaces = {address.interface for instance in instances.values() for address in instance.addresses}
     return Plan(
         instances=instances,
         groups=groups,
         tracking=plan_tracking.plan(document, used),
         process=plan_process.plan(effective.global_defs(document), plan_mail.plan_vrrp_mail(document)),
-        static_objects=tuple(static_objects),
+        static_objects=tuple(static),
         restored_addresses=plan_host.restored_addresses(document),
         restored_routes=plan_host.restored_routes(document),
         settings=plan_host.settings(document, owns),
@@ -247,9 +243,8 @@ def _instance(
         # objects tracked by the group itself may have weights, as in keepalived
         members = in_group(tracked, weights=bool(group.sync_group_tracking_weight))
         tracked = tuple(dict.fromkeys((*members, *plan_tracking.tracked(document, group))))
-    tracked = plan_tracking.with_carriers(
-        tracked, block, own_interfaces, plan_host.track_group_interfaces(document, block.name)
-    )
+    of_groups = plan_host.track_group_interfaces(document, block.name)
+    tracked = plan_tracking.with_carriers(tracked, block, own_interfaces, of_groups)
     if not effective.accept(document, block):
         tracked += (Tracked(plan_host.FILTER, "no_accept", 0),)  # it must not be MASTER before the rules are set
     return Instance(

@@ -55,7 +55,7 @@ def describe(options: Options, data: bytes, warn: Callable[[str], None]) -> Revi
     return replace(revision, files=files, own_files=own, wants=wants, program=options["_version"] or "")
 
 
-def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None]) -> dict[str, settings.Want]:
+def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None]) -> dict[str, settings.Desired]:
     modules = needs["modules"] if host["modules"] is None else host["modules"]
     sysctls = {str(key): str(value).strip() for key, value in {**needs["sysctls"], **host["sysctls"]}.items()}
     mistake = kernel.mistake(modules, sysctls)

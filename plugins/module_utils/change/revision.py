@@ -33,7 +33,7 @@ class Revision:
     files: Mapping[str, File]
     own_files: Mapping[str, File] = field(default_factory=dict)
     program: str = ""
-    wants: Mapping[str, settings.Want] = field(default_factory=dict)
+    wants: Mapping[str, settings.Desired] = field(default_factory=dict)
     foreign: tuple[str, ...] = ()
     keepalived: Service | None = None
     created: float = 0.0

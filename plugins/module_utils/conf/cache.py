@@ -23,8 +23,8 @@ from .model.spec import BLOCK, Spec, spec
 from .reader.blocks import Known, Reader, build
 from .result import Reading, in_order
 from .rules import run
-from .rules.context import Part, RuleContext, moved
-from .rules.lvs import SERVER_RULES, real_servers_are_sound
+from .rules.context import Part, RuleContext, shift_finding
+from .rules.lvs import SERVER_RULES, check_real_servers
 from .syntax.expand import AGENT, Expander
 from .syntax.positions import Positions
 from .syntax.tree import Builder
@@ -32,15 +32,17 @@ from .syntax.words import split
 
 if TYPE_CHECKING:
     from .findings import Finding
-    from .rules.context import Left
+    from .rules.context import LeftOut
     from .syntax.tree import Node
 
 # variables, sequences, conditions and includes can affect other blocks; keywords of the agent do not
-_REACHES = re.compile(rf"\$|^[ \t]*(?:~|@(?!{AGENT}[ \t])|(?:@{AGENT}[ \t]+)*include|@{AGENT}[ \t]+[@~])", re.MULTILINE)
+_CROSSES_PIECES = re.compile(
+    rf"\$|^[ \t]*(?:~|@(?!{AGENT}[ \t])|(?:@{AGENT}[ \t]+)*include|@{AGENT}[ \t]+[@~])", re.MULTILINE
+)
 _NAMES_LINE = re.compile(r"\blines? \d")
-_LARGE = 1 << 15
-_TOGETHER = 15
-_LONGEST_TEXT = 32 << 20
+_LARGE_BLOCK_SIZE = 1 << 15
+_COMBINE_MASK = 15
+_MAX_TEXT_SIZE = 32 << 20
 
 
 class NotCacheable(Exception):  # noqa: N818 - the text is read as a whole instead
@@ -66,15 +68,15 @@ class Cache:
 
     def __init__(self) -> None:
         self._pieces: dict[tuple[type, str], Piece] = {}
-        self._known: Known = {}
+        self._line_cache: Known = {}
         self.reads = 0
 
     def read(self, text: str, file: str, exists: Callable[[str], bool] | None) -> Reading | None:
         """Parse the text in pieces. None if it has to be parsed as a whole."""
-        if len(text) > _LONGEST_TEXT:
+        if len(text) > _MAX_TEXT_SIZE:
             return None
         try:
-            return _Pieces(self._pieces, self._known, file, self).read(text, exists)
+            return _Pieces(self._pieces, self._line_cache, file, self).read(text, exists)
         except NotCacheable:
             return None
 
@@ -95,20 +97,22 @@ class _Pieces:
         self.findings: list[Finding] = []
 
     def read(self, text: str, exists: Callable[[str], bool] | None) -> Reading:
-        whole = spec(model.Document)
+        document_spec = spec(model.Document)
         values: dict[str, Any] = {}
-        for lines, part, large in _cut(text, ""):
+        for lines, part, large in _split_pieces(text, ""):
             if large:
                 self._large(part, lines, values)
             else:
-                piece = self._piece(whole, part, lines)
+                piece = self._piece(document_spec, part, lines)
                 self._servers(piece, lines)
-                _merge(whole, values, piece.values)
+                _merge(document_spec, values, piece.values)
         document: model.Document = build(model.Document, {name: _tuple(value) for name, value in values.items()})
         self.parts[id(document)] = [
-            Part(("", 1, piece.nodes), whole, piece.places, lines) for piece, lines in self.placed if piece.of is whole
-        ] or [Part(("", 1, []), whole, Positions(), 0)]
-        context = RuleContext(document, self._written, exists, self.servers.__contains__)
+            Part(("", 1, piece.nodes), document_spec, piece.places, lines)
+            for piece, lines in self.placed
+            if piece.of is document_spec
+        ] or [Part(("", 1, []), document_spec, Positions(), 0)]
+        context = RuleContext(document, self._parts_of, exists, self.servers.__contains__)
         run(context)
         self.cache.keep(self.now)
         return Reading(document, in_order(self.findings + context.findings), frozenset(context.left_out))
@@ -122,16 +126,16 @@ class _Pieces:
             piece = self._read(of, text)
         self.now[key] = piece
         self.placed.append((piece, lines))
-        self.findings += [moved(finding, lines) for finding in piece.findings]
+        self.findings += [shift_finding(finding, lines) for finding in piece.findings]
         return piece
 
-    def _read(self, of: Spec, text: str, *, whole: bool = True) -> Piece:
-        if _REACHES.search(text):
+    def _read(self, of: Spec, text: str, *, is_complete: bool = True) -> Piece:
+        if _CROSSES_PIECES.search(text):
             raise NotCacheable
         places = Positions()
         builder = Builder(places)
         Expander(builder, places, None, None, None).file(self.file, text)
-        reader = Reader(places, self.known, whole=whole)
+        reader = Reader(places, self.known, is_complete=is_complete)
         if builder.open or builder.broken is not None:
             raise NotCacheable
         values = reader.block(of, builder.top)
@@ -150,18 +154,18 @@ class _Pieces:
             for server in servers:
                 for rule in SERVER_RULES:
                     rule(context, server)
-                real_servers_are_sound(context, server, server.real_servers)
+                check_real_servers(context, server, server.real_servers)
             piece.findings_by_place[()] = _self_contained(context.findings, context.left_out)
         self.servers.update(map(id, servers))
-        self.findings += [moved(finding, lines) for finding in piece.findings_by_place[()]]
+        self.findings += [shift_finding(finding, lines) for finding in piece.findings_by_place[()]]
 
     def _large(self, text: str, lines: int, values: dict[str, Any]) -> None:
         """Parse a large block in pieces."""
-        whole = spec(model.Document)
+        document_spec = spec(model.Document)
         opening = len(text) - len(text.lstrip("\n"))
         head, _brace, rest = text[opening:].partition("{\n")
         words = split(head)
-        entry = whole.words.get(words[0]) if words and "\n" not in head.strip() else None
+        entry = document_spec.words.get(words[0]) if words and "\n" not in head.strip() else None
         body = rest[: rest.rfind("\n") + 1] if rest.endswith("\n}") else ""
         if entry is None or entry.mode != BLOCK or not entry.many or not body or "#" in head or "!" in head:
             raise NotCacheable
@@ -170,27 +174,27 @@ class _Pieces:
         first = lines + opening + 1
         inner: dict[str, Any] = {}
         pieces = []
-        for offset, part, _large in _cut(body, indent):
+        for offset, part, _large in _split_pieces(body, indent):
             piece = self._piece(of, part, first + offset)
             _merge(of, inner, piece.values)
             pieces.append((piece, first + offset))
-        opened = self._read(whole, f"{head.rstrip()} {{\n}}", whole=False)
+        opened = self._read(document_spec, f"{head.rstrip()} {{\n}}", is_complete=False)
         block = (opened.values.get(entry.attribute) or (None,))[0]
         if block is None:
             raise NotCacheable
-        given = {name: value for name, value in vars(block).items() if value != ()}
-        built = build(entry.kind.block, {**given, **{name: _tuple(value) for name, value in inner.items()}})
+        attributes = {name: value for name, value in vars(block).items() if value != ()}
+        combined = build(entry.kind.block, {**attributes, **{name: _tuple(value) for name, value in inner.items()}})
         node: Node = (head.strip(), 1, [])
         parts = [Part(node, of, opened.places, lines + opening)]
         parts += [Part((head.strip(), 1, piece.nodes), of, piece.places, at) for piece, at in pieces]
-        self.parts[id(built)] = parts
+        self.parts[id(combined)] = parts
         if opened.findings:
             raise NotCacheable
         if any(keyword.attribute not in inner for keyword in of.required):
             raise NotCacheable
-        if isinstance(built, model.VirtualServer):
-            self._large_server(built, pieces)
-        values.setdefault(entry.attribute, []).append(built)
+        if isinstance(combined, model.VirtualServer):
+            self._large_server(combined, pieces)
+        values.setdefault(entry.attribute, []).append(combined)
 
     def _large_server(self, server: model.VirtualServer, pieces: list[tuple[Piece, int]]) -> None:
         around = tuple((name, value) for name, value in sorted(vars(server).items()) if name != "real_servers")
@@ -198,17 +202,17 @@ class _Pieces:
             findings = piece.findings_by_place.get(around)
             if findings is None:
                 context = RuleContext(model.Document(), lambda block, piece=piece: [_part(piece, block, 0)])  # type: ignore[misc]
-                real_servers_are_sound(context, server, piece.values.get("real_servers", ()))
+                check_real_servers(context, server, piece.values.get("real_servers", ()))
                 piece.findings_by_place.clear()
                 findings = piece.findings_by_place[around] = _self_contained(context.findings, context.left_out)
-            self.findings += [moved(one, lines) for one in findings]
-        context = RuleContext(model.Document(), self._written)
+            self.findings += [shift_finding(one, lines) for one in findings]
+        context = RuleContext(model.Document(), self._parts_of)
         for rule in SERVER_RULES:
             rule(context, server)
         self.findings += _self_contained(context.findings, context.left_out)
         self.servers.add(id(server))
 
-    def _written(self, block: int) -> list[Part]:
+    def _parts_of(self, block: int) -> list[Part]:
         parts = self.parts.get(block)
         if parts is None:
             piece, lines = next((piece, lines) for piece, lines in self.placed if block in piece.written)
@@ -216,9 +220,9 @@ class _Pieces:
         return parts
 
 
-def _self_contained(findings: list[Finding], left_out: Collection[Left] = ()) -> list[Finding]:
+def _self_contained(findings: list[Finding], left_out: Collection[LeftOut] = ()) -> list[Finding]:
     """The findings, if none of them mentions a line number or excludes a part of the document. Otherwise raises
-    NotPieced, because such a finding would be wrong after the piece has moved."""
+    NotCacheable, because such a finding would be wrong after the piece has moved."""
     if left_out or any(_NAMES_LINE.search(f"{finding.message} {finding.help}") for finding in findings):
         raise NotCacheable
     return findings
@@ -229,10 +233,10 @@ def _part(piece: Piece, block: int, lines: int) -> Part:
     return Part(node, of, piece.places, lines)
 
 
-def _merge(of: Spec, values: dict[str, Any], more: dict[str, Any]) -> None:
-    """Add the values of another piece. Raises NotPieced if it sets a value again, because that causes a finding about
-    both."""
-    for name, value in more.items():
+def _merge(of: Spec, values: dict[str, Any], other_values: dict[str, Any]) -> None:
+    """Add the values of another piece. Raises NotCacheable if it sets a value again, because that causes a finding
+    about both."""
+    for name, value in other_values.items():
         if name in of.grows:
             values.setdefault(name, []).extend(value)
         elif name in values:
@@ -245,7 +249,7 @@ def _tuple(value: object) -> Any:
     return tuple(value) if isinstance(value, list) else value
 
 
-def _cut(text: str, indent: str) -> Iterator[tuple[int, str, bool]]:
+def _split_pieces(text: str, indent: str) -> Iterator[tuple[int, str, bool]]:
     """(number of lines before it, text, whether it is one large block) of each piece. All except the last end with a
     brace."""
     end = f"\n{indent}}}"
@@ -255,7 +259,7 @@ def _cut(text: str, indent: str) -> Iterator[tuple[int, str, bool]]:
     lines = size = 0
     for part in parts:
         length = len(part)
-        if length > _LARGE:
+        if length > _LARGE_BLOCK_SIZE:
             if together:
                 piece = f"{end}\n".join(together) + end
                 yield lines, piece, False
@@ -266,7 +270,7 @@ def _cut(text: str, indent: str) -> Iterator[tuple[int, str, bool]]:
             continue
         together.append(part)
         size += length
-        if size > _LARGE or not zlib.crc32(part.encode("utf-8", "replace")) & _TOGETHER:
+        if size > _LARGE_BLOCK_SIZE or not zlib.crc32(part.encode("utf-8", "replace")) & _COMBINE_MASK:
             piece = f"{end}\n".join(together) + end
             yield lines, piece, False
             lines += piece.count("\n") + 1

@@ -31,8 +31,8 @@ if TYPE_CHECKING:
 Noted = Callable[[str, str, Any], None]
 """Called for everything that an include reads: ("file", path, its text or None), ("folder", path, its names or None)
 where wildcards are in the last part of a pattern, and ("pattern", path, None) where they are in an earlier one."""
-_MOST = 32 << 20
-_PART = 1 << 20  # read in parts of this size, so that a small file needs little memory
+_MAX_FILE_SIZE = 32 << 20
+_CHUNK_SIZE = 1 << 20  # read in parts of this size, so that a small file needs little memory
 
 
 def read_file(
@@ -72,11 +72,11 @@ def read_text(path: str) -> str:
     """The text of a regular file. Bytes that are not valid UTF-8 become surrogates. Raises OSError."""
     with open(path, "rb") as opened:
         size = os.fstat(opened.fileno()).st_size
-        if size > _MOST:
-            raise OSError(errno.EFBIG, f"larger than {_MOST >> 20} MiB", path)
-        content = b"".join(islice(iter(partial(opened.read, _PART), b""), _MOST // _PART + 1))
-    if len(content) > _MOST:
-        raise OSError(errno.EFBIG, f"larger than {_MOST >> 20} MiB", path)
+        if size > _MAX_FILE_SIZE:
+            raise OSError(errno.EFBIG, f"larger than {_MAX_FILE_SIZE >> 20} MiB", path)
+        content = b"".join(islice(iter(partial(opened.read, _CHUNK_SIZE), b""), _MAX_FILE_SIZE // _CHUNK_SIZE + 1))
+    if len(content) > _MAX_FILE_SIZE:
+        raise OSError(errno.EFBIG, f"larger than {_MAX_FILE_SIZE >> 20} MiB", path)
     return content.decode("utf-8", "surrogateescape")
 
 
@@ -110,7 +110,7 @@ class Opener:
             self._noted("file", path, text)
             texts.append((path, text))
             size += len(text or "")
-            if size > _MOST:  # these are refused as too large; further ones would only fill the memory
+            if size > _MAX_FILE_SIZE:  # these are refused as too large; further ones would only fill the memory
                 break
         return texts
 

@@ -82,9 +82,9 @@ class Finding:
         place, message = printable(f"{self.file}:{self.line}:{self.column}"), printable(self.message)
         text = [f"{place}: {start}{self.level}[{self.code}]{end}: {message}"]
         if self.source_line.strip():
-            shown = _shown(self.source_line, self.column)
-            text.append(f"    {shown[0]}")
-            text.append(f"    {' ' * shown[1]}{start}^{end}")
+            excerpt = _excerpt(self.source_line, self.column)
+            text.append(f"    {excerpt[0]}")
+            text.append(f"    {' ' * excerpt[1]}{start}^{end}")
         if self.also:
             more = ", ..." if len(self.also) > _MAX_LINES_SHOWN else ""
             text.append(f"  also in line {', '.join(map(str, self.also[:_MAX_LINES_SHOWN]))}{more}")
@@ -97,12 +97,12 @@ class Finding:
         return "\n".join(text)
 
 
-def _shown(line: str, column: int) -> tuple[str, int]:
+def _excerpt(line: str, column: int) -> tuple[str, int]:
     """The part of a line to show, with blanks for tabs and control characters, and the position of the caret."""
     before = line[: max(0, column - 1)].expandtabs(_TAB)
-    whole = "".join(char if char.isprintable() else " " for char in line.expandtabs(_TAB).rstrip())
+    expanded = "".join(char if char.isprintable() else " " for char in line.expandtabs(_TAB).rstrip())
     first = max(0, len(before) - 90)
-    return whole[first : first + 110], len(before) - first
+    return expanded[first : first + 110], len(before) - first
 
 
 def fold(findings: Iterable[Finding]) -> list[Finding]:

@@ -39,12 +39,12 @@ class CannotFormat(Exception):  # noqa: N818 - it is raised for the message it c
 
 def fmt(text: str, file: str = "keepalived.conf") -> str:
     """The formatted file. Raises CannotFormat."""
-    laid = _Layout().lay(text)
-    if read(text, file).document != read(laid, file).document:
+    formatted = _Layout().format(text)
+    if read(text, file).document != read(formatted, file).document:
         raise CannotFormat(1, "the file would not mean the same")
-    if _Layout().lay(laid) != laid:
+    if _Layout().format(formatted) != formatted:
         raise CannotFormat(1, "the layout would not be stable")
-    return laid
+    return formatted
 
 
 class _Entry:
@@ -58,10 +58,10 @@ class _Entry:
         self.agent: int | None = None
 
     def __str__(self) -> str:
-        both = f"{self.words}  {self.comment}" if self.words and self.comment else self.words or self.comment
-        if not both or self.agent is None:
-            return f"{_INDENT * self.depth}{both}" if both else ""
-        return f"{_INDENT * self.agent}@{AGENT} {_INDENT * (self.depth - self.agent)}{both}"
+        text = f"{self.words}  {self.comment}" if self.words and self.comment else self.words or self.comment
+        if not text or self.agent is None:
+            return f"{_INDENT * self.depth}{text}" if text else ""
+        return f"{_INDENT * self.agent}@{AGENT} {_INDENT * (self.depth - self.agent)}{text}"
 
 
 class _Layout:
@@ -78,7 +78,7 @@ class _Layout:
         self.defining = False
         self.unseen: int | None = None
 
-    def lay(self, text: str) -> str:
+    def format(self, text: str) -> str:
         for number, raw in enumerate(text.split("\n"), 1):
             self.number = number
             self._line(raw.rstrip("\r"))
@@ -127,9 +127,9 @@ class _Layout:
     def _depth(self) -> int:
         return len(self.blocks) - 1
 
-    def _no_braces(self, words: str, what: str) -> None:
+    def _no_braces(self, words: str, construct: str) -> None:
         if any(piece in "{}" for piece in _PIECES.findall(_VARIABLE.sub("", words))):
-            raise CannotFormat(self.number, f"{what} opens or closes a block")
+            raise CannotFormat(self.number, f"{construct} opens or closes a block")
 
     def _empty(self, comment: str) -> None:
         """Add a comment line or an empty line. Repeated empty lines, and those at the start of a block, are left
@@ -165,7 +165,7 @@ class _Layout:
             return
         if not any(char in text for char in "\"'\\$") and text.isprintable():
             text = " ".join(text.split())
-            text = _today(self.blocks[-1], text)
+            text = _modernise(self.blocks[-1], text)
         self.entries.append(_Entry(self._depth(), text))
 
     def _open(self) -> None:
@@ -179,9 +179,9 @@ class _Layout:
             self.entries.insert(at, _Entry(0, ""))
         word = split(entry.words)[0]
         around = self.blocks[-1]
-        known = around.words.get(word) if around is not None else None
+        keyword = around.words.get(word) if around is not None else None
         entry.words += " {"
-        self.blocks.append(spec(known.kind.block) if known is not None and known.mode == BLOCK else None)
+        self.blocks.append(spec(keyword.kind.block) if keyword is not None and keyword.mode == BLOCK else None)
         # comments between a keyword and its brace are moved into the block
         inside = [one for one in self.entries[self.entries.index(entry) + 1 :] if str(one)]
         del self.entries[self.entries.index(entry) + 1 :]
@@ -211,7 +211,7 @@ def _without_comment(raw: str) -> tuple[str, str]:
     return raw.strip(), ""
 
 
-def _today(of: Spec | None, text: str) -> str:
+def _modernise(of: Spec | None, text: str) -> str:
     """The words of a line, with an old keyword replaced by its current name."""
     words = text.split(" ")
     entry = of.words.get(words[0]) if of is not None else None

@@ -27,9 +27,9 @@ if TYPE_CHECKING:
 
 MASK = "********"
 _USED = 8  # only so many characters of auth_pass are used, and messages quote only these
-_SHORTEST = 4  # a shorter secret is only masked in quotes, because it is a part of many other words
+_MIN_SECRET_LENGTH = 4  # a shorter secret is only masked in quotes, because it is a part of many other words
 _FIRST = re.compile(r"(?:^|[{}|])[ \t]*(?:@\S+[ \t]+)?([A-Za-z_][\w-]*)", re.MULTILINE)
-_ALIKE = re.compile(r"pass|pwd|secret|psk", re.IGNORECASE)
+_SECRET_LIKE = re.compile(r"pass|pwd|secret|psk", re.IGNORECASE)
 _DEFINITION = re.compile(
     r"^[ \t]*(?:@\S+[ \t]+)?(?:\$(?P<name>\w+)=[ \t]*(?=\S)(?P<value>(?:.*\\\r?\n)*.*)"
     r"|~(?:SEQ|LST)\([ \t({]*(?P<of>\w+)(?P<list>[^)\n]*))",
@@ -62,7 +62,7 @@ def keys() -> frozenset[str]:
 @cache
 def _misspelt(word: str) -> bool:
     """Whether an unknown word is probably a misspelt keyword with a secret."""
-    return word not in homes() and bool(_ALIKE.search(word) or nearest(word, _declared()))
+    return word not in homes() and bool(_SECRET_LIKE.search(word) or nearest(word, _declared()))
 
 
 @cache
@@ -71,8 +71,8 @@ def _lines(misspelt: frozenset[str]) -> re.Pattern[str]:
     # The number can be missing; with a path, it is another keyword of the same name.
     number = r"(?:[ \t:=]+[0-9]+)?(?![ \t:=]+/)"
     words = [word + number * before for word, before in _declared().items()] + [re.escape(word) for word in misspelt]
-    either = "|".join(sorted(words, key=len, reverse=True))
-    return re.compile(rf"(?<![\w$/.])(?:{either})[ \t]*[:= \t][ \t]*(?=[^\s#!])")
+    alternatives = "|".join(sorted(words, key=len, reverse=True))
+    return re.compile(rf"(?<![\w$/.])(?:{alternatives})[ \t]*[:= \t][ \t]*(?=[^\s#!])")
 
 
 class Span(NamedTuple):
@@ -95,15 +95,17 @@ def spans(text: str) -> list[Span]:
         (one["name"] or one["of"], *one.span("value" if one["name"] else "list")) for one in _DEFINITION.finditer(text)
     ]
     names = {name for one in result for name in _USE.findall(text, *one)}
-    names |= {name for name, _start, _end in definitions if _ALIKE.search(name)}
-    known: set[str] = set()
-    while names - known:  # a variable can contain other variables
-        known |= names
+    names |= {name for name, _start, _end in definitions if _SECRET_LIKE.search(name)}
+    secret_variables: set[str] = set()
+    while names - secret_variables:  # a variable can contain other variables
+        secret_variables |= names
         for name, *place in definitions:
-            if name in known:
+            if name in secret_variables:
                 names |= set(_USE.findall(text, *place))
-    known -= _numbers_in_the_open(text, result, definitions)
-    return _apart(sorted([*result, *(_trimmed(text, *place) for name, *place in definitions if name in known)]))
+    secret_variables -= _numbers_in_the_open(text, result, definitions)
+    return _merge_overlapping(
+        sorted([*result, *(_trimmed(text, *place) for name, *place in definitions if name in secret_variables)])
+    )
 
 
 def _numbers_in_the_open(text: str, hidden: list[Span], definitions: list[tuple[str, int, int]]) -> set[str]:
@@ -120,7 +122,7 @@ def _trimmed(text: str, start: int, end: int) -> Span:
     return Span(start, start + len(text[start : end if end >= 0 else len(text)].rstrip()))
 
 
-def _apart(ordered: Iterable[Span]) -> list[Span]:
+def _merge_overlapping(ordered: Iterable[Span]) -> list[Span]:
     merged: list[Span] = []
     for one in ordered:
         if merged and one.start < merged[-1].end:
@@ -158,12 +160,12 @@ def _longest_first(texts: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted((one for one in words if any(map(str.isalnum, one))), key=len, reverse=True))
 
 
-def without(message: str, known: Sequence[str]) -> str:
+def without(message: str, secret_words: Sequence[str]) -> str:
     """The message with these secrets masked. The rest of it stays."""
-    for secret in known:
+    for secret in secret_words:
         if secret not in message:
             continue
-        if len(secret) >= _SHORTEST:
+        if len(secret) >= _MIN_SECRET_LENGTH:
             message = re.sub(rf"(?<!\w){re.escape(secret)}(?!\w)|(?<=['\"]){re.escape(secret)}", MASK, message)
         else:
             message = re.sub(rf"(?<=['\"]){re.escape(secret)}(?=['\"])", MASK, message)
@@ -173,11 +175,11 @@ def without(message: str, known: Sequence[str]) -> str:
 def without_secrets(findings: Iterable[Finding]) -> list[Finding]:
     """The findings with secrets masked in their messages and in the lines that they show."""
     result = list(findings)
-    known = secrets("\n".join(dict.fromkeys(one.source_line for one in result)))
-    return [_hidden(one, known) for one in result]
+    secret_words = secrets("\n".join(dict.fromkeys(one.source_line for one in result)))
+    return [_mask_finding(one, secret_words) for one in result]
 
 
-def _hidden(finding: Finding, known: Sequence[str]) -> Finding:
+def _mask_finding(finding: Finding, secret_words: Sequence[str]) -> Finding:
     line = masked(finding.source_line)
     message, help_text = finding.message, finding.help
     if line != finding.source_line:  # quoted words may come from a variable
@@ -186,7 +188,7 @@ def _hidden(finding: Finding, known: Sequence[str]) -> Finding:
             return part[0] if part[1] in line or part[1] in homes() else f"'{MASK}'"
 
         message, help_text = _QUOTED.sub(quoted, message), _QUOTED.sub(quoted, help_text)
-    message, help_text = without(message, known), without(help_text, known)
+    message, help_text = without(message, secret_words), without(help_text, secret_words)
     if (message, help_text, line) == (finding.message, finding.help, finding.source_line):
         return finding
     return replace(finding, message=message, help=help_text, source_line=line)

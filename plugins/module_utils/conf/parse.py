@@ -22,7 +22,7 @@ from .syntax.tree import Builder
 if TYPE_CHECKING:
     from .cache import Cache
     from .findings import Finding
-    from .rules.context import Left
+    from .rules.context import LeftOut
 
 
 class Sources(NamedTuple):
@@ -54,7 +54,7 @@ def read(
     gc.disable()  # the parser creates no reference cycles, and garbage collection would double its time
     try:
         reading = cache.read(text, file, exists) if cache is not None else None
-        reading = reading or _whole(text, file, Sources(opener, config_id, environ), exists)
+        reading = reading or _parse_whole(text, file, Sources(opener, config_id, environ), exists)
         return _without_secrets(reading) if reading.findings else reading
     finally:
         if gc_was_on:
@@ -67,7 +67,7 @@ def _without_secrets(reading: Reading) -> Reading:
     return Reading(reading.document, tuple(without_secrets(reading.findings)), reading.left_out)
 
 
-def _whole(text: str, file: str, sources: Sources, exists: Callable[[str], bool] | None) -> Reading:
+def _parse_whole(text: str, file: str, sources: Sources, exists: Callable[[str], bool] | None) -> Reading:
     places = Positions()
     builder = Builder(places)
     Expander(builder, places, sources.opener, sources.config_id, sources.environ).file(file, text)
@@ -84,14 +84,14 @@ def _whole(text: str, file: str, sources: Sources, exists: Callable[[str], bool]
     if reader.extra_brace:
         extra(builder, places)
     findings: list[Finding] = places.findings
-    left_out: frozenset[Left] = frozenset()
+    left_out: frozenset[LeftOut] = frozenset()
     if not reader.broken:
 
-        def written(block: int) -> tuple[Part, ...]:
+        def parts_of(block: int) -> tuple[Part, ...]:
             node, of = reader.written[block]
             return (Part(node, of, places, 0),)
 
-        context = RuleContext(document, written, exists)
+        context = RuleContext(document, parts_of, exists)
         run(context)
         findings, left_out = findings + context.findings, frozenset(context.left_out)
     return Reading(document, in_order(findings), left_out)

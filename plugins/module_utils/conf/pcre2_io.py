@@ -38,7 +38,7 @@ _JIT_COMPLETE = 1
 _NO_MATCH, _MATCH_LIMIT = -1, -47
 # Parts of patterns that depend on the start of the search, or match only at whole characters.
 _FROM_START = "\\G", "(*COMMIT", "(*UTF"
-_LEAST = 5_000  # steps where the search cannot be parted: more than without going back in keepalived's 4095 bytes
+_MIN_STEPS = 5_000  # steps where the search cannot be parted: more than without going back in keepalived's 4095 bytes
 
 
 class Missing(ValueError):  # noqa: N818 - it is what the library is
@@ -63,11 +63,11 @@ class Expression:
         """
         pcre2 = _library()
         compiled = _compiled(self.pattern, self.options)
-        code, whole = compiled.code, compiled.whole
+        code, indivisible = compiled.code, compiled.indivisible
         width, end = len(text) + 1 - start, 0.0
         while start <= len(text):
             # PCRE2 counts the steps separately for each start position, so more bytes mean fewer steps for each.
-            pcre2.set_match_limit(pcre2.context, max(_LEAST if whole else 1, STEPS // width))
+            pcre2.set_match_limit(pcre2.context, max(_MIN_STEPS if indivisible else 1, STEPS // width))
             pcre2.set_offset_limit(pcre2.context, start + width - 1)
             result = pcre2.match(code, text, len(text), start, 0, pcre2.data, pcre2.context)
             if result >= 0:
@@ -75,7 +75,7 @@ class Expression:
                 return begin
             if result == _NO_MATCH:
                 start, width = start + width, width * 2
-            elif result == _MATCH_LIMIT and width > 1 and not whole:
+            elif result == _MATCH_LIMIT and width > 1 and not indivisible:
                 width = (width + 7) // 8
             else:
                 raise ValueError(_message(result))
@@ -87,11 +87,11 @@ class Expression:
 
 
 class _Compiled:
-    """A compiled pattern, which is freed with this object. whole: the search cannot be divided into parts."""
+    """A compiled pattern, which is freed with this object. indivisible: the search cannot be divided into parts."""
 
     def __init__(self, pattern: str, options: tuple[str, ...]) -> None:
         self.code = self._free = None
-        self.whole = "firstline" in options or any(word in pattern for word in _FROM_START)
+        self.indivisible = "firstline" in options or any(word in pattern for word in _FROM_START)
         pcre2 = _library()
         unknown = [option for option in options if option not in OPTIONS]
         if unknown:
@@ -103,7 +103,7 @@ class _Compiled:
             self.code = pcre2.compile(raw, len(raw), bits | more, error, offset, None)
             if self.code or error.value != _BAD_OPTIONS:
                 break
-        self.whole |= "utf" in options and not more
+        self.indivisible |= "utf" in options and not more
         self._free = pcre2.code_free
         if not self.code:
             raise ValueError(f"{_message(error.value)}, at character {offset.value}")

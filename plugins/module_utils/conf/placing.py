@@ -41,8 +41,8 @@ def place(
         if score:
             name, line, source = positions.line(node[1])
             column = positions.column(node[1], 0, node[0])
-            moved = replace(placed[number], file=name, line=line, column=column, source_line=source)
-            (placed[number],) = without_secrets([moved])
+            located = replace(placed[number], file=name, line=line, column=column, source_line=source)
+            (placed[number],) = without_secrets([located])
     return placed
 
 

@@ -20,48 +20,48 @@ from .reader.blocks import build
 
 if TYPE_CHECKING:
     from .model import Document
-    from .rules.context import Left
+    from .rules.context import LeftOut
 
 _T = TypeVar("_T", bound=Declared)
 
 
-def without(document: _T, left_out: Collection[Left]) -> _T:
+def without(document: _T, left_out: Collection[LeftOut]) -> _T:
     """The document without these parts. Unchanged parts are the same objects as before."""
-    kept = _block(document, left_out)
-    return build(document.__class__, {}) if kept is None else kept  # type: ignore[no-any-return]
+    remaining = _block(document, left_out)
+    return build(document.__class__, {}) if remaining is None else remaining  # type: ignore[no-any-return]
 
 
-def _block(block: Any, left_out: Collection[Left]) -> Any:
+def _block(block: Any, left_out: Collection[LeftOut]) -> Any:
     """A block without these parts. None if the rest has no effect."""
     if (id(block), "", None) in left_out:
         return None
     values: dict[str, Any] = {}
     for name, value in vars(block).items():
-        kept = None if (id(block), name, None) in left_out else _value(block, name, value, left_out)
-        if kept is not None or value is None:
-            values[name] = kept
+        remaining = None if (id(block), name, None) in left_out else _value(block, name, value, left_out)
+        if remaining is not None or value is None:
+            values[name] = remaining
     if all(values.get(name) is value for name, value in vars(block).items()):
         return block
-    lacks = any(keyword.attribute not in values for keyword in spec(block.__class__).required)
-    return None if lacks else build(block.__class__, values)
+    is_incomplete = any(keyword.attribute not in values for keyword in spec(block.__class__).required)
+    return None if is_incomplete else build(block.__class__, values)
 
 
-def _value(block: object, name: str, value: object, left_out: Collection[Left]) -> Any:
+def _value(block: object, name: str, value: object, left_out: Collection[LeftOut]) -> Any:
     """The value of a keyword without these parts. None if nothing is left."""
     if value.__class__ is tuple and value:
         items = [_item(one, left_out) for at, one in enumerate(value) if (id(block), name, at) not in left_out]
-        kept = tuple(one for one in items if one is not None)
-        same = len(kept) == len(value) and all(one is other for one, other in zip(kept, value))
-        return value if same else kept or None
+        remaining = tuple(one for one in items if one is not None)
+        same = len(remaining) == len(value) and all(one is other for one, other in zip(remaining, value))
+        return value if same else remaining or None
     return _item(value, left_out)
 
 
-def _item(value: object, left_out: Collection[Left]) -> Any:
+def _item(value: object, left_out: Collection[LeftOut]) -> Any:
     return _block(value, left_out) if isinstance(value, Declared) and _is_block(value.__class__) else value
 
 
-def _is_block(made_by: type) -> bool:
-    return bool(spec(made_by).keywords)
+def _is_block(value_class: type) -> bool:
+    return bool(spec(value_class).keywords)
 
 
 @dataclass(frozen=True)
@@ -70,7 +70,7 @@ class Reading:
 
     document: Document
     findings: tuple[Finding, ...]
-    left_out: frozenset[Left] = field(default=frozenset(), compare=False)
+    left_out: frozenset[LeftOut] = field(default=frozenset(), compare=False)
     """The parts of the document that are not used (rule_context.RuleContext.left_out)."""
 
     @property

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 NO_SUCH_VARIABLE = "no such variable is defined; beside other characters its name needs braces: ${NAME}"
-_LONGEST = 64
+_MAX_WORD_LENGTH = 64
 _HIGHEST_PORT = 65535
 _UNIT = re.compile(r"(\d+(?:\.\d+)?)(us|ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)\Z", re.IGNORECASE)
 _IN_SECONDS = {"u": 0.000001, "s": 1, "m": 60, "h": 3600, "d": 86400}
@@ -21,7 +21,7 @@ _IPV6 = re.compile(r"(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f.]*\Z")
 _BRACKETS = re.compile(r"\[([0-9A-Fa-f:.]+)\](?::([0-9]+))?\Z")
 _HOST = re.compile(r"(?=.*[A-Za-z])[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?\Z")
 _STRING = re.compile(r'"[^"]*"?')
-_ODD = {
+_SUSPECT_CHARACTERS = {
     "\ufeff": ("a byte order mark", "save the file as UTF-8 without it"),
     **dict.fromkeys(
         "\u00a0\u2007\u202f\u3000\u2003\u2002\u2009", ("a blank that is no plain one", "write a plain blank")
@@ -36,21 +36,21 @@ class SuspectCharacter(NamedTuple):
     """A character that looks like another one or is invisible: its position, its name, and how to fix it."""
 
     at: int
-    what: str
+    name: str
     help: str
 
 
-def nearest(word: str, known: Iterable[str]) -> str | None:
+def nearest(word: str, candidates: Iterable[str]) -> str | None:
     """The most similar known word, if at most a third of the letters differ."""
-    if len(word) > _LONGEST:
+    if len(word) > _MAX_WORD_LENGTH:
         return None
     folded = word.lower().replace("-", "_")
-    best, least = None, max(1, len(word) // 3) + 1
-    for candidate in known:
-        if abs(len(candidate) - len(word)) < least:
-            distance = _distance(folded, candidate.lower().replace("-", "_"), least)
-            if distance < least:
-                best, least = candidate, distance
+    best, best_distance = None, max(1, len(word) // 3) + 1
+    for candidate in candidates:
+        if abs(len(candidate) - len(word)) < best_distance:
+            distance = _distance(folded, candidate.lower().replace("-", "_"), best_distance)
+            if distance < best_distance:
+                best, best_distance = candidate, distance
     return best
 
 
@@ -75,21 +75,21 @@ def odd_character(text: str) -> SuspectCharacter | None:
     """The first suspicious character outside quotes."""
     bare = _STRING.sub(lambda match: " " * len(match.group()), text)
     for at, char in enumerate(bare):
-        if char in _ODD:
-            what, remedy = _ODD[char]
-            return SuspectCharacter(at, f"{what} (U+{ord(char):04X})", remedy)
+        if char in _SUSPECT_CHARACTERS:
+            name, remedy = _SUSPECT_CHARACTERS[char]
+            return SuspectCharacter(at, f"{name} (U+{ord(char):04X})", remedy)
     return None
 
 
-def instead_of_number(word: str, wanted: str, scale: float = 0, limits: tuple[float, float] = (0, math.inf)) -> str:
-    """A help text for a word that is not a number. wanted: the range as text. limits: the range, in seconds for times.
-    scale: the number of units in a second, for times."""
+def instead_of_number(word: str, expected: str, scale: float = 0, limits: tuple[float, float] = (0, math.inf)) -> str:
+    """A help text for a word that is not a number. expected: the range as text. limits: the range, in seconds for
+    times. scale: the number of units in a second, for times."""
 
     def fits(number: float) -> bool:
         return limits[0] <= round(number / (scale or 1), 6) <= limits[1]
 
     if word.startswith("="):
-        return f"no '=' belongs here: {wanted}"
+        return f"no '=' belongs here: {expected}"
     unit = _UNIT.match(word)
     if unit and scale:
         name = unit.group(2).lower()
@@ -97,15 +97,15 @@ def instead_of_number(word: str, wanted: str, scale: float = 0, limits: tuple[fl
         number = float(unit.group(1)) * each * scale
         if fits(number):
             plain = f"{number:.6f}".rstrip("0").rstrip(".")
-            return f"write {plain}, without a unit: {wanted}"
+            return f"write {plain}, without a unit: {expected}"
     if unit:
-        return f"without a unit: {wanted}"
+        return f"without a unit: {expected}"
     if re.match(r"[1-9]\d{0,2},\d{3}\Z", word):  # the comma can separate thousands or decimals
-        return f"without a comma: {wanted}" if scale or fits(int(word.replace(",", ""))) else wanted
+        return f"without a comma: {expected}" if scale or fits(int(word.replace(",", ""))) else expected
     if re.match(r"\d+,\d+\Z", word) and scale and fits(float(word.replace(",", "."))):
         return f"write {word.replace(',', '.')}"
     digits = word.rstrip(";,")
-    return f"write {digits}" if digits != word and digits.isdecimal() and fits(float(digits)) else wanted
+    return f"write {digits}" if digits != word and digits.isdecimal() and fits(float(digits)) else expected
 
 
 def instead_of_keyword(word: str) -> str:

@@ -13,7 +13,7 @@ from .kinds.blocks import Block, Checks, GroupBlocks
 from .kinds.items import MemberLines
 from .model.spec import spec
 from .syntax.expand import AGENT
-from .syntax.tree import LONGEST_LINE
+from .syntax.tree import MAX_LINE_LENGTH
 
 if TYPE_CHECKING:
     from .kinds.fields import Keyword
@@ -110,6 +110,6 @@ def _braces(word: str, items: list[str], indent: str, lines: list[str]) -> None:
 
 def _line(text: str, indent: str, lines: list[str]) -> None:
     line = indent + text
-    if len(line if line.isascii() else line.encode("utf-8", "replace")) > LONGEST_LINE:
-        raise ValueError(f"the line would be longer than the {LONGEST_LINE} characters keepalived takes")
+    if len(line if line.isascii() else line.encode("utf-8", "replace")) > MAX_LINE_LENGTH:
+        raise ValueError(f"the line would be longer than the {MAX_LINE_LENGTH} characters keepalived takes")
     lines.append(line)

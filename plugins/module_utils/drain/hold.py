@@ -14,12 +14,12 @@ import ipaddress
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from .plan import as_asked
+from .plan import format_server
 
 if TYPE_CHECKING:
     from ..conf import model
     from ..host.ipvs_table import Row
-    from .plan import Asked, Place
+    from .plan import Place, Target
 
 MARGIN = 1 << 20
 """The reduction in addition to the server's weight, because other checks can increase the weight."""
@@ -69,22 +69,22 @@ def followed(document: model.Document) -> set[str]:
     return {path for name, path in paths.items() if name in names}
 
 
-def numbers(servers: Sequence[ConfiguredServer], others: set[str], asked: Asked) -> dict[str, int]:
+def numbers(servers: Sequence[ConfiguredServer], others: set[str], target: Target) -> dict[str, int]:
     """The number to write to each file so that only this server is taken out. others: files that must not be
     written."""
-    mine = [entry for entry in servers if asked.means(entry.place[1], entry.place[0])]
-    others = others | {watch.path for entry in servers if entry not in mine for watch in entry.watches}
+    matching = [entry for entry in servers if target.matches(entry.place[1], entry.place[0])]
+    others = others | {watch.path for entry in servers if entry not in matching for watch in entry.watches}
     by_path: dict[str, int] = {}
-    for path in dict.fromkeys(watch.path for entry in mine for watch in entry.watches if watch.path not in others):
-        uses = [(entry.weight, watch) for entry in mine for watch in entry.watches if watch.path == path]
+    for path in dict.fromkeys(watch.path for entry in matching for watch in entry.watches if watch.path not in others):
+        uses = [(entry.weight, watch) for entry in matching for watch in entry.watches if watch.path == path]
         good = [number for number in (_number(*use) for use in uses) if all(_out(number, *use) for use in uses)]
         if good:
             by_path[path] = good[0]
     return by_path
 
 
-def doubts(
-    servers: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], asked: Asked, *, lasting: bool
+def list_warnings(
+    servers: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], target: Target, *, lasting: bool
 ) -> Iterator[str]:
     """Warnings about services in which keepalived may send new connections to this server again.
 
@@ -92,7 +92,7 @@ def doubts(
     """
     for entry in servers:
         service, destination = entry.place
-        if not asked.means(destination, service) or any(watch.path in files for watch in entry.watches):
+        if not target.matches(destination, service) or any(watch.path in files for watch in entry.watches):
             continue
         name = f"{service or 'a group'} -> {destination}"
         if lasting:
@@ -125,4 +125,4 @@ def _service(block: model.VirtualServer, protocol: str | None) -> str | None:
 
 
 def _endpoint(address: str, port: int) -> str:
-    return as_asked(str(ipaddress.ip_address(address)), port)
+    return format_server(str(ipaddress.ip_address(address)), port)

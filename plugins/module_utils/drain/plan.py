@@ -32,21 +32,21 @@ def place(row: Row) -> str:
     return f"{row.service} -> {row.destination}"
 
 
-def as_asked(server: str, port: int | None) -> str:
+def format_server(server: str, port: int | None) -> str:
     """The name of a server in the agent's drain command."""
     if port is None:
         return server
     return format_endpoint(server, port)
 
 
-class Asked(NamedTuple):
+class Target(NamedTuple):
     """The real server to drain or restore: its addresses, and optionally only one port or one service."""
 
     servers: tuple[str, ...]
     port: int | None = None
     service: str | None = None
 
-    def means(self, destination: str, service: str | None) -> bool:
+    def matches(self, destination: str, service: str | None) -> bool:
         """Whether this destination is the server. service: None matches any service."""
         address, _colon, port = destination.rpartition(":")
         if address.strip("[]") not in self.servers or (self.port is not None and int(port) != self.port):
@@ -58,53 +58,53 @@ Place = tuple[Optional[str], str]
 """The service of a real server, or None for any service, and its `ADDRESS:PORT`."""
 
 
-def unknown(places: Sequence[Place], asked: Asked) -> str:
+def unknown(places: Sequence[Place], target: Target) -> str:
     """An error message if the server is in none of these places, otherwise ''."""
-    if any(asked.means(destination, service) for service, destination in places):
+    if any(target.matches(destination, service) for service, destination in places):
         return ""
-    names = " and ".join(as_asked(server, asked.port) for server in asked.servers)
-    there = list(dict.fromkeys(destination for _service, destination in places))
-    more = f" and {len(there) - MOST} more" if len(there) > MOST else ""
-    where = f"not in {asked.service}" if asked.service else "in no service"
-    return f"{names} is {where} here; real servers here: {', '.join(there[:MOST]) or 'none'}{more}"
+    names = " and ".join(format_server(server, target.port) for server in target.servers)
+    destinations = list(dict.fromkeys(destination for _service, destination in places))
+    more = f" and {len(destinations) - MAX_LISTED} more" if len(destinations) > MAX_LISTED else ""
+    where = f"not in {target.service}" if target.service else "in no service"
+    return f"{names} is {where} here; real servers here: {', '.join(destinations[:MAX_LISTED]) or 'none'}{more}"
 
 
 def places_of_agent(status: Mapping[str, Any]) -> list[Place]:
     """All real servers of a running agent, from its status, where they have names such as `[192.0.2.11]:tcp:80`."""
     services = (status.get("checker") or {}).get("services", ())
     names = (server["name"].rsplit(":", 2) for service in services for server in service["servers"])
-    return [(None, as_asked(address.strip("[]"), int(port))) for address, _protocol, port in names]
+    return [(None, format_server(address.strip("[]"), int(port))) for address, _protocol, port in names]
 
 
-def concerned(rows: Iterable[Row], asked: Asked) -> list[Row]:
+def matching_rows(rows: Iterable[Row], target: Target) -> list[Row]:
     """The table entries of this server."""
-    return [row for row in rows if asked.means(row.destination, row.service)]
+    return [row for row in rows if target.matches(row.destination, row.service)]
 
 
-def drain(rows: list[Row], mine: list[Row], record: Record, floor: int) -> Plan:
-    """Set the weight of each entry in `mine` to 0. Refused if a service would have fewer than `floor` active servers
-    left."""
+def drain(rows: list[Row], matching: list[Row], record: Record, floor: int) -> Plan:
+    """Set the weight of each entry in `matching` to 0. Refused if a service would have fewer than `floor` active
+    servers left."""
     refused = []
-    gone = {place(row) for row in mine}
-    for service in dict.fromkeys(row.service for row in mine if row.weight):
-        left = [row for row in rows if row.service == service and row.weight and place(row) not in gone]
+    drained = {place(row) for row in matching}
+    for service in dict.fromkeys(row.service for row in matching if row.weight):
+        left = [row for row in rows if row.service == service and row.weight and place(row) not in drained]
         if len(left) < floor:
             refused.append(f"{service} would have {len(left)} servers left, the floor is {floor}")
     if refused:
         return Plan(refused=tuple(refused))
-    kept: dict[str, int] = {**record, **{place(row): row.weight for row in mine if row.weight}}
-    return Plan(tuple((row, 0) for row in mine if row.weight), kept)
+    saved: dict[str, int] = {**record, **{place(row): row.weight for row in matching if row.weight}}
+    return Plan(tuple((row, 0) for row in matching if row.weight), saved)
 
 
-def restore(mine: list[Row], record: Record, asked: Asked) -> Plan:
+def restore(matching: list[Row], record: Record, target: Target) -> Plan:
     """Restore the saved weights of drained entries. Entries that were not drained, or no longer are, stay unchanged."""
-    changes = tuple((row, record[place(row)]) for row in mine if not row.weight and record.get(place(row)))
-    kept = {}
+    changes = tuple((row, record[place(row)]) for row in matching if not row.weight and record.get(place(row)))
+    saved = {}
     for name, weight in record.items():
         service, destination = split(name)
-        if not asked.means(destination, service):
-            kept[name] = weight
-    return Plan(changes, kept)
+        if not target.matches(destination, service):
+            saved[name] = weight
+    return Plan(changes, saved)
 
 
 def split(name: str) -> tuple[str, str]:
@@ -120,7 +120,7 @@ def command(row: Row, weight: int) -> list[str]:
     return ["-e", option, name, "-r", row.destination, METHODS[row.method], "-w", str(weight)]
 
 
-MOST = 20
+MAX_LISTED = 20
 """The largest number of real servers in a message."""
 
 METHODS = {"NAT": "-m", "DR": "-g", "TUN": "-i", "BYPASS": "-g"}

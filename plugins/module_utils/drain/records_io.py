@@ -19,7 +19,7 @@ from ..host.linux_io import write_file
 
 if TYPE_CHECKING:
     from ..conf import model
-    from .plan import Asked
+    from .plan import Target
 
 WEIGHTS = "/run/lvs-cluster/drained.json"
 FILES = "/var/lib/lvs-cluster/maintenance.json"
@@ -33,9 +33,9 @@ class Held(NamedTuple):
     content: str
     original: str | None
 
-    def of(self, asked: Asked) -> bool:
+    def of(self, target: Target) -> bool:
         """Whether the file keeps this server out of service."""
-        return any(asked.means(server, None) for server in self.servers)
+        return any(target.matches(server, None) for server in self.servers)
 
 
 def weights() -> dict[str, int]:
@@ -56,22 +56,22 @@ def held() -> dict[str, Held]:
 
 def hold(texts: Mapping[str, str], servers: list[str]) -> None:
     """Save the previous contents of these files, then write the new ones. texts: the new contents by path."""
-    known = held()
-    for path, wanted in texts.items():
+    records = held()
+    for path, content in texts.items():
         present = text(path)
-        ours = path in known and known[path].content == present
-        known[path] = Held(servers, wanted, known[path].original if ours else present)
-    _save_files(known)
-    for path, wanted in texts.items():
-        _write_in_place(path, wanted)
+        unchanged = path in records and records[path].content == present
+        records[path] = Held(servers, content, records[path].original if unchanged else present)
+    _save_files(records)
+    for path, content in texts.items():
+        _write_in_place(path, content)
 
 
-def release_drain(asked: Asked) -> None:
+def release_drain(target: Target) -> None:
     """Restore the previous contents of the files for this server, except those that another program has changed
     since."""
-    known = held()
-    _restore_contents({path: one for path, one in known.items() if one.of(asked)})
-    _save_files({path: one for path, one in known.items() if not one.of(asked)})
+    records = held()
+    _restore_contents({path: one for path, one in records.items() if one.of(target)})
+    _save_files({path: one for path, one in records.items() if not one.of(target)})
 
 
 def left() -> list[str]:
@@ -122,11 +122,11 @@ def text(path: str) -> str | None:
         return None
 
 
-def _save_files(known: Mapping[str, Held]) -> None:
+def _save_files(records: Mapping[str, Held]) -> None:
     folder = os.path.dirname(FILES)
-    if known:
+    if records:
         os.makedirs(folder, mode=0o755, exist_ok=True)
-        write_file(FILES, json.dumps(dict(known)), 0o600)
+        write_file(FILES, json.dumps(dict(records)), 0o600)
     elif os.path.exists(FILES):
         _remove(FILES)
 

@@ -92,13 +92,13 @@ def _repair_later(fault: Fault, report: Report) -> None:
     signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGUSR1})
     report("armed")
     signal.sigtimedwait({signal.SIGUSR1}, fault.delay + fault.hold)
-    began = time.time()
-    fault.mark("undo", began)
+    started_at = time.time()
+    fault.mark("undo", started_at)
     results = _run(fault.undo)
     ended = time.time()
     # The fault may have interrupted the network path to the probes, so the marks are sent again.
     for _turn in range(3):
-        fault.mark("undo", began)
+        fault.mark("undo", started_at)
         fault.mark("undone", ended)
         time.sleep(0.3)
     _write(fault.name + ".undone", {"results": results, "at": time.time()})
@@ -123,7 +123,7 @@ def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
     for command in commands:
         try:
             # AnsibleModule.run_command has no time limit, and the module has already ended.
-            done = subprocess.run(  # pylint: disable=ansible-bad-function
+            process = subprocess.run(  # pylint: disable=ansible-bad-function
                 ["/bin/sh", "-c", command],
                 env=environment,
                 stdin=subprocess.DEVNULL,
@@ -132,7 +132,9 @@ def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
                 timeout=COMMAND_LIMIT,
                 check=False,
             )
-            results.append({"command": command, "rc": done.returncode, "output": done.stdout.decode(errors="replace")})
+            results.append(
+                {"command": command, "rc": process.returncode, "output": process.stdout.decode(errors="replace")}
+            )
         except (OSError, subprocess.TimeoutExpired) as error:
             results.append({"command": command, "rc": -1, "output": str(error)})
     return results

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from ..segment.loop import Loop
     from .settings import Settings
 
-AGAIN = 0.2
+RECONNECT_DELAY = 0.2
 """The time in seconds before a lost connection is replaced."""
 
 
@@ -35,8 +35,8 @@ class Held:
         self.socket: socket.socket | None = None
         self.key = 0
         self.number = 0
-        self.asked: float | None = None
-        self.began = 0.0
+        self.requested_at: float | None = None
+        self.started_at = 0.0
         self.established = False
         self.response = Response()
 
@@ -45,12 +45,12 @@ class Held:
         settings = self.job.settings
         if self.socket is not None:
             return
-        self.key, self.number, self.established, self.asked = self.job.next_key(), 0, False, None
-        self.began = socket_io.now()
+        self.key, self.number, self.established, self.requested_at = self.job.next_key(), 0, False, None
+        self.started_at = socket_io.now()
         try:
             self.socket, _source = socket_io.connecting(settings.address, settings.port, settings.source)
         except OSError as error:
-            self._gone(word(error), lost=True)
+            self._on_closed(word(error), lost=True)
             return
         self.job.loop.watch(self.socket.fileno(), WRITE, self.ready)
 
@@ -70,59 +70,59 @@ class Held:
                 return
             data, when, _origin = socket_io.receive(sock, 65536)
             if not data:
-                self._gone("closed", lost=True)
+                self._on_closed("closed", lost=True)
                 return
             self.response.feed(data)
             if self.response.complete:
-                self._answered(when)
+                self._on_response(when)
         except OSError as error:
-            self._gone(word(error), lost=True)
+            self._on_closed(word(error), lost=True)
         except ResponseError as error:
-            self._gone(str(error), lost=True)
+            self._on_closed(str(error), lost=True)
 
-    def _answered(self, now: float) -> None:
+    def _on_response(self, now: float) -> None:
         response = self.response
-        if self.asked is None:
+        if self.requested_at is None:
             return
         name = response.name(self.job.settings.name_header)
         rest = {"by": name} if name else {}
-        self.job.log("held", self.asked, k=self.key, n=self.number, a=now, **rest)
-        self.asked = None
+        self.job.log("held", self.requested_at, k=self.key, n=self.number, a=now, **rest)
+        self.requested_at = None
         if response.closes:
             # RFC 9112, 9.6: a regular end of the connection. Servers close it after a certain number of requests.
-            self._gone("closed by the server in order", lost=False)
+            self._on_closed("closed by the server in order", lost=False)
 
     def due(self, now: float) -> None:
         """Send the next request, or give up if the last one has waited too long."""
         sock = self.socket
         if sock is None:
             return
-        waiting = self.asked if self.established else self.began
+        waiting = self.requested_at if self.established else self.started_at
         if waiting is not None and now - waiting > self.job.settings.held_timeout:
-            self._gone("timeout", lost=True)
-        elif self.established and self.asked is None:
+            self._on_closed("timeout", lost=True)
+        elif self.established and self.requested_at is None:
             self.number += 1
-            self.asked, self.response = socket_io.now(), Response()
+            self.requested_at, self.response = socket_io.now(), Response()
             try:
                 sock.send(self.job.request)
             except OSError as error:
-                self._gone(word(error), lost=True)
+                self._on_closed(word(error), lost=True)
 
-    def _gone(self, why: str, lost: bool) -> None:
+    def _on_closed(self, reason: str, lost: bool) -> None:
         if self.socket is not None:
             self.job.loop.forget(self.socket.fileno())
             self.socket.close()
             self.socket = None
         # A connection that was never established counts as a failed attempt, not as a lost connection.
         if self.established:
-            self.job.log("gone", socket_io.now(), k=self.key, x=why, lost=lost)
+            self.job.log("gone", socket_io.now(), k=self.key, x=reason, lost=lost)
         self.established = False
-        self.job.loop.at(socket_io.now() + AGAIN, self.open)
+        self.job.loop.at(socket_io.now() + RECONNECT_DELAY, self.open)
 
     def close(self) -> None:
         """Record a request that has no answer when the probe ends. Its time of answer is null."""
-        if self.socket is not None and self.asked is not None:
-            self.job.log("held", self.asked, k=self.key, n=self.number, a=None)
+        if self.socket is not None and self.requested_at is not None:
+            self.job.log("held", self.requested_at, k=self.key, n=self.number, a=None)
 
 
 class HeldConnections:

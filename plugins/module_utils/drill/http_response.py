@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 
-LONGEST = 262144
+MAX_RESPONSE_SIZE = 262144
 """The largest size in octets of a response that a probe reads."""
 _STATUS = re.compile(rb"HTTP/1\.[01] ([1-5][0-9][0-9])")
 
@@ -30,7 +30,7 @@ class Response:
     def feed(self, data: bytes) -> None:
         """Add bytes from the connection. Raises ResponseError."""
         self._data += data
-        if len(self._data) > LONGEST:
+        if len(self._data) > MAX_RESPONSE_SIZE:
             raise ResponseError("longer than a probe reads")
         if self.status is None and (b"\n" in self._data or len(self._data) > 64):
             match = _STATUS.match(self._data)

@@ -50,7 +50,7 @@ class Attempt:
     """One connection, from its SYN to its answer, an error or a timeout."""
 
     def __init__(self, job: NewConnections, number: int, now: float) -> None:
-        self.job, self.number, self.began = job, number, now
+        self.job, self.number, self.started_at = job, number, now
         self.connected: float | None = None
         self.answered: float | None = None
         self.response = Response()
@@ -131,7 +131,7 @@ class Attempt:
         name = self.response.name(self.job.settings.name_header)
         if name:
             rest["by"] = name
-        self.job.log("new", self.began, **rest)
+        self.job.log("new", self.started_at, **rest)
 
 
 class NewConnections:
@@ -148,7 +148,7 @@ class NewConnections:
         now = socket_io.now()
         # The connections are in the order of their start, so the loop can end at the first one that is not too old.
         for attempt in list(self.open.values()):
-            if now - attempt.began < self.settings.timeout:
+            if now - attempt.started_at < self.settings.timeout:
                 break
             attempt.end("timeout")
         self._number += 1

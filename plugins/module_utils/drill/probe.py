@@ -33,8 +33,8 @@ if TYPE_CHECKING:
     from .settings import Settings
 
 GRACE = 5
-FLUSH = 0.1
-LONGEST_LOG = 512 << 20
+FLUSH_INTERVAL = 0.1
+MAX_LOG_SIZE = 512 << 20
 
 
 class ProbeError(Exception):
@@ -85,8 +85,8 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     if settings.mark_port:
         _receive_marks(loop, settings, log, observe)
     if settings.waits:
-        why = f"no director proved that it has {settings.address}"
-        loop.at(socket_io.now() + proof.LIMIT, lambda _now: None if jobs else loop.stop(why))
+        reason = f"no director proved that it has {settings.address}"
+        loop.at(socket_io.now() + proof.LIMIT, lambda _now: None if jobs else loop.stop(reason))
     else:
         observe()
 
@@ -94,17 +94,17 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
         log.flush()
         if now >= end:
             loop.stop("limit")
-        elif log.size > LONGEST_LOG:
+        elif log.size > MAX_LOG_SIZE:
             loop.stop("the log is full")
 
     end = socket_io.now() + settings.limit
-    loop.every(socket_io.now() + FLUSH, FLUSH, tick)
+    loop.every(socket_io.now() + FLUSH_INTERVAL, FLUSH_INTERVAL, tick)
 
-    def both(kind: str, **rest: object) -> None:
+    def log_and_observe(kind: str, **rest: object) -> None:
         now, wall = socket_io.clocks()
         log(kind, now, w=wall, **rest)
 
-    loop.every(socket_io.now(), 1.0, lambda _now: both("clock"))
+    loop.every(socket_io.now(), 1.0, lambda _now: log_and_observe("clock"))
     log.flush()
     ready()
     # Garbage collection during the measurement would delay the probe.
@@ -113,12 +113,12 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     try:
         loop.run()
     except Exception as error:
-        both("end", why=f"bug: {error!r}", drops=0)
+        log_and_observe("end", why=f"bug: {error!r}", drops=0)
         log.flush()
         raise
     for job in jobs:
         job.close()
-    both("end", why=loop.stopped, drops=sum(job.drops for job in jobs if isinstance(job, SegmentListener)))
+    log_and_observe("end", why=loop.stopped, drops=sum(job.drops for job in jobs if isinstance(job, SegmentListener)))
     log.flush()
 
 
@@ -157,7 +157,7 @@ def _receive_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[
     """
     sock = socket_io.listening(settings.mark_port)
 
-    def heard(_events: int) -> None:
+    def on_datagram(_events: int) -> None:
         for _turn in range(16):
             try:
                 data, origin = sock.recvfrom(1024)
@@ -173,7 +173,7 @@ def _receive_marks(loop: Loop, settings: Settings, log: Log, observe: Callable[[
             if mark:
                 log("mark", socket_io.now(), label=mark[0], host=mark[1], w=mark[2])
 
-    loop.watch(sock.fileno(), READ, heard)
+    loop.watch(sock.fileno(), READ, on_datagram)
 
 
 def _boot_id() -> str:

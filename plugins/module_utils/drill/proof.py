@@ -5,7 +5,7 @@
 
 On the segment of the address, the proof is the MAC address of the director that has the address now. Behind a router,
 the director sends a datagram from the address, the probe returns it, and the director confirms that it arrived
-(daemon.py, prover.py). The labels of these datagrams are PROVE and PROVEN.
+(probe.py, prover.py). The labels of these datagrams are PROVE and PROVEN.
 
 Where all directors serve the address, all of them try. Those that get their datagram back get the probe's requests too.
 """
@@ -13,17 +13,20 @@ Where all directors serve the address, all of them try. Those that get their dat
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ..segment.findings import holds
 from ..segment.frames import SHARED_MAC
+
+if TYPE_CHECKING:
+    from ..segment.view import SightingRow, View
 
 PROVE, PROVEN = "prove", "proven"
 LIMIT = 120.0
 """The time in seconds that a probe behind a router waits for the proof."""
 
 
-def macs(address: str, view: Mapping[str, Any], *, shared: bool = False) -> list[str]:
+def macs(address: str, view: View, *, shared: bool = False) -> list[str]:
     """The MAC addresses with which a host answers for an address that it has. view: the result of observe.observe
     there.
 
@@ -34,29 +37,33 @@ def macs(address: str, view: Mapping[str, Any], *, shared: bool = False) -> list
         return []
     family = 2 if ":" in address else 1
     prefix = SHARED_MAC if shared else f"00:00:5e:00:{family:02x}"
-    spoken = [row["vrid"] for row in view["adverts"] if row["sent"] and address in row["addresses"]]
-    return [str(view["mac"]).lower(), *(f"{prefix}:{vrid:02x}" for vrid in dict.fromkeys(spoken))]
+    vrids = [row["vrid"] for row in view["adverts"] if row["sent"] and address in row["addresses"]]
+    return [str(view["mac"]).lower(), *(f"{prefix}:{vrid:02x}" for vrid in dict.fromkeys(vrids))]
 
 
-def routed(way: Mapping[str, str]) -> bool:
+def routed(route: Mapping[str, str]) -> bool:
     """Whether this route uses a router."""
-    return bool(way.get("via"))
+    return bool(route.get("via"))
 
 
-def refusal(address: str, way: Mapping[str, str], seen: Sequence[dict[str, Any]], directors: Collection[str]) -> str:
+def refusal(
+    address: str, route: Mapping[str, str], sightings: Sequence[SightingRow], directors: Collection[str]
+) -> str:
     """Why nothing may be sent to an address on this host's own segment. '' if only a director answers for it.
 
-    way: the route to it as {"via", "dev"}, empty if there is none. seen: the sightings in this host's view.
+    route: the route to it as {"via", "dev"}, empty if there is none. sightings: the sightings in this host's view.
     """
-    if not way:
+    if not route:
         return f"this host has no way to {address}: probe from a client of the service"
-    if way["dev"] == "lo":
+    if route["dev"] == "lo":
         return f"this host has {address} itself: probe from a client of the service"
-    answer = sorted({str(row["mac"]).lower() for row in seen if row["address"] == address and row["how"] == "reply"})
+    answer = sorted(
+        {str(row["mac"]).lower() for row in sightings if row["address"] == address and row["how"] == "reply"}
+    )
     strangers = [mac for mac in answer if mac not in {one.lower() for one in directors}]
-    known = ", ".join(directors)
+    names = ", ".join(directors)
     if strangers:
-        return f"{', '.join(strangers)} answers for {address} on {way['dev']}, no director of this cluster ({known})"
+        return f"{', '.join(strangers)} answers for {address} on {route['dev']}, no director of this cluster ({names})"
     if not answer:
-        return f"nobody answers for {address} on {way['dev']}: it is not the segment of this cluster's directors"
+        return f"nobody answers for {address} on {route['dev']}: it is not the segment of this cluster's directors"
     return ""

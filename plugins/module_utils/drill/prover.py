@@ -14,7 +14,7 @@ from ..segment import socket_io
 from . import proof, records
 
 IP_FREEBIND = 15
-AGAIN = 0.2
+RETRY_INTERVAL = 0.2
 """The time in seconds between two datagrams to a probe that does not answer."""
 
 
@@ -59,8 +59,8 @@ def _bind(sock: socket.socket, address: str, *, routed: bool) -> None:
 
 
 def _returned(sockets: list[socket.socket], data: bytes, probe: tuple[str, int]) -> socket.socket | None:
-    """Send the data once from the last socket. Returns the socket that gets the same data within AGAIN seconds."""
-    end = time.monotonic() + AGAIN
+    """Send the data once from the last socket. Returns the socket that gets the same data within RETRY_INTERVAL."""
+    end = time.monotonic() + RETRY_INTERVAL
     try:
         sockets[-1].sendto(data, probe)
         while time.monotonic() < end:

@@ -8,7 +8,6 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
-from typing import Any
 
 
 @dataclass(frozen=True)
@@ -47,7 +46,7 @@ class Settings:
     waits: bool = False
     host: str = ""
 
-    def as_json(self) -> dict[str, Any]:
+    def as_json(self) -> dict[str, object]:
         """The settings for the first record of the log, without the token."""
         values = asdict(self)
         del values["mark_token"]
@@ -70,7 +69,7 @@ LIMITS: Mapping[str, tuple[float, float]] = {
 }
 """The smallest and largest value of each setting."""
 
-MOST = 2000
+MAX_RATE = 2000
 """The largest total number of new connections, requests on open connections, and datagrams a second."""
 
 
@@ -87,8 +86,10 @@ def problems(settings: Settings) -> list[str]:
         value = getattr(settings, name)
         if not low <= value <= high:
             messages.append(f"{name}: {value} is not within {low:g} and {high:g}")
-    if not messages and rate(settings) > MOST:
-        messages.append(f"rate: {rate(settings):.0f} requests a second are more than {MOST}: make the intervals longer")
+    if not messages and rate(settings) > MAX_RATE:
+        messages.append(
+            f"rate: {rate(settings):.0f} requests a second are more than {MAX_RATE}: make the intervals longer"
+        )
     for name in ("address", "source", *(f"watch {entry}" for entry in settings.watch)):
         text = name[6:] if name.startswith("watch ") else getattr(settings, name)
         if not text and name == "source":

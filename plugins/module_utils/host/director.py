@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 MODULES_FILE = "/etc/modules-load.d/lvs-director.conf"
 SYSCTL_FILE = "/etc/sysctl.d/zz-lvs-director.conf"  # read after the files of hardening guides (60-netipv4_sysctl.conf)
@@ -41,12 +41,12 @@ def mistake(modules: Sequence[str], sysctls: Mapping[str, str]) -> str:
     return ""
 
 
-def kernel(modules: Sequence[str], sysctls: Mapping[str, str]) -> Want:
+def kernel(modules: Sequence[str], sysctls: Mapping[str, str]) -> Desired:
     """The settings for these modules and sysctls, and the files that apply them at boot."""
-    want: dict[Setting, str] = {Setting(Kind.MODULE, name): "loaded" for name in modules}
-    want.update({Setting(Kind.SYSCTL, key): value for key, value in sysctls.items()})
+    desired: dict[Setting, str] = {Setting(Kind.MODULE, name): "loaded" for name in modules}
+    desired.update({Setting(Kind.SYSCTL, key): value for key, value in sysctls.items()})
     if modules:
-        want[Setting(Kind.FILE, MODULES_FILE)] = _HEAD + "".join(f"{name}\n" for name in sorted(set(modules)))
+        desired[Setting(Kind.FILE, MODULES_FILE)] = _HEAD + "".join(f"{name}\n" for name in sorted(set(modules)))
     if sysctls:
-        want[Setting(Kind.FILE, SYSCTL_FILE)] = _HEAD + "".join(f"{k} = {v}\n" for k, v in sorted(sysctls.items()))
-    return want
+        desired[Setting(Kind.FILE, SYSCTL_FILE)] = _HEAD + "".join(f"{k} = {v}\n" for k, v in sorted(sysctls.items()))
+    return desired

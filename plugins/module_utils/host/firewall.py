@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 from ..network import SYNC_PORT
 from . import openings as syntax
 from .openings import Opening
-from .settings import UNITS, Kind, Setting, Want
+from .settings import UNITS, Desired, Kind, Setting
 
 FOLDER = "/etc/lvs-cluster"
 RULES = f"{FOLDER}/director.nft"
@@ -136,7 +136,7 @@ def _in_networks(peers: Sequence[str], own: Sequence[str], family: int) -> list[
     return [str(peer) for peer in near if peer.version == family and any(peer in network for network in networks)]
 
 
-def nftables(allowed: Sequence[Passage], systemd: bool = True) -> Want:
+def nftables(allowed: Sequence[Passage], systemd: bool = True) -> Desired:
     """The nftables table, the file with its rules, and the unit that loads the file.
 
     The unit loads it at boot and after each start of nftables.service, which deletes all tables. systemd: whether
@@ -163,23 +163,25 @@ def nftables(allowed: Sequence[Passage], systemd: bool = True) -> Want:
 def _drop(passage: Passage) -> str:
     words = {4: "ip", 6: "ip6"}[passage.family]
     sources = ", ".join(passage.sources)
-    what = {
+    packets = {
         "vrrp": "meta l4proto vrrp",
         "ah": "meta l4proto ah ip daddr 224.0.0.18",
         "sync": f"udp dport {passage.port}",
         "link": f"tcp dport {passage.port}",
     }[passage.kind]
     nfproto = {4: "ipv4", 6: "ipv6"}[passage.family]
-    return f'iifname "{passage.interface}" meta nfproto {nfproto} {what} {words} saddr != {{ {sources} }} counter drop'
+    return (
+        f'iifname "{passage.interface}" meta nfproto {nfproto} {packets} {words} saddr != {{ {sources} }} counter drop'
+    )
 
 
-def firewalld(allowed: Sequence[Passage], zones: Mapping[str, str]) -> Want:
+def firewalld(allowed: Sequence[Passage], zones: Mapping[str, str]) -> Desired:
     """Rich rules of firewalld, for now and for the next boot. zones: the zone of each interface. The default zone is
     used for the others."""
     return syntax.firewalld(openings(allowed), zones)
 
 
-def ufw(allowed: Sequence[Passage]) -> Want:
+def ufw(allowed: Sequence[Passage]) -> Desired:
     """Rules of ufw, in the format of `ufw show added`. ufw saves them itself. It supports vrrp since 0.36.2."""
     return syntax.ufw(openings(allowed))
 

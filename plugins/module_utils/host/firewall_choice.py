@@ -13,7 +13,7 @@ from . import director, firewall, firewall_host, forwarded, linux_io, nft_rules,
 from .openings import Opening, family_of
 
 if TYPE_CHECKING:
-    from .settings import Want
+    from .settings import Desired
 
 OWNER = "director firewall"
 _NAME = "director"  # in the names of chains, of the script and of its unit
@@ -23,7 +23,7 @@ class Choice(NamedTuple):
     """backend: the firewall, or none. unknown: the interfaces on which no other director has a known address."""
 
     backend: str
-    want: Want | None
+    want: Desired | None
     unknown: list[str]
     warnings: Sequence[str] = ()
 
@@ -47,9 +47,9 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
     if any(one.get("family") == 6 for one in needs.get("devices") or ()):
         parts.append(nft_rules.Rules(firewall_host.without_ipv6_path_filter(host)))
     forwarding, warnings = _forwarding(run, host, needs)
-    want = nft_rules.persist(_NAME, [*parts, *forwarding], units=True, systemd=systemd)
+    desired = nft_rules.persist(_NAME, [*parts, *forwarding], units=True, systemd=systemd)
     return Choice(
-        host.backend, {**limited, **want, **policy}, unknown, [*warnings, *firewall_host.unsupported(host, needed)]
+        host.backend, {**limited, **desired, **policy}, unknown, [*warnings, *firewall_host.unsupported(host, needed)]
     )
 
 

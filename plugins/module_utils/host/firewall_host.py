@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import firewalls, nft_rules, openings
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 if TYPE_CHECKING:
     from .firewalls import Run
@@ -28,9 +28,9 @@ class Firewall(NamedTuple):
 
 def detect(run: Run, backend: str) -> Firewall:
     """`auto` selects firewalld or ufw if one of them runs, else nftables if its ruleset drops by default, else none."""
-    chosen = (firewalls.active(run) or "nftables") if backend == "auto" else backend
-    if chosen != "nftables":
-        return Firewall(chosen)
+    selected = (firewalls.active(run) or "nftables") if backend == "auto" else backend
+    if selected != "nftables":
+        return Firewall(selected)
     chains = tuple(
         chain
         for chain in nft_rules.base_chains(run(["nft", "list", "chains"], None)[1])
@@ -54,7 +54,7 @@ def accept(
     return nft_rules.attach(owner, firewall.chains, "input", "last", rules)
 
 
-def without_ipv6_path_filter(firewall: Firewall) -> Want:
+def without_ipv6_path_filter(firewall: Firewall) -> Desired:
     """firewalld drops IPv6 that does not arrive on the link of the route back, as on a macvlan or a tunnel."""
     return {Setting(Kind.FIREWALLD_OPTION, "IPv6_rpfilter"): "no"} if firewall.backend == "firewalld" else {}
 
@@ -67,8 +67,8 @@ def can_load(run: Run, table: nft_rules.Rules) -> bool:
 
 def interface_of(address: str, networks: Mapping[str, Sequence[str]]) -> str:
     """The link in whose network an address is; empty if there is none."""
-    wanted = ipaddress.ip_address(address)
-    near = (name for name, own in networks.items() for one in own if wanted in ipaddress.ip_interface(one).network)
+    parsed = ipaddress.ip_address(address)
+    near = (name for name, own in networks.items() for one in own if parsed in ipaddress.ip_interface(one).network)
     return next((name for name in near if name != "lo"), "")
 
 

@@ -170,8 +170,8 @@ def _firewalld(setting: Setting, *orders: str) -> list[list[str]]:
 
 def zones(run: Run, interfaces: Iterable[str]) -> dict[str, str]:
     """The firewalld zones of these interfaces, without the interfaces that have none."""
-    asked = {name: run(["firewall-cmd", f"--get-zone-of-interface={name}"], None) for name in sorted(set(interfaces))}
-    return {name: out.strip() for name, (status, out, _error) in asked.items() if status == 0}
+    results = {name: run(["firewall-cmd", f"--get-zone-of-interface={name}"], None) for name in sorted(set(interfaces))}
+    return {name: out.strip() for name, (status, out, _error) in results.items() if status == 0}
 
 
 def active(run: Run) -> str | None:

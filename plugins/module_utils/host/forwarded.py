@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 from . import nft_rules, watcher
 from .openings import Opening, family_of, nft_match
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 TABLE = "lvs_untracked"
 SYSCTL = "net.ipv4.vs.conntrack"
@@ -44,9 +44,9 @@ def read_endpoints(rows: Iterable[Mapping[str, object]] | None) -> list[Endpoint
 
 def untracked(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> nft_rules.Rules:
     """The table that keeps DR and TUN out of connection tracking, with the ICMP that tells their path MTU."""
-    whole = {one.address for one in direct if not one.port}
+    all_ports = {one.address for one in direct if not one.port}
     rules = _by_port([one for one in direct if one.port], "notrack")
-    rules += _by_port([one for one in nat if one.address in whole and one not in direct], "return")
+    rules += _by_port([one for one in nat if one.address in all_ports and one not in direct], "return")
     for one in direct:
         for protocol in () if one.port else [one.protocol] if one.protocol else ["tcp", "udp", "sctp"]:
             rules.append(f"{_to([one.address])} {protocol} dport != {_LOCAL_PORTS} notrack")
@@ -56,12 +56,12 @@ def untracked(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> nft_rules.
     return nft_rules.table(TABLE, "prerouting priority -300", list(dict.fromkeys(rules)))
 
 
-def keep_tracking_entries() -> Want:
+def keep_tracking_entries() -> Desired:
     """The sysctl, now and at boot."""
     return {Setting(Kind.SYSCTL, SYSCTL): "1", Setting(Kind.FILE, SYSCTL_FILE): f"{watcher.HEAD}{SYSCTL} = 1\n"}
 
 
-def ufw_answers(servers: Iterable[Endpoint]) -> Want:
+def ufw_answers(servers: Iterable[Endpoint]) -> Desired:
     """Rules that forward the answers of NAT servers, also of connections that began on another director."""
     rules = (
         f"route from {one.address} port {one.port} proto {one.protocol}"

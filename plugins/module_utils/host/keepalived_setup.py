@@ -18,7 +18,7 @@ from typing import TypedDict
 from ..conf import model
 from ..conf.files_io import read_file
 from ..engine import alias, service_options
-from .other_tools import LONGEST, text_of
+from .other_tools import MAX_FILE_SIZE, text_of
 
 FOLDER = "/etc/keepalived"
 MAIN = f"{FOLDER}/keepalived.conf"
@@ -70,9 +70,9 @@ def read_setup() -> Setup | None:
         _add(setup, role, name)
     if os.path.isfile(alias.LOCAL_UNIT):
         setup["left"][alias.LOCAL_UNIT] = "it replaces keepalived's unit; only drop-ins apply to the agent"
-    known = {path, *includes, *setup["files"], *setup["left"]}
+    included = {path, *includes, *setup["files"], *setup["left"]}
     for name in sorted(glob.glob(f"{FOLDER}/**", recursive=True)):
-        if os.path.isfile(name) and name not in known:
+        if os.path.isfile(name) and name not in included:
             setup["left"][name] = "the configuration does not name it; add it to director_scripts if a script needs it"
     return setup
 
@@ -131,4 +131,4 @@ def _find_obstacle(path: str) -> str:
         return "it belongs to the system; install its package on a new host"
     if os.path.islink(path):
         return f"it is a link to {os.readlink(path)}"
-    return f"it is larger than {LONGEST // 1024} KiB" if os.path.getsize(path) > LONGEST else ""
+    return f"it is larger than {MAX_FILE_SIZE // 1024} KiB" if os.path.getsize(path) > MAX_FILE_SIZE else ""

@@ -97,8 +97,8 @@ def missing_modules(run: Run, plan: Plan) -> list[str]:
     names = [setting.name for setting, _now, value in plan.steps if setting.kind is Kind.MODULE and value]
     release = os.uname().release
     advice = missing_module(release, os.path.isdir(f"/lib/modules/{release}/kernel"))
-    tried = {name: run(["modprobe", "--dry-run", name], None) for name in names}
-    return [f"modprobe {name}: {error.strip()}; {advice}" for name, (status, _out, error) in tried.items() if status]
+    results = {name: run(["modprobe", "--dry-run", name], None) for name in names}
+    return [f"modprobe {name}: {error.strip()}; {advice}" for name, (status, _out, error) in results.items() if status]
 
 
 def forget_units(run: Run, units: Sequence[str]) -> None:
@@ -260,8 +260,8 @@ def _ip(run: Run, version: str | None, batch: str) -> None:
 def _run_checked(run: Run, words: Sequence[str], text: str | None = None) -> str:
     status, out, error = run(words, text)
     if status:
-        tried = " ".join(words) + (": " + "; ".join(text.splitlines()) if text else "")
-        raise HostError(f"{tried}: exit {status}: {error.strip()}")
+        command_text = " ".join(words) + (": " + "; ".join(text.splitlines()) if text else "")
+        raise HostError(f"{command_text}: exit {status}: {error.strip()}")
     return out
 
 

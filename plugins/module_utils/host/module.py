@@ -10,7 +10,18 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
 from . import firewalls, linux_io, settings, sysctl_order
-from .settings import ConflictError, Kind, Record, RecordError, Want, concerned, plan, settled, wanted, with_owners
+from .settings import (
+    ConflictError,
+    Desired,
+    Kind,
+    Record,
+    RecordError,
+    concerned,
+    merge_owners,
+    plan,
+    settled,
+    with_owners,
+)
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -31,13 +42,13 @@ def runner(module: AnsibleModule) -> linux_io.Run:
     return run
 
 
-Wants = Mapping[str, Optional[Want]]
+DesiredByOwner = Mapping[str, Optional[Desired]]
 """The settings that each owner needs, by its name. None: the owner needs none any more."""
 
 
-def settle(module: AnsibleModule, owner: str, want: Want | None, **results: object) -> None:
+def settle(module: AnsibleModule, owner: str, desired: Desired | None, **results: object) -> None:
     """Apply the settings of `owner` (None: restore the values from before), then exit the module. Does not return."""
-    settle_all(module, read_record(module), [{owner: want}], **results)
+    settle_all(module, read_record(module), [{owner: desired}], **results)
 
 
 def read_record(module: AnsibleModule) -> Record:
@@ -49,7 +60,7 @@ def read_record(module: AnsibleModule) -> Record:
         raise
 
 
-def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], **results: Any) -> None:
+def settle_all(module: AnsibleModule, record: Record, stages: Sequence[DesiredByOwner], **results: Any) -> None:
     """Apply the settings of several owners, then exit the module. Does not return.
 
     If there are several stages, only the last one is applied and shown, as if the earlier ones had already been
@@ -57,12 +68,12 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], *
     """
     run = runner(module)
     try:
-        targets = [with_owners(record, wants) for wants in stages]
+        targets = [with_owners(record, desired_by_owner) for desired_by_owner in stages]
         facts = linux_io.read_facts(run, sorted({one for target in targets for one in concerned(record, target)}))
         for target in targets[:-1]:
             record, facts = settled(plan(record, target, facts), facts)
         planned = plan(record, targets[-1], facts)
-        for warning in sysctl_order.warnings(wanted(targets[-1].owners), linux_io.sysctl_files()):
+        for warning in sysctl_order.warnings(merge_owners(targets[-1].owners), linux_io.sysctl_files()):
             module.warn(warning)
         differs = bool(planned.steps) or planned.after != record
         missing = linux_io.missing_modules(run, planned)
@@ -79,9 +90,9 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[Wants], *
     module.exit_json(changed=differs, diff=settings.diffs(planned), **results)
 
 
-def differs(run: linux_io.Run, record: Record, wants: Wants) -> bool:
+def differs(run: linux_io.Run, record: Record, desired_by_owner: DesiredByOwner) -> bool:
     """Whether `settle_all` would change anything. Raises linux_io.HostError, RecordError and ConflictError."""
-    target = with_owners(record, wants)
+    target = with_owners(record, desired_by_owner)
     planned = plan(record, target, linux_io.read_facts(run, sorted(concerned(record, target))))
     return bool(planned.steps) or planned.after != record
 

@@ -16,7 +16,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from . import watcher
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 Rule = tuple[int, str]
 """An IP version and the text of a rule."""
@@ -54,7 +54,7 @@ class BaseChain(NamedTuple):
 class Rules(NamedTuple):
     """Settings, and the shell commands that restore them."""
 
-    want: Want
+    want: Desired
     commands: tuple[str, ...] = ()
 
 
@@ -90,13 +90,13 @@ def table(name: str, hook: str, rules: Sequence[str]) -> Rules:
         f"  chain digest_{digest} {{\n  }}\n"
         f"  chain {hook.split(maxsplit=1)[0]} {{\n    type filter hook {hook}; policy accept;\n{body}  }}\n}}\n"
     )
-    want = {Setting(Kind.FILE, file): text, Setting(Kind.TABLE, f"inet {name} {file}"): digest}
-    return Rules(want, (f"table inet {name} {digest} {file}",))
+    desired = {Setting(Kind.FILE, file): text, Setting(Kind.TABLE, f"inet {name} {file}"): digest}
+    return Rules(desired, (f"table inet {name} {digest} {file}",))
 
 
 def attach(owner: str, chains: Iterable[BaseChain], hook: str, place: str, rules: Iterable[Rule]) -> Rules:
     """A chain with these rules for each base chain on this hook. place: `first` or `last` in the base chain."""
-    want: dict[Setting, str] = {}
+    desired: dict[Setting, str] = {}
     commands = []
     unique = list(dict.fromkeys(rules))
     for base in chains:
@@ -109,26 +109,26 @@ def attach(owner: str, chains: Iterable[BaseChain], hook: str, place: str, rules
         lines.append(f'add rule {where} return comment "digest_{digest}"')
         words = [base.family, base.table, base.name, name]
         commands.append(shlex.join(["attach", *words, place, digest, "\n".join(lines)]))
-        want[Setting(Kind.CHAIN, " ".join([*words, _script_path(owner)]))] = digest
-    return Rules(want, tuple(commands))
+        desired[Setting(Kind.CHAIN, " ".join([*words, _script_path(owner)]))] = digest
+    return Rules(desired, tuple(commands))
 
 
-def persist(owner: str, parts: Sequence[Rules], *, units: bool, systemd: bool) -> Want:
+def persist(owner: str, parts: Sequence[Rules], *, units: bool, systemd: bool) -> Desired:
     """The settings of all parts, and the service that restores them at boot and after each `flush ruleset`.
 
     units: whether to write its unit. systemd: whether systemd runs on this host.
     """
-    want = {setting: value for part in parts for setting, value in part.want.items()}
+    desired = {setting: value for part in parts for setting, value in part.want.items()}
     commands = [command for part in parts for command in part.commands]
     if not commands:
-        return want
-    uses_nft = any(setting.kind in (Kind.TABLE, Kind.CHAIN) for setting in want)
+        return desired
+    uses_nft = any(setting.kind in (Kind.TABLE, Kind.CHAIN) for setting in desired)
     monitor = "nft monitor rules" if uses_nft else "ip monitor link"  # iptables sends no notifications
     file, text = _script_path(owner), watcher.script(_FUNCTIONS, commands, monitor)
     if not units:
-        return {**want, Setting(Kind.FILE, file): text}
+        return {**desired, Setting(Kind.FILE, file): text}
     unit, description = f"lvs-firewall@{owner}.service", f"Firewall rules of LVS ({owner})"
-    return {**want, **watcher.service(unit, description, file, text, order=_ORDER, systemd=systemd, wait=True)}
+    return {**desired, **watcher.service(unit, description, file, text, order=_ORDER, systemd=systemd, wait=True)}
 
 
 def _script_path(owner: str) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 _NUMBERS = {"ipip": "4", "ipv6": "41", "gre": "47"}
 _UFW_PROTOCOLS = ("tcp", "udp", "vrrp", "ah", "gre")
@@ -36,9 +36,9 @@ def family_of(address: str) -> int:
     return 6 if ":" in address else 4
 
 
-def firewalld(openings: Iterable[Opening], zones: Mapping[str, str]) -> Want:
+def firewalld(openings: Iterable[Opening], zones: Mapping[str, str]) -> Desired:
     """Rich rules. zones: the zone of each interface. The default zone is used for the others."""
-    want: dict[Setting, str] = {}
+    desired: dict[Setting, str] = {}
     for one in openings:
         words = [f"zone={zones[one.interface]}"] if zones.get(one.interface) else []
         words += [f'rule family="ipv{one.family}"']
@@ -48,16 +48,16 @@ def firewalld(openings: Iterable[Opening], zones: Mapping[str, str]) -> Want:
             words += [f'port port="{one.port}" protocol="{one.protocol}"']
         else:
             words += [f'protocol value="{_NUMBERS.get(one.protocol, one.protocol)}"']
-        want[Setting(Kind.RICH_RULE, " ".join([*words, "accept"]))] = "present"
-    return want
+        desired[Setting(Kind.RICH_RULE, " ".join([*words, "accept"]))] = "present"
+    return desired
 
 
-def ufw(openings: Iterable[Opening]) -> Want:
+def ufw(openings: Iterable[Opening]) -> Desired:
     """Rules in the format of `ufw show added`.
 
     ufw cannot name IP in IP, so such a rule accepts all protocols between its two addresses. SCTP gets no rule.
     """
-    want: dict[Setting, str] = {}
+    desired: dict[Setting, str] = {}
     for one in openings:
         words = [f"in on {one.interface}"] if one.only_there else []
         words += [f"from {one.source}"] if one.source else []
@@ -65,8 +65,8 @@ def ufw(openings: Iterable[Opening]) -> Want:
         words += [f"port {one.port.replace('-', ':')}"] if one.port else []
         words += [f"proto {one.protocol}"] if one.protocol in _UFW_PROTOCOLS else []
         if one.protocol != "sctp":
-            want[Setting(Kind.UFW_RULE, " ".join(words))] = "present"
-    return want
+            desired[Setting(Kind.UFW_RULE, " ".join(words))] = "present"
+    return desired
 
 
 def nft_match(one: Opening) -> str:

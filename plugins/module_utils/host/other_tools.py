@@ -26,18 +26,18 @@ BOOT = (
     "/etc/NetworkManager/system-connections/*", "/usr/local/bin/*", "/usr/local/sbin/*", "/etc/cron.d/*", "/root/*.sh",
 )  # fmt: skip
 """The files that configure a host at boot, and the usual directories for scripts that they call."""
-OURS = "/etc/systemd/system/lvs-"
-LONGEST = 256 * 1024
+OWN_UNIT_PREFIX = "/etc/systemd/system/lvs-"
+MAX_FILE_SIZE = 256 * 1024
 """The size in bytes up to which a file is read."""
 SYSCTLS = ("arp_ignore", "arp_announce", "rp_filter")
-_HELD = re.compile(r"^\d+:\s+(\S+)\s+inet6?\s+([0-9a-fA-F.:]+)(?:/(\d+))?", re.MULTILINE)
+_ADDRESS_LINE = re.compile(r"^\d+:\s+(\S+)\s+inet6?\s+([0-9a-fA-F.:]+)(?:/(\d+))?", re.MULTILINE)
 _RESOURCE = re.compile(r"\bldirectord::([\w./-]+)")
 _NAMED = re.compile(
     r"^\s*(?:virtual6?|real6?|fallback6?)\s*=\s*(\[[^\]]+\]|[^\s:]+)(?:->([^\s:]+))?(?::([\w-]+))?", re.MULTILINE
 )
 
 
-class Held(NamedTuple):
+class LinkAddress(NamedTuple):
     """An address of a link, from `ip -o address`."""
 
     link: str
@@ -48,7 +48,7 @@ class Held(NamedTuple):
 def text_of(path: str) -> str:
     """The text of a file. '' if it is not a regular file, is too long, or cannot be read."""
     try:
-        if not os.path.isfile(path) or os.path.getsize(path) > LONGEST:
+        if not os.path.isfile(path) or os.path.getsize(path) > MAX_FILE_SIZE:
             return ""
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             return file.read()
@@ -76,22 +76,22 @@ def running() -> list[str]:
     return [name for name in DAEMONS if name in names]
 
 
-def held(text: str) -> list[Held]:
+def parse_addresses(text: str) -> list[LinkAddress]:
     """The addresses in what `ip -o address show` prints."""
     return [
-        Held(link, address, int(length or (128 if ":" in address else 32)))
-        for link, address, length in _HELD.findall(text)
+        LinkAddress(link, address, int(length or (128 if ":" in address else 32)))
+        for link, address, length in _ADDRESS_LINE.findall(text)
     ]
 
 
 def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict[str, Any]]:
     """The lines in these files that contain one of the addresses, each with its path, line number and address."""
-    wanted = {address: re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)") for address in addresses}
+    patterns = {address: re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)") for address in addresses}
     units: list[dict[str, Any]] = []
     seen = set()
     for path in sorted({path for place in places for path in glob(place)}):
         real = os.path.realpath(path)
-        if path.startswith(OURS) or real in seen:
+        if path.startswith(OWN_UNIT_PREFIX) or real in seen:
             continue
         seen.add(real)
         for number, line in enumerate(text_of(path).splitlines(), 1):
@@ -99,7 +99,7 @@ def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict
                 continue
             units += [
                 {"path": path, "line": number, "address": address}
-                for address, mark in wanted.items()
+                for address, mark in patterns.items()
                 if mark.search(line)
             ]
     return units

@@ -34,7 +34,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from . import tunnels
-from .settings import Kind, Record, Setting, Want, gateway
+from .settings import Desired, Kind, Record, Setting, gateway
 
 METHODS = ("DR", "TUN", "NAT")
 ROUTES = ("policy", "default", "none")
@@ -46,7 +46,7 @@ _ARP = {
     "net.ipv4.conf.all.arp_announce": "2",
     "net.ipv4.conf.lo.arp_announce": "2",
 }
-DIRECTOR: Want = {
+DIRECTOR: Desired = {
     Setting(Kind.MODULE, "ip_vs"): "loaded",
     Setting(Kind.SYSCTL, "net.ipv4.vs.backup_only"): "1",
 }
@@ -70,20 +70,20 @@ class TunnelEntry(NamedTuple):
     tunnel: tunnels.Tunnel
 
 
-def live(services: Sequence[Service], route: str = "policy") -> Want:
+def live(services: Sequence[Service], route: str = "policy") -> Desired:
     """The settings of the running host for these services. Raises AddressError.
 
     services: in the format of the module real_server.
     """
-    want: dict[Setting, str] = {}
+    desired: dict[Setting, str] = {}
     for service in services:
         method = service.get("lvs_method") or "DR"
         if method == "NAT":
-            want.update(_nat_routes(service, route))
+            desired.update(_nat_routes(service, route))
             continue
         for text in service.get("virtual_ipaddress") or ():
-            want.update(_virtual_address(text, service))
-    return want
+            desired.update(_virtual_address(text, service))
+    return desired
 
 
 def tunnel_entries(services: Sequence[Service]) -> Iterator[TunnelEntry]:
@@ -95,19 +95,19 @@ def tunnel_entries(services: Sequence[Service]) -> Iterator[TunnelEntry]:
             yield TunnelEntry(address.split("/")[0], tunnel.local, tunnel)
 
 
-def _virtual_address(text: str, service: Service) -> Want:
+def _virtual_address(text: str, service: Service) -> Desired:
     """The settings for one virtual address of a DR or TUN service."""
-    want: dict[Setting, str] = {}
+    desired: dict[Setting, str] = {}
     address, version = _address(text)
     link = "lo"
     if version == 4:
-        want.update({Setting(Kind.SYSCTL, key): value for key, value in _ARP.items()})
+        desired.update({Setting(Kind.SYSCTL, key): value for key, value in _ARP.items()})
     if service.get("lvs_method") == "TUN":
         tunnel = _tunnel(service, version)
-        want.update(tunnels.settings(tunnel))
+        desired.update(tunnels.settings(tunnel))
         link = tunnels.address_link(tunnel)
-    want[Setting(Kind.ADDRESS, f"{address} {link}")] = "present"
-    return want
+    desired[Setting(Kind.ADDRESS, f"{address} {link}")] = "present"
+    return desired
 
 
 def _tunnel(service: Service, inner: int) -> tunnels.Tunnel:
@@ -121,10 +121,12 @@ def _tunnel(service: Service, inner: int) -> tunnels.Tunnel:
     return tunnels.Tunnel(inner, own.version if own else inner, str(own or ""), kind, port, checksum)
 
 
-def check_together(services: Sequence[Service], wants: Sequence[Want]) -> None:
+def check_together(services: Sequence[Service], desired_sets: Sequence[Desired]) -> None:
     """Raises AddressError if the services of a host, with these settings, cannot all work."""
-    addresses = {one.name.split("/")[0] for want in wants for one in want if one.kind is Kind.ADDRESS}
-    for route in (one for want in wants for one in want if one.kind is Kind.ROUTE and gateway(one) in addresses):
+    addresses = {one.name.split("/")[0] for desired in desired_sets for one in desired if one.kind is Kind.ADDRESS}
+    for route in (
+        one for desired in desired_sets for one in desired if one.kind is Kind.ROUTE and gateway(one) in addresses
+    ):
         raise AddressError(
             f"{gateway(route)} is the gateway of a NAT service and also a virtual address of DR or TUN on this host,"
             " which cannot route through itself: give the directors another address as the gateway"
@@ -138,18 +140,18 @@ def check_together(services: Sequence[Service], wants: Sequence[Want]) -> None:
             )
 
 
-def _nat_routes(service: Service, route: str) -> Want:
+def _nat_routes(service: Service, route: str) -> Desired:
     """The routes and rules that send the answers of a NAT service through the director. Empty without a gateway."""
     if not service.get("gateway") or route == "none":
         return {}
     way = _parsed(service["gateway"])
     family = way.version
     table = _TABLES + zlib.crc32(str(way).encode()) % 10000
-    chosen = "from all" if route == "default" else _answer_selector(service, family)
+    selector = "from all" if route == "default" else _answer_selector(service, family)
     return {
         Setting(Kind.ROUTE, f"{family} table {table} default via {way}"): "present",
-        Setting(Kind.RULE, f"{family} {PREFERENCE} {chosen} lookup main suppress_prefixlength 0"): "present",
-        Setting(Kind.RULE, f"{family} {PREFERENCE + 1} {chosen} lookup {table}"): "present",
+        Setting(Kind.RULE, f"{family} {PREFERENCE} {selector} lookup main suppress_prefixlength 0"): "present",
+        Setting(Kind.RULE, f"{family} {PREFERENCE + 1} {selector} lookup {table}"): "present",
     }
 
 
@@ -171,20 +173,20 @@ def owners(record: Record) -> list[str]:
     return sorted(name[len(OWNER) :] for name in record.owners if name.startswith(OWNER))
 
 
-def one_way(wants: Iterable[Want], route: str) -> None:
+def one_way(desired_sets: Iterable[Desired], route: str) -> None:
     """Raises AddressError if the route is `default` and the services have different gateways."""
     ways: dict[str, set[str]] = {}
-    for setting in (one for want in wants for one in want if one.kind is Kind.ROUTE):
+    for setting in (one for desired in desired_sets for one in desired if one.kind is Kind.ROUTE):
         ways.setdefault(setting.name[0], set()).add(gateway(setting))
     for family, gateways in ways.items() if route == "default" else ():
         if len(gateways) > 1:
-            both = " and by ".join(sorted(gateways))
+            listing = " and by ".join(sorted(gateways))
             raise AddressError(
-                f"route: default leads all IPv{family} to one director, but the way back is by {both}: use policy"
+                f"route: default leads all IPv{family} to one director, but the way back is by {listing}: use policy"
             )
 
 
-def _parsed(text: object) -> Any:
+def _parsed(text: object) -> ipaddress.IPv4Address | ipaddress.IPv6Address:
     try:
         return ipaddress.ip_address(str(text).strip())
     except ValueError as error:

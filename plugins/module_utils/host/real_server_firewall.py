@@ -16,7 +16,7 @@ from typing import Any
 
 from . import firewall_host, firewalls, linux_io, nft_rules, real_server, tunnels
 from .openings import Opening, family_of
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 _DEFAULT_MTU = 1500
 
@@ -29,7 +29,7 @@ class HostRules:
         self.warnings: list[str] = []
         self._firewall: firewall_host.Firewall | None = None
 
-    def of_cluster(self, name: str, cluster: Mapping[str, Any]) -> Want:
+    def of_cluster(self, name: str, cluster: Mapping[str, Any]) -> Desired:
         """The settings for an entry of the option `clusters`. Raises ValueError and linux_io.HostError."""
         entries = list(real_server.tunnel_entries(cluster["services"]))
         if not entries and not cluster.get("open_ports"):
@@ -55,7 +55,7 @@ class HostRules:
             self.warnings.append(f"the directors are not known here: accept their tunnel in {self._detect().backend}")
         return nft_rules.persist(owner, parts, units=self.units, systemd=linux_io.has_systemd())
 
-    def of_load_agent(self, port: int, allowed: Sequence[str]) -> Want:
+    def of_load_agent(self, port: int, allowed: Sequence[str]) -> Desired:
         """The settings that open the load agent's port for the addresses and networks that it answers."""
         networks = linux_io.networks(self.run)
         needed = []
@@ -91,22 +91,22 @@ class HostRules:
         table = nft_rules.table(f"lvs_{owner}_mss", "output priority -150", rules)
         if firewall_host.can_load(self.run, table):
             return table
-        want: dict[Setting, str] = {}
+        desired: dict[Setting, str] = {}
         programs: dict[int, str | None] = {}
         for address, size in sizes.items():
             rule = f"OUTPUT -t mangle -s {address} -p tcp --tcp-flags SYN SYN -j TCPMSS --set-mss {size}"
             family = family_of(address)
             program = programs[family] = programs.get(family) or firewalls.find_iptables(self.run, family, rule)
             if program:
-                want[Setting(Kind.IPTABLES_RULE, f"{program} {rule}")] = "present"
+                desired[Setting(Kind.IPTABLES_RULE, f"{program} {rule}")] = "present"
             else:
                 self.warnings.append(
                     f"{address}: neither nft nor iptables can limit its TCP segments to {size} bytes, so large uploads"
                     " hang where ICMP is dropped: install the package nftables"
                 )
-        pairs = (setting.name.split(" ", 1) for setting in want)
+        pairs = (setting.name.split(" ", 1) for setting in desired)
         return nft_rules.Rules(
-            want, tuple(f"{name} -w -C {rule} 2>/dev/null || {name} -w -A {rule}" for name, rule in pairs)
+            desired, tuple(f"{name} -w -C {rule} 2>/dev/null || {name} -w -A {rule}" for name, rule in pairs)
         )
 
 
@@ -114,7 +114,10 @@ def _sources(directors: Sequence[str], own: str, networks: Mapping[str, Sequence
     """The addresses from which directors send to `own`. If none is known in its network, that network too."""
     if not own:
         return []
-    known = [ipaddress.ip_address(one) for one in directors if family_of(one) == family_of(own)]
+    same_family = [ipaddress.ip_address(one) for one in directors if family_of(one) == family_of(own)]
     local = (ipaddress.ip_interface(one) for each in networks.values() for one in each)
     near = [one.network for one in local if one.ip == ipaddress.ip_address(own) and one.network.num_addresses > 1]
-    return [*map(str, known), *(str(network) for network in near if not any(one in network for one in known))]
+    return [
+        *map(str, same_family),
+        *(str(network) for network in near if not any(one in network for one in same_family)),
+    ]

@@ -15,14 +15,14 @@ from . import firewalls
 from .settings import Kind, Setting
 
 if TYPE_CHECKING:
-    from .settings import Want
+    from .settings import Desired
 
 CONNECT_ANY = Setting(Kind.SELINUX_BOOLEAN, "keepalived_connect_any")
 ALLOWED_PORTS = frozenset({25, 80, 443, 3306})
 """TCP ports to which keepalived may connect without the boolean."""
 
 
-def settings(run: firewalls.Run, engine: str, ports: Iterable[int]) -> Want:
+def settings(run: firewalls.Run, engine: str, ports: Iterable[int]) -> Desired:
     """The boolean, if health checks need it and the host's policy has it. ports: those that checks connect to."""
     if engine != "keepalived" or ALLOWED_PORTS.issuperset(ports):
         return {}

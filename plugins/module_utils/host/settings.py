@@ -80,7 +80,7 @@ class Setting(NamedTuple):
 # its text, a boolean of SELinux "on" or "off"; the other kinds are "present". A route through lo is "local". What only
 # one of firewalld's configurations has is "running" or "permanent".
 Value = Optional[str]
-Want = Mapping[Setting, str]
+Desired = Mapping[Setting, str]
 Facts = Mapping[Setting, Value]
 
 
@@ -88,7 +88,7 @@ Facts = Mapping[Setting, Value]
 class Record:
     """What the collection changed on a host. owners: the settings of each owner. before: the previous values."""
 
-    owners: Mapping[str, Want] = field(default_factory=dict)
+    owners: Mapping[str, Desired] = field(default_factory=dict)
     before: Facts = field(default_factory=dict)
 
     def __bool__(self) -> bool:
@@ -121,36 +121,36 @@ class RecordError(Exception):
     """The text is not a valid record. The message says why."""
 
 
-def wanted(owners: Mapping[str, Want]) -> Want:
+def merge_owners(owners: Mapping[str, Desired]) -> Desired:
     """The settings of all owners together. Raises ConflictError."""
     union: dict[Setting, str] = {}
     by: dict[Setting, str] = {}
-    for owner, want in sorted(owners.items()):
-        for setting, value in want.items():
+    for owner, desired in sorted(owners.items()):
+        for setting, value in desired.items():
             if union.setdefault(setting, value) != value:
                 raise ConflictError(f"{setting.name}: {by[setting]} wants {union[setting]!r}, {owner} wants {value!r}")
             by.setdefault(setting, owner)
     return union
 
 
-def with_owner(record: Record, owner: str, want: Want | None) -> Record:
-    """The record after `owner` changes its settings to `want`. None or an empty mapping removes the owner."""
+def with_owner(record: Record, owner: str, desired: Desired | None) -> Record:
+    """The record after `owner` changes its settings to `desired`. None or an empty mapping removes the owner."""
     owners = {name: old for name, old in record.owners.items() if name != owner}
-    if want:
-        owners[owner] = with_directories(want)
+    if desired:
+        owners[owner] = with_directories(desired)
     return Record(owners, record.before)
 
 
-def with_owners(record: Record, wants: Mapping[str, Want | None]) -> Record:
+def with_owners(record: Record, desired_by_owner: Mapping[str, Desired | None]) -> Record:
     """The record after several owners change their settings."""
-    for owner, want in wants.items():
-        record = with_owner(record, owner, want)
+    for owner, desired in desired_by_owner.items():
+        record = with_owner(record, owner, desired)
     return record
 
 
 def concerned(record: Record, changed: Record) -> tuple[Setting, ...]:
     """The settings whose current values `plan` needs, sorted."""
-    return tuple(sorted(set(wanted(changed.owners)) | set(record.before)))
+    return tuple(sorted(set(merge_owners(changed.owners)) | set(record.before)))
 
 
 def plan(record: Record, changed: Record, facts: Facts) -> Plan:
@@ -160,32 +160,32 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
     restarted. Then settings that no owner needs any more are restored, in reverse order. A sysctl that no longer exists
     is skipped, because it disappeared with its module.
     """
-    want = wanted(changed.owners)
+    desired = merge_owners(changed.owners)
     sets = [
         Step(setting, facts.get(setting), value)
-        for setting, value in sorted(want.items())
+        for setting, value in sorted(desired.items())
         if facts.get(setting) != value
     ]
     files = {step.setting.name for step in sets if step.setting.kind is Kind.FILE}
     sets += [  # a running service uses the old file until it is restarted
         Step(setting, value, value)
-        for setting, value in sorted(want.items())
+        for setting, value in sorted(desired.items())
         if setting.kind is Kind.UNIT and facts.get(setting) == value and f"{UNITS}/{setting.name}" in files
     ]
     backs = [
         Step(setting, facts.get(setting), value)
         for setting, value in sorted(record.before.items(), reverse=True)
-        if setting not in want and facts.get(setting) not in (value, None if setting.kind is Kind.SYSCTL else value)
+        if setting not in desired and facts.get(setting) not in (value, None if setting.kind is Kind.SYSCTL else value)
     ]
     before = dict(record.before)
-    for setting in want:
+    for setting in desired:
         before.setdefault(setting, facts.get(setting))
-    kept = {setting: value for setting, value in before.items() if setting in want}
+    still_owned = {setting: value for setting, value in before.items() if setting in desired}
     # The kernel cannot route through a gateway as long as the host has that address itself.
     freed = {step.setting.name.split("/")[0] for step in backs if step.setting.kind is Kind.ADDRESS and not step.value}
     last = [step for step in sets if step.setting.kind is Kind.ROUTE and gateway(step.setting) in freed]
     steps = [*(step for step in sets if step not in last), *backs, *last]
-    return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, kept))
+    return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, still_owned))
 
 
 def settled(planned: Plan, facts: Facts) -> tuple[Record, Facts]:
@@ -193,11 +193,11 @@ def settled(planned: Plan, facts: Facts) -> tuple[Record, Facts]:
     return planned.after, {**facts, **{step.setting: step.value for step in planned.steps}}
 
 
-def with_directories(want: Want) -> Want:
-    """`want` with the directories of its files and links, so that directories that this collection creates are removed
-    with them."""
-    paths = [s.name.rsplit("/", 1)[0] for s in want if s.kind in (Kind.FILE, Kind.SYMLINK)]
-    return {**want, **{Setting(Kind.DIRECTORY, path): "present" for path in paths}}
+def with_directories(desired: Desired) -> Desired:
+    """`desired` with the directories of its files and links, so that directories that this collection creates are
+    removed with them."""
+    paths = [s.name.rsplit("/", 1)[0] for s in desired if s.kind in (Kind.FILE, Kind.SYMLINK)]
+    return {**desired, **{Setting(Kind.DIRECTORY, path): "present" for path in paths}}
 
 
 def family(setting: Setting) -> str | None:
@@ -225,7 +225,7 @@ def to_text(record: Record) -> str:
         json.dumps(
             {
                 "version": 1,
-                "owners": {owner: _rows(want) for owner, want in record.owners.items()},
+                "owners": {owner: _rows(desired) for owner, desired in record.owners.items()},
                 "before": _rows(record.before),
             },
             indent=1,
@@ -242,7 +242,7 @@ def from_text(text: str) -> Record:
         if tree["version"] != 1:
             raise RecordError(f"version {tree['version']!r} is not known here, only 1 is")
         owners = {str(owner): _settings(rows) for owner, rows in tree["owners"].items()}
-        if any(value is None for want in owners.values() for value in want.values()):
+        if any(value is None for desired in owners.values() for value in desired.values()):
             raise RecordError("an owner wants a setting without a value")
         return Record(
             {o: {s: v for s, v in w.items() if v is not None} for o, w in owners.items()}, _settings(tree["before"])
@@ -267,7 +267,7 @@ def _settings(rows: Any) -> dict[Setting, Value]:
 def diffs(plan: Plan) -> list[dict[str, str]]:
     """One diff for the settings of the running host, and one for each file."""
     live = [step for step in plan.steps if step.setting.kind is not Kind.FILE and step.now != step.value]
-    shown = [
+    lines = [
         {
             "before_header": "host",
             "after_header": "host",
@@ -275,7 +275,7 @@ def diffs(plan: Plan) -> list[dict[str, str]]:
             "after": "".join(_line(step, step.value) for step in live),
         }
     ]
-    return (shown if live else []) + [
+    return (lines if live else []) + [
         {
             "before_header": step.setting.name,
             "after_header": step.setting.name,

@@ -13,11 +13,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .settings import Kind, Want
+from .settings import Desired, Kind
 
 FOLDERS = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d", "/lib/sysctl.d")
 LAST = "/etc/sysctl.conf"
-_OURS = "zz-lvs-"
+_OWN_PREFIX = "zz-lvs-"
 _DISTRIBUTION = ("/usr/lib/", "/lib/", "/etc/sysctl.d/10-network-security.conf")
 """Files of the distribution, which need no warning. They are read at boot before ours, and are not applied separately.
 The last one is Ubuntu's setting of rp_filter."""
@@ -27,23 +27,23 @@ def lines(text: str) -> dict[str, str]:
     """The sysctls that a file sets, by their dotted names, without patterns."""
     by_name: dict[str, str] = {}
     for line in text.splitlines():
-        name, given, value = line.strip().partition("=")
-        if given and not name.startswith(("#", ";")) and "*" not in name:
+        name, equals, value = line.strip().partition("=")
+        if equals and not name.startswith(("#", ";")) and "*" not in name:
             by_name[_dotted(name.strip().lstrip("-"))] = " ".join(value.split())
     return by_name
 
 
-def warnings(want: Want, files: Mapping[str, str]) -> list[str]:
-    """A warning for each sysctl in `want` that another file sets to a different value.
+def warnings(desired: Desired, files: Mapping[str, str]) -> list[str]:
+    """A warning for each sysctl in `desired` that another file sets to a different value.
 
     files: the texts by path, in the order in which they are read.
     """
-    needed = {setting.name: value for setting, value in want.items() if setting.kind is Kind.SYSCTL}
+    needed = {setting.name: value for setting, value in desired.items() if setting.kind is Kind.SYSCTL}
     return [
         f"{path} sets {name} = {value}, and this cluster needs {needed[name]}: take that line out. Whoever applies that"
         " file again takes the host out of service" + (", and so does the next boot" if _later(path) else "")
         for path, text in files.items()
-        if not path.rpartition("/")[2].startswith(_OURS) and not path.startswith(_DISTRIBUTION)
+        if not path.rpartition("/")[2].startswith(_OWN_PREFIX) and not path.startswith(_DISTRIBUTION)
         for name, value in lines(text).items()
         if needed.get(name, value) != value
     ]
@@ -51,7 +51,7 @@ def warnings(want: Want, files: Mapping[str, str]) -> list[str]:
 
 def _later(path: str) -> bool:
     """Whether the file is read after the files of this collection at boot."""
-    return path != LAST and path.rpartition("/")[2] > _OURS
+    return path != LAST and path.rpartition("/")[2] > _OWN_PREFIX
 
 
 def _dotted(name: str) -> str:

@@ -15,7 +15,7 @@ from __future__ import annotations
 import zlib
 from typing import NamedTuple
 
-from .settings import Kind, Setting, Want
+from .settings import Desired, Kind, Setting
 
 TYPES = ("ipip", "gue", "gre")
 CHECKSUMS = ("nocsum", "csum", "remcsum")
@@ -58,18 +58,18 @@ def outer_protocol(tunnel: Tunnel) -> tuple[str, str]:
     return "gre" if tunnel.type == "gre" else "ipip" if tunnel.inner == 4 else "ipv6", ""
 
 
-def settings(tunnel: Tunnel) -> Want:
+def settings(tunnel: Tunnel) -> Desired:
     """Everything but the virtual address."""
     name = link(tunnel)
-    want = {Setting(Kind.MODULE, module): "loaded" for module in _modules(tunnel)}
-    want[Setting(Kind.LINK, name)] = "up"
+    desired = {Setting(Kind.MODULE, module): "loaded" for module in _modules(tunnel)}
+    desired[Setting(Kind.LINK, name)] = "up"
     if _device_type(tunnel):
-        want[Setting(Kind.TUNNEL, f"{name} type {_device_type(tunnel)} local {tunnel.local}")] = "present"
+        desired[Setting(Kind.TUNNEL, f"{name} type {_device_type(tunnel)} local {tunnel.local}")] = "present"
     if tunnel.type == "gue":
-        want[Setting(Kind.GUE_PORT, f"{tunnel.outer} {tunnel.port}")] = "present"
+        desired[Setting(Kind.GUE_PORT, f"{tunnel.outer} {tunnel.port}")] = "present"
     if tunnel.inner == 4:
-        want.update({Setting(Kind.SYSCTL, f"net.ipv4.conf.{one}.rp_filter"): "0" for one in ("all", name)})
-    return want
+        desired.update({Setting(Kind.SYSCTL, f"net.ipv4.conf.{one}.rp_filter"): "0" for one in ("all", name)})
+    return desired
 
 
 def max_segment_size(tunnel: Tunnel, mtu: int) -> int:

@@ -15,7 +15,7 @@ from __future__ import annotations
 import shlex
 
 from . import watcher
-from .settings import Kind, Setting, Want, family, gateway, ip_words
+from .settings import Desired, Kind, Setting, family, gateway, ip_words
 from .watcher import HEAD
 
 WAYS = "/etc/lvs-cluster/way-back-"
@@ -53,43 +53,45 @@ remove_other_route() {
 """
 
 
-def at_boot(name: str, settings: Want, systemd: bool = True) -> Want:
+def at_boot(name: str, settings: Desired, systemd: bool = True) -> Desired:
     """The files that apply `settings` at boot, and the links that enable their units.
 
     systemd: whether systemd runs on this host.
     """
     early = {setting: value for setting, value in settings.items() if setting.kind <= Kind.ADDRESS}
     late = sorted(setting for setting in settings if setting.kind in _LATER)
-    want: dict[Setting, str] = {}
+    desired: dict[Setting, str] = {}
     if early:
         unit = _unit(f"Virtual addresses of the real servers of LVS cluster {name}", early)
-        want.update(watcher.enabled(f"lvs-real-server@{name}.service", unit))
-        want.update(_watch_addresses(name, early, systemd))
+        desired.update(watcher.enabled(f"lvs-real-server@{name}.service", unit))
+        desired.update(_watch_addresses(name, early, systemd))
     filters = {s.name: value for s, value in early.items() if s.kind is Kind.SYSCTL and s.name.endswith(".rp_filter")}
     if filters:
         text = "".join(f"{key} = {value}\n" for key, value in sorted(filters.items()))
-        want[Setting(Kind.FILE, f"{SYSCTLS}{name}.conf")] = HEAD + text
+        desired[Setting(Kind.FILE, f"{SYSCTLS}{name}.conf")] = HEAD + text
     if late:
-        want.update(_watch_routes(name, late, systemd))
-    return want
+        desired.update(_watch_routes(name, late, systemd))
+    return desired
 
 
-def beside(name: str, old: Want, want: Want) -> Want:
-    """The settings of `old` and `want` together. If `want` has units, they apply both at boot.
+def combine(name: str, old: Desired, desired: Desired) -> Desired:
+    """The settings of `old` and `desired` together. If `desired` has units, they apply both at boot.
 
-    An old address that is a gateway in `want` is not kept, because the host cannot route through itself.
+    An old address that is a gateway in `desired` is not kept, because the host cannot route through itself.
     """
-    gateways = {gateway(setting) for setting in want if setting.kind is Kind.ROUTE}
-    kept = {s: value for s, value in old.items() if s.kind is not Kind.ADDRESS or s.name.split("/")[0] not in gateways}
-    both = {**kept, **want}
-    if not any(setting.kind is Kind.SYMLINK for setting in want):
-        return both
+    gateways = {gateway(setting) for setting in desired if setting.kind is Kind.ROUTE}
+    retained = {
+        s: value for s, value in old.items() if s.kind is not Kind.ADDRESS or s.name.split("/")[0] not in gateways
+    }
+    combined = {**retained, **desired}
+    if not any(setting.kind is Kind.SYMLINK for setting in desired):
+        return combined
     stale = set(at_boot(name, old))
-    rest = {setting: value for setting, value in both.items() if setting not in stale}
-    return {**rest, **at_boot(name, both, any(setting.kind is Kind.UNIT for setting in want))}
+    rest = {setting: value for setting, value in combined.items() if setting not in stale}
+    return {**rest, **at_boot(name, combined, any(setting.kind is Kind.UNIT for setting in desired))}
 
 
-def _watch_addresses(name: str, settings: Want, systemd: bool) -> Want:
+def _watch_addresses(name: str, settings: Desired, systemd: bool) -> Desired:
     devices, poll, batch = [], [], []
     for (kind, words), value in sorted(settings.items()):
         if kind is Kind.MODULE:
@@ -111,7 +113,7 @@ def _watch_addresses(name: str, settings: Want, systemd: bool) -> Want:
     return watcher.service(f"lvs-addresses@{name}.service", title, ADDRESSES + name, text, order=order, systemd=systemd)
 
 
-def _watch_routes(name: str, settings: list[Setting], systemd: bool) -> Want:
+def _watch_routes(name: str, settings: list[Setting], systemd: bool) -> Desired:
     routes = (one for one in settings if one.kind is Kind.ROUTE)
     restore = [f"remove_other_route -{family(one)} {one.name.split()[2]} {gateway(one)}" for one in routes]
     restore += [f"add -{family(one)} {ip_words(one, 'add')}" for one in settings]
@@ -120,7 +122,7 @@ def _watch_routes(name: str, settings: list[Setting], systemd: bool) -> Want:
     return watcher.service(f"lvs-way-back@{name}.service", title, WAYS + name, text, order=order, systemd=systemd)
 
 
-def _unit(title: str, settings: Want) -> str:
+def _unit(title: str, settings: Desired) -> str:
     lines = "\n".join(f"ExecStart=/bin/sh -ec {shlex.quote(line)}" for line in _commands(settings))
     return f"""\
 {HEAD}[Unit]
@@ -137,7 +139,7 @@ WantedBy=multi-user.target
 """
 
 
-def _commands(settings: Want) -> list[str]:
+def _commands(settings: Desired) -> list[str]:
     """The shell commands that apply these settings, one line for each kind of setting, in order."""
     words: dict[Kind, list[str]] = {}
     for setting, value in sorted(settings.items()):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import hashlib
 
-from .settings import UNITS, Kind, Setting, Want
+from .settings import UNITS, Desired, Kind, Setting
 
 FOLDER = "/etc/lvs-cluster"
 HEAD = "# Written by the Ansible collection lvs.cluster; changes here are lost.\n"
@@ -59,7 +59,7 @@ def script(functions: str, restore: list[str], monitor: str, poll: tuple[str, ..
 
 def service(
     unit: str, description: str, file: str, text: str, *, order: str, systemd: bool, wait: bool = False
-) -> Want:
+) -> Desired:
     """The script `text` in `file`, and the unit that runs it.
 
     order: the unit's After= and Before=. systemd: whether systemd runs on this host. wait: whether later units wait for
@@ -72,7 +72,7 @@ def service(
     return {Setting(Kind.FILE, file): text, **enabled(unit, content), **running}
 
 
-def enabled(unit: str, text: str) -> Want:
+def enabled(unit: str, text: str) -> Desired:
     """A unit's file, and the link that starts it at boot."""
     return {
         Setting(Kind.FILE, f"{UNITS}/{unit}"): text,

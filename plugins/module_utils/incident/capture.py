@@ -52,7 +52,7 @@ PROGRAM = (
     (0x06, 0, 0, 0),
 )
 """The same expression as a program for the kernel, as `tcpdump -s 2048 -dd` prints it for Ethernet."""
-LONGEST = 2048
+SNAP_LENGTH = 2048
 """The number of octets that are kept of a frame."""
 _MAGIC = {0xA1B2C3D4: 1_000_000, 0xA1B23C4D: 1_000_000_000}
 """The first number of a file, and the fractions of a second that its times have."""
@@ -62,7 +62,7 @@ _HEADER, _RECORD = 24, 16
 
 def header() -> bytes:
     """The begin of a file with Ethernet frames and times in microseconds."""
-    return struct.pack("=IHHiIII", 0xA1B2C3D4, 2, 4, 0, 0, LONGEST, _ETHERNET)
+    return struct.pack("=IHHiIII", 0xA1B2C3D4, 2, 4, 0, 0, SNAP_LENGTH, _ETHERNET)
 
 
 def record(at: float, frame: bytes) -> bytes:
@@ -93,24 +93,24 @@ def records(data: bytes) -> Iterator[tuple[int, int]]:
         place = end
 
 
-def whole(data: bytes, most: int) -> tuple[bytes, int, bool]:
-    """(the file with its complete records up to `most` octets, their number, whether some were cut off)."""
+def trim(data: bytes, max_size: int) -> tuple[bytes, int, bool]:
+    """(the file with its complete records up to `max_size` octets, their number, whether some were cut off)."""
     end, count = min(_HEADER, len(data)), 0
     for _begin, after in records(data):
-        if after > most:
+        if after > max_size:
             return data[:end], count, True
         end, count = after, count + 1
     return data[:end], count, False
 
 
-def shifted(data: bytes, seconds: float) -> bytes:
+def shift_times(data: bytes, seconds: float) -> bytes:
     """The file with `seconds` added to all times."""
     file_format = form(data)
     if not file_format:
         return data
     order, parts = file_format
-    moved, forward = bytearray(data), round(seconds * parts)
+    result, forward = bytearray(data), round(seconds * parts)
     for place, _end in records(data):
         full, part = struct.unpack_from(f"{order}II", data, place)
-        struct.pack_into(f"{order}II", moved, place, *divmod(max(0, full * parts + part + forward), parts))
-    return bytes(moved)
+        struct.pack_into(f"{order}II", result, place, *divmod(max(0, full * parts + part + forward), parts))
+    return bytes(result)

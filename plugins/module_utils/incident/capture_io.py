@@ -20,11 +20,11 @@ from ..segment.loop import READ, Loop
 from . import capture
 
 TCPDUMP, PROBE = "tcpdump", "probe"
-ASK = 1.0
+REQUEST_INTERVAL = 1.0
 """The time in seconds between two questions for each address."""
 MEBIBYTES = 8
 """The default size of a capture."""
-KEPT = 16
+MAX_STORED_MIB = 16
 """The largest size in MiB of the captures on a host that are read together."""
 PROGRAM_TIMEOUT = 10.0
 """The longest time in seconds until tcpdump listens, or has ended."""
@@ -35,7 +35,7 @@ class CaptureError(Exception):
 
 
 @dataclass(frozen=True)
-class Taken:
+class Capture:
     """data: the pcap file, times by this host's clock; by: what made it; cut: whether it reached its limit."""
 
     data: bytes
@@ -44,8 +44,8 @@ class Taken:
     cut: bool
 
 
-def take(interface: str, addresses: Sequence[str], seconds: float, most: int, by: str = "") -> Taken:
-    """Capture for `seconds`, at most `most` octets, and ask every second who has each address. Raises CaptureError.
+def capture_frames(interface: str, addresses: Sequence[str], seconds: float, max_size: int, by: str = "") -> Capture:
+    """Capture for `seconds`, at most `max_size` octets, and ask every second who has each address. Raises CaptureError.
 
     by: TCPDUMP or PROBE. Without it, tcpdump is used if the host has it.
     """
@@ -57,11 +57,11 @@ def take(interface: str, addresses: Sequence[str], seconds: float, most: int, by
         raise CaptureError(f"{interface}: {error.strerror}") from error
     try:
         end = _end_of_time(loop, segment, addresses, seconds)
-        data = _by_tcpdump(loop, interface, most, end) if by == TCPDUMP else _by_probe(loop, segment, most, end)
+        data = _by_tcpdump(loop, interface, max_size, end) if by == TCPDUMP else _by_probe(loop, segment, max_size, end)
     finally:
         segment.close()
-    kept, frames, cut = capture.whole(data, most)
-    return Taken(kept, frames, by, cut)
+    trimmed, frames, cut = capture.trim(data, max_size)
+    return Capture(trimmed, frames, by, cut)
 
 
 def tcpdump() -> str:
@@ -74,19 +74,19 @@ def _end_of_time(
 ) -> Callable[[], None]:
     """A function to call when the capture has begun: from then on, the questions and the time run."""
 
-    def ask(_now: float) -> None:
+    def send_requests(_now: float) -> None:
         for address in addresses:
             segment.ask(address)
 
-    def begun() -> None:
+    def on_start() -> None:
         start = socket_io.now()
-        loop.every(start, ASK, ask)
+        loop.every(start, REQUEST_INTERVAL, send_requests)
         loop.at(start + seconds, lambda _now: loop.stop("done"))
 
-    return begun
+    return on_start
 
 
-def _by_probe(loop: Loop, segment: socket_io.Segment, most: int, begun: Callable[[], None]) -> bytes:
+def _by_probe(loop: Loop, segment: socket_io.Segment, max_size: int, on_start: Callable[[], None]) -> bytes:
     captured = bytearray(capture.header())
     moment, seconds = socket_io.clocks()
 
@@ -97,21 +97,21 @@ def _by_probe(loop: Loop, segment: socket_io.Segment, most: int, begun: Callable
                 return
             frame, when, _own = received
             captured.extend(capture.record(seconds + when - moment, frame))
-            if len(captured) > most:
+            if len(captured) > max_size:
                 loop.stop("full")
                 return
 
     socket_io.attach(segment.socket, capture.PROGRAM)
     loop.watch(segment.socket.fileno(), READ, ready)
-    begun()
+    on_start()
     loop.run()
     return bytes(captured)
 
 
-def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]) -> bytes:
+def _by_tcpdump(loop: Loop, interface: str, max_size: int, on_start: Callable[[], None]) -> bytes:
     # Without --immediate-mode, the last frames would stay in a buffer of the kernel when tcpdump is stopped.
     words = [tcpdump() or TCPDUMP, "-i", interface, "-n", "-p", "-U", "--immediate-mode"]
-    words += ["-s", str(capture.LONGEST), "-w", "-", capture.FILTER]
+    words += ["-s", str(capture.SNAP_LENGTH), "-w", "-", capture.FILTER]
     try:
         program = subprocess.Popen(  # pylint: disable=ansible-bad-function
             words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE
@@ -126,18 +126,18 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
     def ready(_events: int) -> None:
         part = os.read(output, 1 << 16)
         captured.extend(part)
-        if not part or len(captured) > most:
+        if not part or len(captured) > max_size:
             loop.forget(output)
             loop.stop("full" if part else "ended")
 
     def read_errors(_events: int) -> None:
         part = os.read(errors, 1 << 12)
-        heard = b"listening on" in error_output
+        is_listening = b"listening on" in error_output
         error_output.extend(part)
         if not part:
             loop.forget(errors)
-        if not heard and b"listening on" in error_output:
-            begun()
+        if not is_listening and b"listening on" in error_output:
+            on_start()
 
     with program:
         loop.watch(output, READ, ready)
@@ -159,17 +159,17 @@ def _by_tcpdump(loop: Loop, interface: str, most: int, begun: Callable[[], None]
     return bytes(captured + rest)
 
 
-def kept(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dict[str, str]]:
+def read_stored(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dict[str, str]]:
     """{path, data in base64} of this host's capture files that were written since then, the latest first.
 
-    Together they are at most KEPT MiB; a text about each other one is added to `left_out`.
+    Together they are at most MAX_STORED_MIB; a text about each other one is added to `left_out`.
     """
-    captures, room = [], KEPT << 20
-    for path in sorted({path for pattern in patterns for path in glob.glob(pattern)}, key=_written, reverse=True):
-        if _written(path) < since or not os.path.isfile(path):
+    captures, room = [], MAX_STORED_MIB << 20
+    for path in sorted({path for pattern in patterns for path in glob.glob(pattern)}, key=_modified_at, reverse=True):
+        if _modified_at(path) < since or not os.path.isfile(path):
             continue
         if os.path.getsize(path) > room:
-            left_out.append(f"{path}: more than {KEPT} MiB of captures")
+            left_out.append(f"{path}: more than {MAX_STORED_MIB} MiB of captures")
             continue
         try:
             with open(path, "rb") as file:
@@ -182,7 +182,7 @@ def kept(patterns: Sequence[str], since: float, left_out: list[str]) -> list[dic
     return captures
 
 
-def _written(path: str) -> float:
+def _modified_at(path: str) -> float:
     try:
         return os.path.getmtime(path)
     except OSError:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import difflib
 import os
-from typing import Any, Callable
+from typing import Callable
 
 from ..change import history_io, state_io, watch
 from ..conf import masking, model, write
@@ -16,9 +16,9 @@ from ..conf.model import effective
 from ..director_files import file_io, output
 from ..text import from_octets, printable_lines
 
-DIFFERENCE = 200
+MAX_DIFF_LINES = 200
 """The largest number of lines of a difference in the result."""
-_TOGETHER = 5.0
+_SAME_CHANGE_WINDOW = 5.0
 """The time in seconds within which both saved files of one change are written."""
 
 
@@ -41,33 +41,33 @@ def document(path: str) -> model.Document:
         return model.Document()
 
 
-def hider(by_name: dict[str, str], served: model.Document) -> Callable[[str], str]:
+def make_masker(by_name: dict[str, str], served: model.Document) -> Callable[[str], str]:
     """A function that masks the secrets of these files in a text, and everything after a keyword with a secret."""
-    known = masking.secrets("\n".join([*by_name.values(), write(served)]))
-    return lambda line: masking.without(masking.masked(line), known)
+    secrets = masking.secrets("\n".join([*by_name.values(), write(served)]))
+    return lambda line: masking.without(masking.masked(line), secrets)
 
 
-def history(path: str, by_name: dict[str, str]) -> list[dict[str, Any]]:
+def history(path: str, by_name: dict[str, str]) -> list[dict[str, object]]:
     """{at, what, reasons, difference} for each known change. Times are by the host's clock."""
-    rows: list[dict[str, Any]] = []
-    current, previous = (_written(f"{history_io.STORE}/{name}.conf") for name in ("current", "previous"))
+    rows: list[dict[str, object]] = []
+    current, previous = (_modified_at(f"{history_io.STORE}/{name}.conf") for name in ("current", "previous"))
     if current is not None and "current" in by_name:
-        differs = previous is not None and abs(current - previous) < _TOGETHER and "previous" in by_name
+        differs = previous is not None and abs(current - previous) < _SAME_CHANGE_WINDOW and "previous" in by_name
         difference = _difference(by_name["previous"], by_name["current"]) if differs else []
         rows.append({"at": current, "what": "confirmed", "reasons": [], "difference": difference})
     state = state_io.read_state()
     if state.get("state") == watch.BACK:
-        at = state.get("at") or _written(state_io.STATE)
+        at = state.get("at") or _modified_at(state_io.STATE)
         reasons = [str(reason) for reason in state.get("reasons", ())]
         rows.append({"at": at, "what": "taken back", "reasons": reasons, "difference": []})
-    written = _written(path)
-    if written is not None and by_name.get("now") != by_name.get("current"):
+    modified_at = _modified_at(path)
+    if modified_at is not None and by_name.get("now") != by_name.get("current"):
         difference = _difference(by_name["current"], by_name["now"]) if {"current", "now"} <= set(by_name) else []
-        rows.append({"at": written, "what": "written", "reasons": [], "difference": difference})
+        rows.append({"at": modified_at, "what": "written", "reasons": [], "difference": difference})
     return [row for row in rows if row["at"]]
 
 
-def _written(path: str) -> float | None:
+def _modified_at(path: str) -> float | None:
     try:
         return os.stat(path).st_mtime
     except OSError:
@@ -79,19 +79,19 @@ def _difference(before: str, after: str) -> list[str]:
     lines = [line for line in difflib.unified_diff(old, new, lineterm="", n=1) if not line.startswith(("---", "+++"))]
     if not lines and before != after:
         return ["only secrets differ"]
-    more = len(lines) - DIFFERENCE
-    return lines[:DIFFERENCE] + ([f"{more} more lines"] if more > 0 else [])
+    more = len(lines) - MAX_DIFF_LINES
+    return lines[:MAX_DIFF_LINES] + ([f"{more} more lines"] if more > 0 else [])
 
 
-def known_routers(served: model.Document) -> list[dict[str, Any]]:
+def known_routers(served: model.Document) -> list[dict[str, object]]:
     """Those of the file, and those that only the file confirmed last has: one with a mistake is not what is served."""
     by_instance = {row["instance"]: row for row in routers(document(f"{history_io.STORE}/current.conf"))}
     return list({**by_instance, **{row["instance"]: row for row in routers(served)}}.values())
 
 
-def routers(served: model.Document) -> list[dict[str, Any]]:
+def routers(served: model.Document) -> list[dict[str, object]]:
     """The virtual routers of a document. patience: the time in seconds without an advert before each takes over."""
-    rows = []
+    rows: list[dict[str, object]] = []
     for each in served.vrrp_instances:
         interval, priority = effective.advert_int(served, each), effective.priority(each)
         skew = (256 - priority) / 256 * (1 if effective.version(served, each) == 2 else interval)

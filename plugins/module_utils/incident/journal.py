@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping
-from typing import Any, Callable
+from collections.abc import Iterable
+from typing import Callable, TypedDict
 
 ENGINES = (
     "SYSLOG_IDENTIFIER=lvs-agent",
@@ -42,17 +42,39 @@ _RELEVANT = re.compile(
 )
 
 
-def is_relevant(entry: Mapping[str, Any]) -> bool:
+class Moment(TypedDict):
+    """A time by both of the host's clocks, and the boot that `mono` counts from."""
+
+    at: float
+    mono: float
+    boot: str
+
+
+class _Line(Moment):
+    by: str
+    level: int
+    text: str
+
+
+class Entry(_Line, total=False):
+    """One line of the journal. stopped: it is the last one of a regular shutdown."""
+
+    stopped: bool
+    event: str
+    fields: dict[str, str]
+
+
+def is_relevant(entry: Entry) -> bool:
     """Whether a message of the kernel is about a network link, or about a problem that blocks the director."""
     loud = entry["text"].startswith("IPVS: ") and entry["level"] <= 4  # it greets at each start
     return loud or bool(_RELEVANT.search(entry["text"]))
 
 
-def entry(line: str) -> dict[str, Any] | None:
+def entry(line: str) -> Entry | None:
     """The entry from one line of `journalctl --output=json`. None if the line is not valid."""
     try:
         fields = json.loads(line)
-        result: dict[str, Any] = {
+        result: Entry = {
             "at": int(fields["__REALTIME_TIMESTAMP"]) / 1e6,
             "mono": int(fields["__MONOTONIC_TIMESTAMP"]) / 1e6,
             "boot": str(fields["_BOOT_ID"]),
@@ -76,11 +98,11 @@ def entry(line: str) -> dict[str, Any] | None:
     return result
 
 
-def _date_by_kernel(parsed: dict[str, Any], microseconds: str) -> None:
+def _date_by_kernel(parsed: Entry, microseconds: str) -> None:
     """Set the time of a kernel message. journald gives all messages from before its own start the time of that."""
     if microseconds.isdigit():
         mono = int(microseconds) / 1e6
-        parsed.update(at=parsed["at"] - parsed["mono"] + mono, mono=mono)
+        parsed["at"], parsed["mono"] = parsed["at"] - parsed["mono"] + mono, mono
 
 
 def _text(value: object) -> str:
@@ -93,20 +115,20 @@ def _text(value: object) -> str:
     return "" if value is None else str(value)
 
 
-def without_secrets(entries: Iterable[dict[str, Any]], hide: Callable[[str], str]) -> list[dict[str, Any]]:
+def without_secrets(entries: Iterable[Entry], hide: Callable[[str], str]) -> list[Entry]:
     """The entries with `hide` applied to every text. Results for repeated texts are cached."""
-    known: dict[str, str] = {}
+    cache: dict[str, str] = {}
 
     def hidden(text: str) -> str:
-        if text not in known:
-            known[text] = hide(text)
-        return known[text]
+        if text not in cache:
+            cache[text] = hide(text)
+        return cache[text]
 
-    return [
-        {
-            **one,
-            "text": hidden(one["text"]),
-            **({"fields": {name: hidden(value) for name, value in one["fields"].items()}} if "fields" in one else {}),
-        }
-        for one in entries
-    ]
+    def masked(original: Entry) -> Entry:
+        result = original.copy()
+        result["text"] = hidden(original["text"])
+        if "fields" in original:
+            result["fields"] = {name: hidden(value) for name, value in original["fields"].items()}
+        return result
+
+    return [masked(original) for original in entries]

@@ -9,9 +9,9 @@ import math
 import subprocess
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Any, Callable
+from typing import Callable
 
 from . import journal
 
@@ -37,15 +37,15 @@ class Bounds:
 
 
 def read(
-    asked: Sequence[str],
+    options: Sequence[str],
     matches: Sequence[str],
     bounds: Bounds,
-    wanted: Callable[[Mapping[str, Any]], bool] = lambda _entry: True,
-) -> list[dict[str, Any]]:
+    is_selected: Callable[[journal.Entry], bool] = lambda _entry: True,
+) -> list[journal.Entry]:
     """The entries for these matches, the oldest first, until the limits are reached. Raises JournalError."""
-    words = ["journalctl", "--quiet", "--no-pager", "--output=json", *asked]
+    words = ["journalctl", "--quiet", "--no-pager", "--output=json", *options]
     words += [word for match in matches for word in ("+", match)][1:]
-    result: list[dict[str, Any]] = []
+    result: list[journal.Entry] = []
     over = error_text = ""
     ends = time.monotonic() + READ_TIMEOUT
     try:
@@ -63,11 +63,11 @@ def read(
             entry = journal.entry(line.decode("utf-8", "replace"))
             if entry is None:
                 continue
-            relevant = wanted(entry)
+            relevant = is_selected(entry)
             over = _limit_reached(bounds, relevant, time.monotonic() > ends)
             if over:
-                what = "the kernel's lines" if matches == journal.KERNEL else "lines"
-                bounds.left_out.append(f"{what} after {_clock(entry['at'])} by its own clock, {over}")
+                subject = "the kernel's lines" if matches == journal.KERNEL else "lines"
+                bounds.left_out.append(f"{subject} after {_clock(entry['at'])} by its own clock, {over}")
                 program.kill()
                 break
             if relevant:
@@ -93,27 +93,27 @@ def _clock(at: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(at))
 
 
-def starts(entries: Sequence[Mapping[str, Any]], since: float, now: Mapping[str, object]) -> list[dict[str, Any]]:
+def starts(entries: Sequence[journal.Moment], since: float, now: journal.Moment) -> list[dict[str, object]]:
     """The starts of this host since then: {boot, at, last: the journal's last entry before it, None without one}."""
     begins: dict[str, float] = {}
     for one in (*entries, now):
         begins.setdefault(one["boot"], one["at"] - one["mono"])
-    result = []
+    result: list[dict[str, object]] = []
     for boot, at in sorted(begins.items(), key=lambda each: each[1])[-STARTS:]:
         if at >= since:
             result.append({"boot": boot, "at": at, "last": _last_before(at)})
     return result
 
 
-def before(at: float, lines: int, matches: Sequence[str]) -> list[dict[str, Any]]:
+def before(at: float, lines: int, matches: Sequence[str]) -> list[journal.Entry]:
     """The last entries before this time, the oldest first. Raises JournalError."""
     # With --reverse, because older versions of journalctl otherwise count --lines from the end of the journal and
     # ignore --until.
-    asked = [f"--until=@{math.floor(at)}", f"--lines={lines}", "--reverse"]
-    return read(asked, matches, Bounds(lines + 1, 1 << 24))[::-1]
+    options = [f"--until=@{math.floor(at)}", f"--lines={lines}", "--reverse"]
+    return read(options, matches, Bounds(lines + 1, 1 << 24))[::-1]
 
 
-def _last_before(at: float) -> dict[str, Any] | None:
+def _last_before(at: float) -> journal.Entry | None:
     try:
         return next(iter(before(at, 1, ())), None)
     except JournalError:

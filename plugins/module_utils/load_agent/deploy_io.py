@@ -14,11 +14,11 @@ from ..host.linux_io import has_systemd
 from . import program_io, service
 
 if TYPE_CHECKING:
-    from ..host.settings import Want
+    from ..host.settings import Desired
 
 
-def want(options: Mapping[str, object]) -> Want:
+def desired_settings(options: Mapping[str, object]) -> Desired:
     """The host settings for the option load_agent of the module real_server. Raises ValueError for invalid options."""
     words = service.arguments(options)
     program_io.settings(words)
-    return service.want(words, inspect.getsource(program_io), interpreter().path, systemd=has_systemd())
+    return service.desired_settings(words, inspect.getsource(program_io), interpreter().path, systemd=has_systemd())

@@ -102,16 +102,16 @@ def figure(words: Sequence[str]) -> Figure:
     of, *rest = words
     if of not in FIGURES:
         raise SettingsError(f"{of!r} cannot be measured: {', '.join(FIGURES)} can")
-    known = ("importance", "threshold", *FIGURES[of])
+    valid_names = ("importance", "threshold", *FIGURES[of])
     fields: dict[str, Any] = {}
     for word in rest:
         name, _equals, value = word.partition("=")
-        if name not in known:
-            raise SettingsError(f"{of}: {name!r} is not known, only {', '.join(known)}")
+        if name not in valid_names:
+            raise SettingsError(f"{of}: {name!r} is not known, only {', '.join(valid_names)}")
         fields[name] = value if name == "run" else _number(f"{of}: {name}", value, *RANGES[name])
-    lacking = [name for name in FIGURES[of] if name not in fields and of != "run_queue"]
-    if lacking:
-        raise SettingsError(f"{of}: {' and '.join(lacking)} must be given")
+    missing = [name for name in FIGURES[of] if name not in fields and of != "run_queue"]
+    if missing:
+        raise SettingsError(f"{of}: {' and '.join(missing)} must be given")
     if "port" in fields:
         fields["port"] = int(fields["port"])
     if "run" in fields and not _command(fields["run"]):
@@ -147,13 +147,13 @@ class _Parser(argparse.ArgumentParser):
         raise SettingsError(message)
 
 
-def _number(name: str, text: str, least: float, most: float) -> float:
+def _number(name: str, text: str, minimum: float, maximum: float) -> float:
     try:
         value = float(text)
     except ValueError:
         value = float("nan")
-    if not least <= value <= most:
-        raise SettingsError(f"{name}: {text!r} is not a number from {least} to {most}")
+    if not minimum <= value <= maximum:
+        raise SettingsError(f"{name}: {text!r} is not a number from {minimum} to {maximum}")
     return value
 
 
@@ -180,10 +180,10 @@ def processor_times(stat: str) -> tuple[int, int]:
 
 def processor_busy(before: tuple[int, int], now: tuple[int, int]) -> float:
     """Percent between two times; raises ValueError when none has passed."""
-    whole = now[1] - before[1]
-    if whole <= 0:
+    total = now[1] - before[1]
+    if total <= 0:
         raise ValueError("no time has passed")
-    return 100 * (now[0] - before[0]) / whole
+    return 100 * (now[0] - before[0]) / total
 
 
 def memory_busy(meminfo: str) -> float:
@@ -215,14 +215,14 @@ def command_busy(output: bytes) -> float:
 def load(busy: Mapping[Figure, float | None]) -> float | None:
     """The load in percent: the mean by importance, drawn towards whatever is beyond its threshold; None when no figure
     is known. It has no jumps, for weights that follow it would swing at each."""
-    known = {one: max(0.0, min(100.0, value)) for one, value in busy.items() if value is not None}
-    if not known:
+    measured = {one: max(0.0, min(100.0, value)) for one, value in busy.items() if value is not None}
+    if not measured:
         return None
-    whole = sum(one.importance for one in known)
-    mean = sum(one.importance * value for one, value in known.items()) / whole if whole else 0.0
+    total = sum(one.importance for one in measured)
+    mean = sum(one.importance * value for one, value in measured.items()) / total if total else 0.0
     beyond = [
         mean + (value - mean) * (value - one.threshold) / (100 - one.threshold)
-        for one, value in known.items()
+        for one, value in measured.items()
         if value > max(mean, one.threshold)
     ]
     return max([mean, *beyond])
@@ -285,7 +285,7 @@ class Meter:
     @property
     def busy(self) -> dict[Figure, float | None]:
         """Each figure in percent, None for those that cannot be measured now."""
-        return {one: sum(seen) / len(seen) if seen else None for one, seen in self._samples.items()}
+        return {one: sum(samples) / len(samples) if samples else None for one, samples in self._samples.items()}
 
     async def first(self) -> None:
         """Have a value of each figure."""
@@ -366,8 +366,8 @@ def first_line(command: Sequence[str]) -> bytes:
 class Server:
     """Answers clients, each for a short while."""
 
-    def __init__(self, chosen: Settings, meter: Meter) -> None:
-        self._settings, self._meter = chosen, meter
+    def __init__(self, config: Settings, meter: Meter) -> None:
+        self._settings, self._meter = config, meter
         self._open: dict[str, int] = collections.Counter()
         self._logged: set[str] = set()
         self._refused = 0
@@ -437,12 +437,12 @@ def ready() -> None:
             notify.sendto(b"READY=1", path.replace("@", "\0", 1))
 
 
-async def run(chosen: Settings) -> None:
+async def run(config: Settings) -> None:
     """Measure and answer until the end; raises OSError when the port cannot be had."""
-    meter = Meter(chosen.figures)
+    meter = Meter(config.figures)
     await meter.first()
     server = await asyncio.start_server(
-        Server(chosen, meter).meet, sock=listener(chosen.listen, chosen.port), limit=MOST_LINE, backlog=MOST_OF_ONE
+        Server(config, meter).meet, sock=listener(config.listen, config.port), limit=MOST_LINE, backlog=MOST_OF_ONE
     )
     ready()
     async with server:

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..engine.layout import argument
-from ..host.settings import UNITS, Kind, Setting, Want
+from ..host.settings import UNITS, Desired, Kind, Setting
 
 OWNER = "load agent"
 """The name of this owner in the host's record."""
@@ -88,8 +88,12 @@ def arguments(options: Mapping[str, Any]) -> list[str]:
     words = [word for address in sorted(set(options["allow"])) for word in ("--allow", address)]
     words += ["--port", str(options["port"]), "--floor", str(options["floor"])]
     for figure in options["figures"]:
-        given = {name: value for name, value in figure.items() if name != "name" and value is not None}
-        words += ["--figure", figure["name"], *(f"{name}={_text(value)}" for name, value in given.items())]
+        arguments_of_figure = {name: value for name, value in figure.items() if name != "name" and value is not None}
+        words += [
+            "--figure",
+            figure["name"],
+            *(f"{name}={_text(value)}" for name, value in arguments_of_figure.items()),
+        ]
     return words
 
 
@@ -97,15 +101,15 @@ def _text(value: object) -> str:
     return f"{value:.12g}" if isinstance(value, float) else str(value)
 
 
-def want(words: Sequence[str], source: str, python: str, *, systemd: bool) -> Want:
+def desired_settings(words: Sequence[str], source: str, python: str, *, systemd: bool) -> Desired:
     """The settings of the host. words: the program's arguments. source: its text. systemd: whether the host uses
     systemd."""
     command = " ".join(argument(word) for word in (python, "-ISB", "-X", "utf8", PROGRAM, *words))
     version = hashlib.sha256(source.encode()).hexdigest()[:16]
     file = f"{UNITS}/{UNIT}"
-    wanted: dict[Setting, str] = {
+    desired: dict[Setting, str] = {
         Setting(Kind.FILE, PROGRAM): source,
         Setting(Kind.FILE, file): _SERVICE.format(unit=UNIT, version=version, command=command),
         Setting(Kind.SYMLINK, f"{UNITS}/multi-user.target.wants/{UNIT}"): file,
     }
-    return {**wanted, Setting(Kind.UNIT, UNIT): "active"} if systemd else wanted
+    return {**desired, Setting(Kind.UNIT, UNIT): "active"} if systemd else desired

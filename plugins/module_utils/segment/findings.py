@@ -12,11 +12,13 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .frames import SHARED_MAC, VIRTUAL_MAC
 
-View = Mapping[str, Any]
+if TYPE_CHECKING:
+    from .view import View
+
 DIRECTOR, REAL_SERVER = "director", "real_server"
 VRRP, ACTIVE_ACTIVE, ANNOUNCE = "vrrp", "active_active", "announce"
 """The modes in which an address is served: by one director, by all on one segment, or by all behind routers."""
@@ -66,14 +68,14 @@ def _hosts(views: Mapping[str, View]) -> dict[str, str]:
     return {str(view["mac"]).lower(): host for host, view in views.items()}
 
 
-def _seen(views: Mapping[str, View], address: str, kinds: Iterable[str]) -> dict[str, list[str]]:
+def _observers_by_mac(views: Mapping[str, View], address: str, kinds: Iterable[str]) -> dict[str, list[str]]:
     """The MAC addresses that used the address in frames of these kinds, each with the hosts that saw it."""
-    seen: dict[str, list[str]] = {}
+    observers: dict[str, list[str]] = {}
     for observer, view in views.items():
         for row in view["sightings"]:
-            if row["address"] == address and row["how"] in kinds and observer not in seen.get(row["mac"], []):
-                seen.setdefault(row["mac"], []).append(observer)
-    return seen
+            if row["address"] == address and row["how"] in kinds and observer not in observers.get(row["mac"], []):
+                observers.setdefault(row["mac"], []).append(observer)
+    return observers
 
 
 def is_virtual(mac: str) -> bool:
@@ -85,26 +87,26 @@ def answers(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
     """Findings about hosts that answer for the address but are no directors."""
     findings = []
     hosts = _hosts(views)
-    for mac, observers in _seen(views, address, ("reply", "announce")).items():
+    for mac, observers in _observers_by_mac(views, address, ("reply", "announce")).items():
         host = hosts.get(mac, "")
         if cluster.roles.get(host) == REAL_SERVER:
             place = [device for own, device in views[host]["addresses"] if own == address]
             ignored = views[host]["sysctl"].get("arp_ignore")
             where = f"on {place[0]}" if place else "on none of its interfaces"
-            what = f"real server {host} ({mac}) answers for {address}, as seen from {in_words(observers)}"
+            message = f"real server {host} ({mac}) answers for {address}, as seen from {in_words(observers)}"
             if ":" in address:
                 remedy = _put_on_lo(address, place)
             else:
-                what += f"; it has the address {where} and arp_ignore is {ignored}"
+                message += f"; it has the address {where} and arp_ignore is {ignored}"
                 remedy = REAL_SERVER_ARP
                 if place and place[0] != "lo" and not place[0].startswith("tunl"):
                     remedy = _put_on_lo(address, place) + "; " + remedy
-            findings.append(Finding("answers-for-vip", host, what, remedy, address))
+            findings.append(Finding("answers-for-vip", host, message, remedy, address))
         elif not host and not is_virtual(mac) and mac not in cluster.allowed:
-            seen = f"as seen from {in_words(observers)}"
-            what = f"{mac} answers for {address}, {seen}, and no known host has that MAC address"
+            origin = f"as seen from {in_words(observers)}"
+            message = f"{mac} answers for {address}, {origin}, and no known host has that MAC address"
             remedy = "find the port of that MAC address in the switch; name it in allowed when it may answer"
-            findings.append(Finding("unknown-holder", "", what, remedy, address))
+            findings.append(Finding("unknown-holder", "", message, remedy, address))
     return findings
 
 
@@ -119,16 +121,16 @@ def leaks(cluster: Cluster, views: Mapping[str, View], address: str) -> list[Fin
     caches."""
     findings = []
     hosts = _hosts(views)
-    for mac, observers in _seen(views, address, ("request",)).items():
+    for mac, observers in _observers_by_mac(views, address, ("request",)).items():
         host = hosts.get(mac, "")
         if cluster.roles.get(host) == REAL_SERVER:
             announce = views[host]["sysctl"].get("arp_announce")
-            what = (
+            message = (
                 f"real server {host} ({mac}) uses {address} as sender of its questions, as seen from"
                 f" {in_words(observers)}; arp_announce is {announce}"
             )
             remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            findings.append(Finding("vip-as-sender", host, what, remedy, address))
+            findings.append(Finding("vip-as-sender", host, message, remedy, address))
     return findings
 
 
@@ -147,7 +149,7 @@ def mode(cluster: Cluster, views: Mapping[str, View], address: str) -> str:
     if any(address in view.get("routed", ()) for view in directors):
         return ANNOUNCE
     # A director that answers with another MAC address does not share: the shared one is then a stranger's.
-    answering = set(_seen(views, address, ("reply", "announce"))) - set(cluster.allowed)
+    answering = set(_observers_by_mac(views, address, ("reply", "announce"))) - set(cluster.allowed)
     return ACTIVE_ACTIVE if answering and all(mac[:14] == SHARED_MAC for mac in answering) else VRRP
 
 
@@ -155,60 +157,64 @@ def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
     """Findings about an address that no director or more than one director has. The adverts show the reason."""
     directors, served = _directors(cluster, views), mode(cluster, views, address)
     # The director's own addresses count, not its answers, because the address may have moved during the observation.
-    have = [h for h in directors if any(own == address for own, _device in views[h]["addresses"])]
-    answering = _seen(views, address, ("reply", "announce"))
+    holding = [h for h in directors if any(own == address for own, _device in views[h]["addresses"])]
+    answering = _observers_by_mac(views, address, ("reply", "announce"))
     if served == ACTIVE_ACTIVE:
         return []  # all directors are meant to have it
-    if len(have) > 1:
-        return [_split(views, address, have)]
+    if len(holding) > 1:
+        return [_split(views, address, holding)]
     if served == ANNOUNCE:
         if any(holds(views[host], address) for host in directors):
             return []
-        what = f"no director of {in_words(directors)} announces {address} to the routers"
+        message = f"no director of {in_words(directors)} announces {address} to the routers"
         remedy = "look at lvs-agent status: the directors are withdrawn, or no virtual server has its quorum"
-        return [Finding("no-holder", "", what, remedy, address)]
-    asked = any(view["asked"] for view in views.values())
-    if not have and asked and not answering:
-        what = f"no host answers for {address}, and no director of {in_words(directors)} has it"
-        return [Finding("no-holder", "", what, "look at the state of the directors' VRRP instances", address)]
+        return [Finding("no-holder", "", message, remedy, address)]
+    has_probed = any(view["asked"] for view in views.values())
+    if not holding and has_probed and not answering:
+        message = f"no host answers for {address}, and no director of {in_words(directors)} has it"
+        return [Finding("no-holder", "", message, "look at the state of the directors' VRRP instances", address)]
     return []
 
 
-def _split(views: Mapping[str, View], address: str, have: Sequence[str]) -> Finding:
-    sends = {host: _sent(views[host], address) for host in have}
-    silent = [host for host in have if not sum(sends[host].values())]
-    lost = [(x, y) for x in have for y in have if x != y and sends[x] and not _heard(views[y], sends[x])]
-    both = f"{in_words(have)} have {address} at the same time"
-    if silent and len(silent) < len(have):
+def _split(views: Mapping[str, View], address: str, holding: Sequence[str]) -> Finding:
+    sends = {host: _sent(views[host], address) for host in holding}
+    silent = [host for host in holding if not sum(sends[host].values())]
+    lost = [(x, y) for x in holding for y in holding if x != y and sends[x] and not _count_received(views[y], sends[x])]
+    summary = f"{in_words(holding)} have {address} at the same time"
+    if silent and len(silent) < len(holding):
         host = silent[0]
         device = next((device for own, device in views[host]["addresses"] if own == address), "")
-        what = f"{both}; {host} sends no adverts: the address was left there by a daemon that is gone, frozen or muted"
-        return Finding("vip-left-behind", host, what, f"ip address del {address} dev {device or '?'}", address)
+        message = (
+            f"{summary}; {host} sends no adverts: the address was left there by a daemon that is gone, frozen or muted"
+        )
+        return Finding("vip-left-behind", host, message, f"ip address del {address} dev {device or '?'}", address)
     if silent:
-        what = f"{both}, and none of them sends adverts"
-        return Finding("vip-left-behind", silent[0], what, "keep it on one, take it off the others", address)
+        message = f"{summary}, and none of them sends adverts"
+        return Finding("vip-left-behind", silent[0], message, "keep it on one, take it off the others", address)
     if lost:
         ways = [f"{x} sent {sum(sends[x].values())} adverts and {y} heard none of them" for x, y in lost]
         kind = "one way" if len(lost) == 1 else "both ways"
-        what = f"{both}: split brain, adverts are lost {kind}: {'; '.join(ways)}"
+        message = f"{summary}: split brain, adverts are lost {kind}: {'; '.join(ways)}"
         return Finding(
-            "split-brain", lost[0][1], what, _advice_for_lost_adverts(views, lost[0][0], lost[0][1]), address
+            "split-brain", lost[0][1], message, _advice_for_lost_adverts(views, lost[0][0], lost[0][1]), address
         )
-    what = f"{both} although they hear each other: " + "; ".join(_sent_adverts_text(host, views[host]) for host in have)
+    message = f"{summary} although they hear each other: " + "; ".join(
+        _sent_adverts_text(host, views[host]) for host in holding
+    )
     remedy = "compare virtual_router_id, version, advert_int, authentication and the addresses of both files"
-    return Finding("split-brain", have[0], what, remedy, address)
+    return Finding("split-brain", holding[0], message, remedy, address)
 
 
-def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, hearer: str) -> str:
+def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, receiver: str) -> str:
     sources = sorted({row["source"] for row in views[sender]["adverts"] if row["sent"]})
-    device = views[hearer]["interface"]
-    if any(not row["sent"] and row["source"] in sources for row in views[hearer]["adverts"]):
+    device = views[receiver]["interface"]
+    if any(not row["sent"] and row["source"] in sources for row in views[receiver]["adverts"]):
         # The frames arrive at its interface, so only its own firewall can be the cause.
         return (
-            f"the adverts reach {device} of {hearer}: let IP protocol 112 from {', '.join(sources)} into its firewall"
+            f"the adverts reach {device} of {receiver}: let IP protocol 112 from {', '.join(sources)} into its firewall"
         )
     return (
-        f"the adverts do not reach {device} of {hearer}: look for IGMP snooping, a filter or a broken port on the way"
+        f"the adverts do not reach {device} of {receiver}: look for IGMP snooping, a filter or a broken port on the way"
         f" from {sender}"
     )
 
@@ -219,11 +225,11 @@ def _sent(view: View, address: str) -> dict[str, int]:
     Only adverts with the address count, or all of them if none has it.
     """
     own = [row for row in view["adverts"] if row["sent"] and row["priority"]]
-    mine = [row for row in own if address in row["addresses"]] or own
-    return {f"{row['source']} {row['vrid']}": row["count"] for row in mine}
+    matching = [row for row in own if address in row["addresses"]] or own
+    return {f"{row['source']} {row['vrid']}": row["count"] for row in matching}
 
 
-def _heard(view: View, sent: Mapping[str, int]) -> int:
+def _count_received(view: View, sent: Mapping[str, int]) -> int:
     return sum(row["count"] for row in view["heard"] if f"{row['source']} {row['vrid']}" in sent)
 
 
@@ -247,11 +253,13 @@ def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
             # Fewer adverts can be missed simply because the two observations did not start at the same moment.
             if row["sent"] and row["priority"] and row["count"] >= 3
         }
-        for hearer in directors:
-            if hearer != sender and sent and not _heard(views[hearer], sent):
+        for receiver in directors:
+            if receiver != sender and sent and not _count_received(views[receiver], sent):
                 count = sum(sent.values())
-                what = f"{sender} sent {count} adverts and {hearer} heard none of them: lost on the way"
-                findings.append(Finding("adverts-lost", hearer, what, _advice_for_lost_adverts(views, sender, hearer)))
+                message = f"{sender} sent {count} adverts and {receiver} heard none of them: lost on the way"
+                findings.append(
+                    Finding("adverts-lost", receiver, message, _advice_for_lost_adverts(views, sender, receiver))
+                )
     return findings
 
 
@@ -261,13 +269,13 @@ def speakers(views: Mapping[str, View]) -> list[dict[str, Any]]:
     for observer, view in views.items():
         for row in view["adverts"]:
             key = (row["vrid"], row["version"], row["source"])
-            known = rows.setdefault(key, dict(row, observers=[]))
-            known["observers"].append(observer)
-            known["count"] = max(known["count"], row["count"])
+            merged = rows.setdefault(key, dict(row, observers=[]))
+            merged["observers"].append(observer)
+            merged["count"] = max(merged["count"], row["count"])
     hosts = {own: host for host, view in views.items() for own, _device in view["addresses"]}
-    for known in rows.values():
-        known["host"] = hosts.get(known["source"], "")
-        del known["sent"]
+    for merged in rows.values():
+        merged["host"] = hosts.get(merged["source"], "")
+        del merged["sent"]
     return [rows[key] for key in sorted(rows)]
 
 
@@ -275,31 +283,31 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     """Findings about a VRID of this cluster that another cluster uses too, or that two directors use for different
     addresses."""
     findings = []
-    heard = speakers(views)
+    senders = speakers(views)
     # After a takeover, two directors have sent adverts. The one with more adverts counts as the master.
-    ours = {
+    own_routers = {
         (row["vrid"], _family(row["source"])): row
-        for row in sorted(heard, key=lambda row: int(row["count"]))
+        for row in sorted(senders, key=lambda row: int(row["count"]))
         if cluster.roles.get(row["host"]) == DIRECTOR
     }
-    for row in heard:
-        mine = ours.get((row["vrid"], _family(row["source"])))
-        if mine is None or row is mine:
+    for row in senders:
+        own_router = own_routers.get((row["vrid"], _family(row["source"])))
+        if own_router is None or row is own_router:
             continue
         if cluster.roles.get(row["host"]) != DIRECTOR:
-            what = (
+            message = (
                 f"VRID {row['vrid']} is spoken by a stranger: {row['source']} ({row['mac']}), version {row['version']},"
-                f" priority {row['priority']}, for {in_words(row['addresses'])}; ours is {mine['host']}'s"
+                f" priority {row['priority']}, for {in_words(row['addresses'])}; ours is {own_router['host']}'s"
             )
-            remedy = f"give one of the two another virtual_router_id; free here: {_free(heard)}"
-            findings.append(Finding("vrid-clash", mine["host"], what, remedy))
-        elif set(row["addresses"]) != set(mine["addresses"]):
-            what = (
-                f"VRID {row['vrid']}: {mine['host']} says {in_words(mine['addresses'])},"
+            remedy = f"give one of the two another virtual_router_id; free here: {_free(senders)}"
+            findings.append(Finding("vrid-clash", own_router["host"], message, remedy))
+        elif set(row["addresses"]) != set(own_router["addresses"]):
+            message = (
+                f"VRID {row['vrid']}: {own_router['host']} says {in_words(own_router['addresses'])},"
                 f" {row['host']} says {in_words(row['addresses'])}"
             )
             remedy = "make virtual_ipaddress the same in both files, or virtual_router_id different"
-            findings.append(Finding("vrid-clash", row["host"], what, remedy))
+            findings.append(Finding("vrid-clash", row["host"], message, remedy))
     return findings
 
 
@@ -312,9 +320,9 @@ def free_vrids(view: View) -> str:
     return _free(view["adverts"])
 
 
-def _free(heard: Sequence[Mapping[str, Any]]) -> str:
-    taken: set[int] = {int(row["vrid"]) for row in heard}
-    return ", ".join(str(vrid) for vrid in [v for v in range(1, 256) if v not in taken][:3])
+def _free(senders: Sequence[Mapping[str, Any]]) -> str:
+    used: set[int] = {int(row["vrid"]) for row in senders}
+    return ", ".join(str(vrid) for vrid in [v for v in range(1, 256) if v not in used][:3])
 
 
 def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
@@ -330,8 +338,10 @@ def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
             gateway = (
                 f"through {way['via']}" if way.get("via") else "straight, through no gateway" if way else "nowhere"
             )
-            what = f"real server {host} sends its answers {gateway}, not through {in_words(allowed)}: NAT is not undone"
-            findings.append(Finding("route-back", host, what, f"ip route replace default via {allowed[0]}"))
+            message = (
+                f"real server {host} sends its answers {gateway}, not through {in_words(allowed)}: NAT is not undone"
+            )
+            findings.append(Finding("route-back", host, message, f"ip route replace default via {allowed[0]}"))
     return findings
 
 

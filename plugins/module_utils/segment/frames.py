@@ -68,7 +68,7 @@ def mac_bytes(mac: str) -> bytes:
     return octets
 
 
-def asker(mac: str) -> str:
+def reply_mac(mac: str) -> str:
     """An unused MAC address to which answers are sent. It is locally administered and derived from the host's own."""
     own = mac_bytes(mac)
     return mac_text(bytes([(own[0] | 2) ^ 4]) + own[1:])
@@ -80,7 +80,7 @@ def link_local(mac: str) -> ipaddress.IPv6Address:
     return ipaddress.IPv6Address(b"\xfe\x80" + bytes(6) + bytes([own[0] ^ 2]) + own[1:3] + b"\xff\xfe" + own[3:])
 
 
-def question(mac: str, answer_to: str, address: str) -> bytes:
+def build_request(mac: str, answer_to: str, address: str) -> bytes:
     """A frame from `mac` that asks which host has `address`. The answer goes to the MAC address `answer_to`.
 
     For IPv6, its source is the link-local address of `answer_to`. With the unspecified address as source, the request
@@ -170,13 +170,13 @@ def _neighbor(mac: str, source: ipaddress.IPv6Address, message: bytes) -> Sighti
     if len(message) < 24:
         return None
     target = str(ipaddress.IPv6Address(message[8:24]))
-    asks = message[0] == SOLICITATION
-    wanted, options = 1 if asks else 2, message[24:]
+    is_solicitation = message[0] == SOLICITATION
+    option_type, options = 1 if is_solicitation else 2, message[24:]
     while len(options) >= 8 and options[1]:
-        if options[0] == wanted:
+        if options[0] == option_type:
             mac = mac_text(options[2:8])
         options = options[options[1] * 8 :]
-    if asks:
+    if is_solicitation:
         return None if source.is_unspecified else Sighting(mac, str(source), "request", target)
     # RFC 4861, 4.4: the S flag tells an answer from an announcement.
     return Sighting(mac, target, "reply" if message[4] & 0x40 else "announce", target)

@@ -24,15 +24,15 @@ class SegmentListener:
         self.segment = socket_io.Segment(interface)
         self.addresses = tuple(addresses)
         self.log = log
-        self.asked = 0
+        self.requests_sent = 0
         self.drops = 0
         loop.watch(self.segment.socket.fileno(), READ, self._ready)
         if interval:
-            loop.every(socket_io.now(), interval, self._ask)
+            loop.every(socket_io.now(), interval, self._send_requests)
 
-    def _ask(self, _now: float) -> None:
+    def _send_requests(self, _now: float) -> None:
         for address in self.addresses:
-            self.asked += self.segment.ask(address)
+            self.requests_sent += self.segment.ask(address)
 
     def _ready(self, _events: int) -> None:
         for _turn in range(64):
@@ -40,24 +40,24 @@ class SegmentListener:
             if received is None:
                 return
             frame, when, own = received
-            seen = frames.read(frame)
-            if isinstance(seen, frames.Advert):
-                self._advert(seen, when, own)
-            elif isinstance(seen, frames.Sighting) and not own and seen.address in self.addresses:
-                self.log("arp", when, mac=seen.mac, ip=seen.address, how=seen.how)
+            parsed = frames.read(frame)
+            if isinstance(parsed, frames.Advert):
+                self._advert(parsed, when, own)
+            elif isinstance(parsed, frames.Sighting) and not own and parsed.address in self.addresses:
+                self.log("arp", when, mac=parsed.mac, ip=parsed.address, how=parsed.how)
 
-    def _advert(self, seen: frames.Advert, when: float, own: bool) -> None:
+    def _advert(self, parsed: frames.Advert, when: float, own: bool) -> None:
         rest = {"out": True} if own else {}
         self.log(
             "adv",
             when,
-            mac=seen.mac,
-            src=seen.source,
-            v=seen.version,
-            vrid=seen.vrid,
-            prio=seen.priority,
-            int=seen.interval,
-            ips=list(seen.addresses),
+            mac=parsed.mac,
+            src=parsed.source,
+            v=parsed.version,
+            vrid=parsed.vrid,
+            prio=parsed.priority,
+            int=parsed.interval,
+            ips=list(parsed.addresses),
             **rest,
         )
 

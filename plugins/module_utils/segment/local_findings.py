@@ -13,11 +13,14 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING
 
-from .findings import REAL_SERVER_ARP, Finding, View, free_vrids, in_words, is_virtual
+from .findings import REAL_SERVER_ARP, Finding, free_vrids, in_words, is_virtual
 
-LASTING = 2 / 3
+if TYPE_CHECKING:
+    from .view import AdvertRow, SightingRow, View
+
+MIN_HOLDER_SHARE = 2 / 3
 """The part of the observation during which a host must answer to count as a holder of an address. A host that answers
 for less time is taking the address over or giving it up."""
 
@@ -62,67 +65,73 @@ def judge(own: Own, view: View) -> list[Finding]:
     return list(dict.fromkeys(findings))
 
 
-def _peers(router: Router, view: View) -> list[dict[str, Any]]:
+def _peers(router: Router, view: View) -> list[AdvertRow]:
     """The adverts of other directors for this virtual router, without those with priority 0."""
     rows = (row for row in view["adverts"] if row["vrid"] == router.vrid and not row["sent"] and row["priority"])
-    return [dict(row) for row in rows if ipaddress.ip_address(row["source"]).version == router.version]
+    return [row for row in rows if ipaddress.ip_address(row["source"]).version == router.version]
 
 
 def _has(view: View, address: str) -> bool:
     return any(own == address for own, _device in view["addresses"])
 
 
-def _seen(view: View, address: str, *kinds: str) -> list[Mapping[str, Any]]:
+def _sightings(view: View, address: str, *kinds: str) -> list[SightingRow]:
     """The frames of these kinds in which other hosts used the address."""
     rows = (row for row in view["sightings"] if row["address"] == address and row["mac"] != view["mac"])
     return [row for row in rows if row["how"] in kinds]
 
 
-def _macs(rows: Iterable[Mapping[str, Any]]) -> list[str]:
+def _macs(rows: Iterable[SightingRow]) -> list[str]:
     return list(dict.fromkeys(row["mac"] for row in rows))
 
 
-def _answers(own: Own, view: View, router: Router, address: str, peers: list[dict[str, Any]]) -> list[Finding]:
+def _answers(own: Own, view: View, router: Router, address: str, peers: list[AdvertRow]) -> list[Finding]:
     masters = {row["mac"] for row in peers}
-    seen = _macs(_seen(view, address, "reply", "announce"))
-    lasting = [row["mac"] for row in _seen(view, address, "reply") if row["span"] >= view["seconds"] * LASTING]
+    macs = _macs(_sightings(view, address, "reply", "announce"))
+    steady = [
+        row["mac"] for row in _sightings(view, address, "reply") if row["span"] >= view["seconds"] * MIN_HOLDER_SHARE
+    ]
     findings = []
-    for mac in seen:
+    for mac in macs:
         if mac in masters or is_virtual(mac):
             continue
         server = own.servers.get(mac)
         if server is not None:
-            what = f"real server {server} ({mac}) answers for {address}, as seen from {own.name}"
+            message = f"real server {server} ({mac}) answers for {address}, as seen from {own.name}"
             remedy = f"ip address replace {address}/128 dev lo" if ":" in address else REAL_SERVER_ARP
-            findings.append(Finding("answers-for-vip", server, what, remedy, address))
+            findings.append(Finding("answers-for-vip", server, message, remedy, address))
             continue
         # A holder answers every request. This host got or gave up the address during the observation.
-        if mac not in lasting:
+        if mac not in steady:
             continue
         besides = "which this director has too" if _has(view, address) else "and sends no adverts"
         host = own.others.get(mac, "")
-        who = f"{host} ({mac})" if host else mac
-        what = f"{who} answers for {address}, {besides}: a director whose daemon is gone or frozen, or a stranger"
+        holder = f"{host} ({mac})" if host else mac
+        message = f"{holder} answers for {address}, {besides}: a director whose daemon is gone or frozen, or a stranger"
         remedy = f"ip address del {address} there; the switch says at which port that MAC address is"
-        findings.append(Finding("unknown-holder", host, what, remedy, address))
-    if not seen and not peers and not _has(view, address) and view["asked"]:
-        what = f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} has it not"
-        findings.append(Finding("no-holder", "", what, "look at the state of the directors' VRRP instances", address))
+        findings.append(Finding("unknown-holder", host, message, remedy, address))
+    if not macs and not peers and not _has(view, address) and view["asked"]:
+        message = (
+            f"nobody answers for {address}, nobody sends adverts with VRID {router.vrid}, and {own.name} has it not"
+        )
+        findings.append(
+            Finding("no-holder", "", message, "look at the state of the directors' VRRP instances", address)
+        )
     return findings
 
 
 def _leaks(own: Own, view: View, address: str) -> list[Finding]:
     findings = []
-    for mac in _macs(_seen(view, address, "request")):
+    for mac in _macs(_sightings(view, address, "request")):
         server = own.servers.get(mac)
         if server is not None:
-            what = f"real server {server} ({mac}) uses {address} as sender of its questions, as seen from {own.name}"
+            message = f"real server {server} ({mac}) uses {address} as sender of its questions, as seen from {own.name}"
             remedy = "sysctl -w net.ipv4.conf.all.arp_announce=2"
-            findings.append(Finding("vip-as-sender", server, what, remedy, address))
+            findings.append(Finding("vip-as-sender", server, message, remedy, address))
     return findings
 
 
-def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) -> list[Finding]:
+def _split(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list[Finding]:
     """Findings about a second master. Both must have sent at least two adverts, because one can belong to a
     takeover."""
     sent = sum(
@@ -131,19 +140,19 @@ def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) ->
     holds = any(_has(view, address) for address in router.addresses)
     findings = []
     for peer in peers:
-        heard = any(row["vrid"] == router.vrid and row["source"] == peer["source"] for row in view["heard"])
+        is_received = any(row["vrid"] == router.vrid and row["source"] == peer["source"] for row in view["heard"])
         if set(peer["addresses"]) != set(router.addresses):  # a virtual router of another cluster: see _clash
             continue
-        if peer["count"] < 2 or (heard and not (holds and sent > 1)):
+        if peer["count"] < 2 or (is_received and not (holds and sent > 1)):
             continue
         device = view["interface"]
-        if not heard:
+        if not is_received:
             code = "split-brain" if holds and sent > 1 else "adverts-lost"
-            what = f"adverts of {peer['source']} reach {device} and do not come through to {own.name}"
+            message = f"adverts of {peer['source']} reach {device} and do not come through to {own.name}"
             remedy = f"let IP protocol 112 from {peer['source']} into the firewall of {own.name}"
-            findings.append(Finding(code, own.name, what, remedy))
+            findings.append(Finding(code, own.name, message, remedy))
             continue
-        what = (
+        message = (
             f"{own.name} and {peer['source']} are both master of VRID {router.vrid}; {own.name} hears the other, so"
             f" the other does not hear or does not accept {own.name}: adverts are lost one way, or the files differ"
         )
@@ -151,16 +160,16 @@ def _split(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) ->
             f"on {peer['source']}: let IP protocol 112 in, look for IGMP snooping between them; compare version,"
             " advert_int and authentication of both files"
         )
-        findings.append(Finding("split-brain", peer["source"], what, remedy))
+        findings.append(Finding("split-brain", peer["source"], message, remedy))
     return findings
 
 
-def _clash(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) -> list[Finding]:
+def _clash(own: Own, view: View, router: Router, peers: list[AdvertRow]) -> list[Finding]:
     findings = []
     for peer in peers:
         if set(peer["addresses"]) == set(router.addresses):
             continue
-        what = (
+        message = (
             f"VRID {router.vrid} is spoken by {peer['source']} ({peer['mac']}), version {peer['version']}, priority"
             f" {peer['priority']}, for {in_words(peer['addresses'])}; {own.name}'s file says"
             f" {in_words(router.addresses)}"
@@ -168,5 +177,5 @@ def _clash(own: Own, view: View, router: Router, peers: list[dict[str, Any]]) ->
         remedy = (
             f"make virtual_ipaddress the same, or give one another virtual_router_id; free here: {free_vrids(view)}"
         )
-        findings.append(Finding("vrid-clash", own.name, what, remedy))
+        findings.append(Finding("vrid-clash", own.name, message, remedy))
     return findings

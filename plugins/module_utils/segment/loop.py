@@ -14,14 +14,14 @@ from . import socket_io
 READ, WRITE = 0x001, 0x004
 """EPOLLIN and EPOLLOUT of linux/eventpoll.h. The controller imports this file too, and its Python may lack these
 names."""
-LATE = 0.005
+LATENESS_THRESHOLD = 0.005
 """The delay in seconds from which the loop reports it."""
 
 
 class Loop:
     """Calls functions when a file descriptor is ready, and at set times.
 
-    It calls `lateness(seconds)` whenever a timer runs more than LATE seconds too late.
+    It calls `lateness(seconds)` whenever a timer runs more than LATENESS_THRESHOLD too late.
     """
 
     def __init__(self, lateness: Callable[[float], None]) -> None:
@@ -54,19 +54,19 @@ class Loop:
         """Call call(now) at `first` and then every `interval` seconds. A call that is late by more than that is
         skipped."""
 
-        def again(now: float) -> None:
+        def repeat(now: float) -> None:
             nonlocal first
             first += interval
             if first < now:
                 first += interval * int((now - first) / interval + 1)
-            self.at(first, again)
+            self.at(first, repeat)
             call(now)
 
-        self.at(first, again)
+        self.at(first, repeat)
 
-    def stop(self, why: str) -> None:
-        """End `run` after the current turn. `why` is the reason."""
-        self.stopped = self.stopped or why
+    def stop(self, reason: str) -> None:
+        """End `run` after the current turn. `reason` is the reason."""
+        self.stopped = self.stopped or reason
 
     def run(self) -> None:
         """Run until `stop` is called."""
@@ -76,12 +76,12 @@ class Loop:
                 events = self._poll.poll(min(wait, 1.0))
             except InterruptedError:
                 continue
-            for fd, what in events:
+            for fd, bits in events:
                 ready = self._ready.get(fd)
                 if ready:
-                    ready(what)
+                    ready(bits)
             now = socket_io.now()
-            if self._due and now - self._due[0][0] > LATE:
+            if self._due and now - self._due[0][0] > LATENESS_THRESHOLD:
                 self._lateness(now - self._due[0][0])
             # The number of calls is limited: timers that are added meanwhile wait for the next turn.
             for _turn in range(len(self._due)):

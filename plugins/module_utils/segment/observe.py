@@ -4,7 +4,7 @@
 """Observes the network segment from one host for some seconds.
 
 It records which hosts answer for the virtual addresses, which VRRP adverts this host sends and receives, and its own
-settings. watch.py compares the results of several hosts and finds the faults.
+settings. findings.py compares the results of several hosts and finds the faults.
 """
 
 from __future__ import annotations
@@ -21,6 +21,8 @@ from .loop import READ, Loop
 if TYPE_CHECKING:
     import socket
 
+    from .view import AdvertRow, View
+
 Runner = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 SYSCTLS = ("arp_ignore", "arp_announce", "rp_filter")
@@ -34,7 +36,7 @@ class ObserveError(Exception):
 
 def observe(
     run: Runner, interface: str, addresses: Sequence[str], seconds: float, ask: float, route_to: str = ""
-) -> dict[str, Any]:
+) -> View:
     """Listen on `interface` for `seconds`, and ask for each address every `ask` seconds (0: never). Raises
     ObserveError.
 
@@ -47,12 +49,14 @@ def observe(
     sightings: dict[tuple[str, str, str], list[float]] = {}  # when
     adverts: dict[tuple[int, int, str, bool], dict[str, Any]] = {}
 
-    def log(kind: str, t: float, **seen: Any) -> None:
+    def log(kind: str, t: float, **fields: Any) -> None:
         if kind == "arp":
-            sightings.setdefault((seen["ip"], seen["mac"], seen["how"]), []).append(t)
+            sightings.setdefault((fields["ip"], fields["mac"], fields["how"]), []).append(t)
         elif kind == "adv":
-            row = adverts.setdefault((seen["vrid"], seen["v"], seen["src"], seen.get("out", False)), {"count": 0})
-            row.update(seen, count=row["count"] + 1)
+            row = adverts.setdefault(
+                (fields["vrid"], fields["v"], fields["src"], fields.get("out", False)), {"count": 0}
+            )
+            row.update(fields, count=row["count"] + 1)
 
     loop = Loop(lambda _late: None)
     try:
@@ -60,27 +64,31 @@ def observe(
         stack = socket_io.Stack(interface)
     except OSError as error:
         raise ObserveError(f"{interface}: {error.strerror}") from error
-    heard = _listen(loop, stack)
+    received = _listen(loop, stack)
     before = own_addresses(run)
     loop.at(socket_io.now() + seconds, lambda _now: loop.stop("done"))
     loop.run()
     mac = wire.segment.mac
     wire.close()
     stack.close()
+    own, routes = own_addresses(run), announcements(run)
     return {
         "interface": interface,
         "mac": mac,
         "seconds": seconds,
-        "asked": wire.asked,
+        "asked": wire.requests_sent,
         # An address that was added or removed meanwhile is moving between directors, which is no fault.
-        "addresses": [row for row in own_addresses(run) if row in before],
-        **announcements(run),
+        "addresses": [row for row in own if row in before],
+        "routed": routes["routed"],
+        "announced": routes["announced"],
         "sightings": [
             {"address": ip, "mac": seen_mac, "how": how, "count": len(times), "span": round(times[-1] - times[0], 3)}
             for (ip, seen_mac, how), times in sorted(sightings.items())
         ],
         "adverts": [_advert(row) for _key, row in sorted(adverts.items())],
-        "heard": [{"vrid": vrid, "source": source, "count": count} for (vrid, source), count in sorted(heard.items())],
+        "heard": [
+            {"vrid": vrid, "source": source, "count": count} for (vrid, source), count in sorted(received.items())
+        ],
         "sysctl": sysctls(interface),
         "route": route(run, route_to) if route_to else None,
     }
@@ -88,7 +96,7 @@ def observe(
 
 def _listen(loop: Loop, stack: socket_io.Stack) -> dict[tuple[int, str], int]:
     """Count the received adverts by VRID and source."""
-    heard: dict[tuple[int, str], int] = {}
+    received: dict[tuple[int, str], int] = {}
 
     def ready(sock: socket.socket) -> None:
         for _turn in range(64):
@@ -98,14 +106,14 @@ def _listen(loop: Loop, stack: socket_io.Stack) -> dict[tuple[int, str], int]:
                 return
             if advert:
                 key = (advert.vrid, advert.source)
-                heard[key] = heard.get(key, 0) + 1
+                received[key] = received.get(key, 0) + 1
 
     for sock in stack.sockets:
         loop.watch(sock.fileno(), READ, lambda _events, sock=sock: ready(sock))  # type: ignore[misc]
-    return heard
+    return received
 
 
-def _advert(row: dict[str, Any]) -> dict[str, Any]:
+def _advert(row: dict[str, Any]) -> AdvertRow:
     return {
         "vrid": row["vrid"],
         "version": row["v"],

@@ -77,7 +77,7 @@ def clocks() -> tuple[float, float]:
         seconds = wall()
         after = now()
         samples.append((after - before, before, seconds))
-    _took, moment, seconds = min(samples)
+    _duration, moment, seconds = min(samples)
     return moment, seconds
 
 
@@ -163,9 +163,9 @@ def listening(port: int) -> socket.socket:
 class Segment:
     """Receives frames on one interface, including the host's own, and sends requests. Needs CAP_NET_RAW.
 
-    The requests ask for answers to an unused MAC address (frames.asker). Answers to the host's own MAC address would
-    change its ARP cache, repeatedly if two hosts answer, and so influence the measurement. The kernel ignores frames to
-    the unused address, but this socket receives them.
+    The requests ask for answers to an unused MAC address (frames.reply_mac). Answers to the host's own MAC address
+    would change its ARP cache, repeatedly if two hosts answer, and so influence the measurement. The kernel ignores
+    frames to the unused address, but this socket receives them.
     """
 
     def __init__(self, interface: str) -> None:
@@ -190,9 +190,9 @@ class Segment:
         # The socket is bound after the filter is set, so that it never receives unfiltered frames.
         self.socket.bind((self.interface, ETH_P_ALL))
         self.mac = frames.mac_text(self.socket.getsockname()[4])
-        self.asker = frames.asker(self.mac)
+        self.reply_mac = frames.reply_mac(self.mac)
         groups = [(MR_MULTICAST, group) for group in GROUPS]
-        for kind, address in (*groups, (MR_UNICAST, frames.mac_bytes(self.asker))):
+        for kind, address in (*groups, (MR_UNICAST, frames.mac_bytes(self.reply_mac))):
             request = struct.pack("=iHH8s", index, kind, len(address), address)
             self.socket.setsockopt(SOL_PACKET, PACKET_ADD_MEMBERSHIP, request)
         self._members = [member for member in (_join4(index), _join6(index)) if member]
@@ -209,14 +209,14 @@ class Segment:
     def ask(self, address: str) -> bool:
         """Ask which host has an address. Returns False if the request could not be sent."""
         try:
-            self.socket.send(frames.question(self.mac, self.asker, address))
+            self.socket.send(frames.build_request(self.mac, self.reply_mac, address))
         except OSError:
             return False
         return True
 
     def drops(self) -> int:
         """The number of frames since the last call that were lost because the buffer was full."""
-        _seen, lost = struct.unpack("=II", self.socket.getsockopt(SOL_PACKET, PACKET_STATISTICS, 8))
+        _total, lost = struct.unpack("=II", self.socket.getsockopt(SOL_PACKET, PACKET_STATISTICS, 8))
         return int(lost)
 
     def close(self) -> None:

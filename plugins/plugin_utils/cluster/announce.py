@@ -59,15 +59,15 @@ def _value(rule: object, help_text: str) -> schema.Validator:
     return schema.expect(rule, lambda item: InvalidValue(f"{item!r} does not belong here", help_text))
 
 
-def _whole_number(least: int, most: int) -> object:
-    return vol.All(vol.Coerce(str), vol.Match(r"[0-9]+\Z"), vol.Coerce(int), vol.Range(least, most))
+def _whole_number(minimum: int, maximum: int) -> object:
+    return vol.All(vol.Coerce(str), vol.Match(r"[0-9]+\Z"), vol.Coerce(int), vol.Range(minimum, maximum))
 
 
 def _mapping(name: str, example: str, fields: Mapping[Any, object]) -> object:
-    known = f"there are {', '.join(map(str, fields))}"
+    help_text = f"there are {', '.join(map(str, fields))}"
     return vol.All(
         schema.expect(dict, lambda _item: InvalidValue(f"{name} is a mapping", example)),
-        schema.keys(fields, lambda key: InvalidValue(f"{key!r} is not known here", known)),
+        schema.keys(fields, lambda key: InvalidValue(f"{key!r} is not known here", help_text)),
     )
 
 

@@ -27,9 +27,9 @@ PROTOCOL, PREFERRED = 76, 100
 """The agent's routes have this protocol number, and this metric unless the address is announced as a last resort."""
 
 
-def of_host(document: model.Document, host: str, known: Inventory) -> str | None:
+def of_host(document: model.Document, host: str, inventory: Inventory) -> str | None:
     """The file of a director with this configuration. None if its description has no `announce`."""
-    return of_description(known.description(host), document, known.addresses(host))
+    return of_description(inventory.description(host), document, inventory.addresses(host))
 
 
 def of_description(description: object, document: model.Document, addresses: Sequence[str]) -> str | None:
@@ -58,9 +58,9 @@ def render(announce: Announce, table: int, addresses: Sequence[str]) -> str:
 
 def router_id(addresses: Sequence[str]) -> str:
     """The director's first IPv4 address; without one, a number from its IPv6 address."""
-    known = [ipaddress.ip_address(one) for one in addresses]
-    four = next((str(one) for one in known if one.version == 4), None)
-    digest = hashlib.sha256(" ".join(map(str, known)).encode()).digest()
+    parsed = [ipaddress.ip_address(one) for one in addresses]
+    four = next((str(one) for one in parsed if one.version == 4), None)
+    digest = hashlib.sha256(" ".join(map(str, parsed)).encode()).digest()
     return four or str(ipaddress.IPv4Address(b"\x0a" + digest[:3]))
 
 

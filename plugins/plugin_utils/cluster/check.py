@@ -28,12 +28,12 @@ Membership = dict[str, Any]
 class Outcome(NamedTuple):
     """The result of a check, with all findings as text.
 
-    errors and odd: errors and warnings that concern the whole cluster. warnings: the warnings about each director's
+    errors and cluster_warnings: those that concern the whole cluster. warnings: the warnings about each director's
     file, by host. documents and texts: the files of the directors without errors, by host.
     """
 
     errors: list[str]
-    odd: list[str]
+    cluster_warnings: list[str]
     warnings: dict[str, list[str]]
     documents: dict[str, model.Document]
     texts: dict[str, str]
@@ -53,7 +53,7 @@ def check(rendered: Mapping[str, render.Described], engines: Mapping[str, str]) 
             f"{host}:keepalived.conf",
             host.split(".", 1)[0],
             engines.get(host, "agent"),
-            functools.partial(described.shown, host=host),
+            functools.partial(described.render_finding, host=host),
         )
         out.errors.extend(checked.errors)
         out.warnings[host] = [*described.notes, *checked.warnings]
@@ -65,9 +65,9 @@ def check(rendered: Mapping[str, render.Described], engines: Mapping[str, str]) 
                     " routers\n  help: director_engine: agent"
                 )
     if out.documents and not out.errors:
-        wrong, odd = render.between(rendered, out.documents)
-        out.errors.extend(wrong)
-        out.odd.extend(odd)
+        cluster_errors, cluster_warnings = render.between(rendered, out.documents)
+        out.errors.extend(cluster_errors)
+        out.cluster_warnings.extend(cluster_warnings)
     return out
 
 
@@ -75,7 +75,8 @@ def fold_warnings(outcome: Outcome) -> list[str]:
     """All warnings for display. One that several directors have is listed once, behind their names."""
     owned = [(host, text) for host, texts in outcome.warnings.items() for text in texts]
     owned += [
-        (next((host for host in outcome.warnings if text.startswith(f"{host}:")), ""), text) for text in outcome.odd
+        (next((host for host in outcome.warnings if text.startswith(f"{host}:")), ""), text)
+        for text in outcome.cluster_warnings
     ]
     groups: dict[tuple[bool, str], dict[str, str]] = {}
     for host, text in owned:
@@ -94,41 +95,41 @@ def _common(rendered: Sequence[render.Described]) -> list[str]:
 
 def check_all(inventory: Inventory) -> Outcome:
     """Check all clusters of an inventory, and compare their descriptions with the inventory."""
-    whole = Outcome([], [], {}, {}, {})
+    total = Outcome([], [], {}, {}, {})
     try:
         inventory.all_directors()
     except ValueError as error:
-        whole.errors.append(str(error))
+        total.errors.append(str(error))
     for directors in inventory.clusters().values():
         rendered, engines = {}, {}
         for host in directors:
             description = inventory.description(host)
             if description is None:
-                whole.errors.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
+                total.errors.append(f"{host}: neither lvs_cluster nor director_config is set for this director")
                 continue
             name = "director_config" if "director_config" in inventory.variables(host) else "lvs_cluster"
             rendered[host] = render.of_host(description, host, inventory, name)
             engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
         out = check(rendered, engines)
-        whole.errors.extend(out.errors)
-        whole.odd.extend(out.odd)
-        whole.warnings.update(out.warnings)
-        whole.documents.update(out.documents)
-        whole.texts.update(out.texts)
-        whole.errors.extend(_local_nodes(directors, out.documents, inventory))
+        total.errors.extend(out.errors)
+        total.cluster_warnings.extend(out.cluster_warnings)
+        total.warnings.update(out.warnings)
+        total.documents.update(out.documents)
+        total.texts.update(out.texts)
+        total.errors.extend(_local_nodes(directors, out.documents, inventory))
         for served in list(out.documents.values())[:1]:
-            whole.errors.extend(inventory_findings.errors(directors, served, inventory))
-            whole.odd.extend(inventory_findings.warnings(served, inventory))
+            total.errors.extend(inventory_findings.errors(directors, served, inventory))
+            total.cluster_warnings.extend(inventory_findings.warnings(served, inventory))
             try:
                 for host in directors:
                     inventory.marks(host)
                     inventory.opens_ports(host)
-                whole.odd.extend(real_server_findings.warnings(served, inventory, directors[0]))
+                total.cluster_warnings.extend(real_server_findings.warnings(served, inventory, directors[0]))
             except ValueError as error:
-                whole.errors.append(str(error))
-    if not whole.errors and whole.documents:
-        whole.odd.extend(_unused(whole.documents, inventory))
-    return whole
+                total.errors.append(str(error))
+    if not total.errors and total.documents:
+        total.cluster_warnings.extend(_unused(total.documents, inventory))
+    return total
 
 
 def memberships(host: str, inventory: Inventory) -> list[Membership]:
@@ -203,7 +204,7 @@ def document(directors: Sequence[str], inventory: Inventory) -> model.Document:
         if described.text is None:
             raise ValueError("\n".join(described.errors))
         file, config_id = f"{host}:keepalived.conf", host.split(".", 1)[0]
-        show = functools.partial(described.shown, host=host)
+        show = functools.partial(described.render_finding, host=host)
         checked = director_needs.check(described.text, file, config_id, "any", show)
         if checked.document is None:
             raise ValueError("\n".join(checked.errors))

@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 OWN = "lvs_real_server"
 CHECKS = ("checks", *(check.keyword for check in model.CHECKS))
 Block = dict[str, Any]
-ALIKE: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True, "inhibit_on_failure": True}
+CONSISTENT_HASHING: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True, "inhibit_on_failure": True}
 """With these, every director chooses the same real server for a connection, whatever failed before: a server that is
 down keeps its place in the list of mh, and only its own clients go elsewhere."""
 
@@ -64,10 +64,10 @@ def derive(description: object, host: str, inventory: Inventory, path: str) -> D
     if not isinstance(description, dict):
         return Derived(description, [], {})
     deriving = _Deriving(host, inventory)
-    selected, findings, moved = directors.select(description, host, path, deriving.order)
-    config = deriving.whole(selected, path) if isinstance(selected, dict) else selected
-    places = {**moved, **{new: place(old, moved) for new, old in deriving.places.items()}}
-    return Derived(config, [*findings, *(placed(finding, moved) for finding in deriving.findings)], places)
+    selected, findings, moved_paths = directors.select(description, host, path, deriving.order)
+    config = deriving.derive_config(selected, path) if isinstance(selected, dict) else selected
+    places = {**moved_paths, **{new: place(old, moved_paths) for new, old in deriving.places.items()}}
+    return Derived(config, [*findings, *(placed(finding, moved_paths) for finding in deriving.findings)], places)
 
 
 def placed(finding: mapping.PathFinding, places: Mapping[str, str]) -> mapping.PathFinding:
@@ -93,7 +93,7 @@ class _Deriving:
         self.places: dict[str, str] = {}
         self.groups: dict[str, Block] = {}
 
-    def whole(self, description: Block, path: str) -> Block:
+    def derive_config(self, description: Block, path: str) -> Block:
         config = dict(description)
         self.groups = _groups(description)
         for key, block in (("vrrp_instance", model.VrrpInstance), ("virtual_server", model.VirtualServer)):
@@ -125,7 +125,7 @@ class _Deriving:
     def _hashed(service: object) -> Any:
         if not isinstance(service, dict) or {"lvs_sched", "lb_algo"} & set(service):
             return service
-        return {**ALIKE, **service}
+        return {**CONSISTENT_HASHING, **service}
 
     def _with_peers(self, instance: Block, path: str) -> Block:
         """global_defs with the addresses of the other agents as `peer`, if the description has a peer_key."""
@@ -149,7 +149,7 @@ class _Deriving:
 
     def _router(self, router: Block, path: str) -> Block | None:
         if "directors" in router and router["directors"] is None:
-            self._empty(f"{path}.directors")
+            self._report_empty(f"{path}.directors")
         elif router.get("directors") in ([], ()):
             message, help_text = "no director runs this instance", "name its directors, or remove the key for all"
             self.findings.append(mapping.PathFinding(WARNING, "empty-value", message, help_text, f"{path}.directors"))
@@ -159,19 +159,19 @@ class _Deriving:
         if not self.inventory.is_director(self.host) and not {"state", "priority"} <= set(router):
             group = self.inventory.directors_group
             message = f"{self.host} is not in the group {group}: its state and priority follow from the order there"
-            self._wrong("unknown-director", message, f"name the directors' group in {DIRECTORS_GROUP}", path)
+            self._report_error("unknown-director", message, f"name the directors' group in {DIRECTORS_GROUP}", path)
         for word, value in directors.router_defaults(router, order.index(self.host)).items():
             if word in router and router[word] is None:
-                self._empty(f"{path}.{word}")
+                self._report_empty(f"{path}.{word}")
             if router.get(word) is None:
                 router[word] = value
         if habits.as_list(router.get("unicast_peer")) == ["directors"]:
             family = _router_family(router)
             others = [self._address(one, family, f"{path}.unicast_peer") for one in order if one != self.host]
             router["unicast_peer"] = [one for one in others if one]
-            mine = self._address(self.host, family, f"{path}.unicast_peer")
-            if mine:
-                router.setdefault("unicast_src_ip", mine)
+            own_address = self._address(self.host, family, f"{path}.unicast_peer")
+            if own_address:
+                router.setdefault("unicast_src_ip", own_address)
         return router
 
     def _order(self, order: object, path: str) -> list[str]:
@@ -180,8 +180,10 @@ class _Deriving:
         names = [str(one) for one in habits.as_list(order)]
         for name in names:
             if name not in self.order:
-                known = ", ".join(self.order)
-                self._wrong("unknown-director", f"{name} is no director of this cluster", f"one of {known}", path)
+                director_list = ", ".join(self.order)
+                self._report_error(
+                    "unknown-director", f"{name} is no director of this cluster", f"one of {director_list}", path
+                )
         return [name for name in names if name in self.order]
 
     def _service(self, service: Block, path: str) -> Block:
@@ -196,24 +198,24 @@ class _Deriving:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
         return service
 
-    def _real_servers(self, service: Block, listed: Any, path: str, checks: Block) -> Any:
-        alone = isinstance(listed, (str, dict)) and habits.truth(listed) is not False
-        if habits.is_by_name(model.RealServer, listed) or not (alone or isinstance(listed, (list, tuple))):
-            return listed
+    def _real_servers(self, service: Block, items: Any, path: str, checks: Block) -> Any:
+        alone = isinstance(items, (str, dict)) and habits.truth(items) is not False
+        if habits.is_by_name(model.RealServer, items) or not (alone or isinstance(items, (list, tuple))):
+            return items
         servers: list[Any] = []
-        for number, item in enumerate([listed] if alone else listed):
+        for number, item in enumerate([items] if alone else items):
             where = path if alone else f"{path}[{number}]"
             for server, places in self._servers_of_item(service, item, where):
                 at = f"{path}[{len(servers)}]"
                 self.places[at] = where
                 self.places.update({f"{at}.{word}": place for word, place in places.items()})
-                whole = _with_checks(server, checks) if isinstance(server, dict) else server
+                complete = _with_checks(server, checks) if isinstance(server, dict) else server
                 if isinstance(server, dict):
-                    inherited = [word for word in whole if word not in server]
+                    inherited = [word for word in complete if word not in server]
                     if "port" in service and not _has_port(item) and "port" not in places:
                         inherited.append("port")
                     self.places.update({f"{at}.{word}": f"{path.rpartition('.')[0]}.{word}" for word in inherited})
-                servers.append(whole)
+                servers.append(complete)
         return servers
 
     def _servers_of_item(self, service: Block, item: object, path: str) -> list[tuple[Any, dict[str, str]]]:
@@ -230,7 +232,7 @@ class _Deriving:
         hosts = self.inventory.hosts(str(item[word]))
         if hosts is None:
             help_text = "the name of a group or host of the inventory, or a real server with its address"
-            self._wrong("unknown-host", f"the inventory has no {item[word]!r}", help_text, path)
+            self._report_error("unknown-host", f"the inventory has no {item[word]!r}", help_text, path)
             return []
         servers = []
         service = {**self.groups.get(str(service.get("group")), {}), **service}
@@ -270,14 +272,14 @@ class _Deriving:
         address = self.inventory.address(host, family)
         if address is None:
             help_text = f"set lvs_address (or ansible_host) of {host} in the inventory"
-            self._wrong("no-address", f"the address of {host} is not known", help_text, path)
+            self._report_error("no-address", f"the address of {host} is not known", help_text, path)
         return address
 
-    def _empty(self, path: str) -> None:
+    def _report_empty(self, path: str) -> None:
         empty = habits.empty_value(None)
         self.findings.append(mapping.PathFinding(empty.level, empty.code, empty.message, empty.help, path))
 
-    def _wrong(self, code: str, message: str, help_text: str, path: str) -> None:
+    def _report_error(self, code: str, message: str, help_text: str, path: str) -> None:
         self.findings.append(mapping.PathFinding(ERROR, code, message, help_text, path))
 
 
@@ -287,11 +289,13 @@ def _with_checks(server: Block, checks: Block) -> Block:
     if "checks" in own or any(habits.truth(server[word]) is not False for word in own):
         return server
     if own and checks.get("checks"):
-        listed = habits.as_list(checks["checks"])
-        kept = [
-            one for one in listed if not any(one == word or (isinstance(one, dict) and word in one) for word in own)
+        service_checks = habits.as_list(checks["checks"])
+        inherited = [
+            one
+            for one in service_checks
+            if not any(one == word or (isinstance(one, dict) and word in one) for word in own)
         ]
-        checks = {**checks, "checks": kept}
+        checks = {**checks, "checks": inherited}
     return {**server, **{word: check for word, check in checks.items() if word not in own}}
 
 
@@ -308,8 +312,11 @@ def _groups(description: Block) -> dict[str, Block]:
     groups = {}
     for group in document.virtual_server_groups if document else ():
         ports = {member.port for member in group.members}
-        six = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
-        groups[group.name] = {"port": ports.pop() if len(ports) == 1 else None, "ip_family": "inet6" if six else "inet"}
+        is_ipv6 = {":" in (member.address or "") or member.family == "inet6" for member in group.members} == {True}
+        groups[group.name] = {
+            "port": ports.pop() if len(ports) == 1 else None,
+            "ip_family": "inet6" if is_ipv6 else "inet",
+        }
     return groups
 
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -66,23 +66,23 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
     findings = list(conf.strictly(reading.findings))
     if engine == "agent" and not any(finding.level == conf.ERROR for finding in findings):
         findings += place(bridge.unsupported(reading.served, file), text, file, config_id=config_id)
-    shown: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
+    by_level: dict[str, list[str]] = {"error": [], "warning": [], "note": []}
     for finding in conf.fold(findings):
         rendered = show(finding) if show else finding.render()
-        shown[finding.level].append(output.masked_as_in(rendered, text))
-    if engine == "keepalived" and not shown["error"]:
-        shown["error"] += track_scripts.list_refusals(reading.document, text, file)
-    return Checked(shown["error"], shown["warning"], None if shown["error"] else reading.document)
+        by_level[finding.level].append(output.masked_as_in(rendered, text))
+    if engine == "keepalived" and not by_level["error"]:
+        by_level["error"] += track_scripts.list_refusals(reading.document, text, file)
+    return Checked(by_level["error"], by_level["warning"], None if by_level["error"] else reading.document)
 
 
-def wanted(document: model.Document, host: str, known: Inventory) -> dict[str, Any]:
+def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
     """Everything that a director needs for its file, in the format of the modules, and the file's virtual addresses."""
     kernel = needs(document)
-    bird = bird_config.of_host(document, host, known)
+    bird = bird_config.of_host(document, host, inventory)
     return {
         "modules": kernel.modules,
         "sysctls": kernel.sysctls,
-        "firewall": firewall_needs.of_host(document, host, known),
+        "firewall": firewall_needs.of_host(document, host, inventory),
         "addresses": virtual_addresses(document),
         "announce": None if bird is None else digest(bird.encode()),
     }

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 BGP_PORT = 179
 
 
-def of_host(document: model.Document, host: str, known: Inventory) -> dict[str, object]:
+def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
     """The option `needs` of the module director_firewall. Raises ValueError for a wrong variable of the inventory.
 
     peers: the addresses of the other directors. routers: the interfaces and senders of VRRP. devices: its macvlans and
@@ -40,14 +40,14 @@ def of_host(document: model.Document, host: str, known: Inventory) -> dict[str, 
     nat: the services with DR or TUN servers, and with NAT servers. nat_servers: those servers. data_path: what checks
     connect to through IPVS. open_ports: the services to open for clients.
     """
-    peers = {address for one in known.directors(host) if one != host for address in known.addresses(one)}
-    marks = known.marks(host)
-    lists = {**_services(document, marks), "neighbors": _neighbors(document, known.description(host))}
-    if known.opens_ports(host):
+    peers = {address for one in inventory.directors(host) if one != host for address in inventory.addresses(one)}
+    marks = inventory.marks(host)
+    lists = {**_services(document, marks), "neighbors": _neighbors(document, inventory.description(host))}
+    if inventory.opens_ports(host):
         stated = (one for server in document.virtual_servers for one in endpoints.stated(document, server, marks))
         lists["open_ports"] = [one for one in stated if one.protocol and one.port]
     rows = {key: [one._asdict() for one in dict.fromkeys(each)] for key, each in lists.items() if each}
-    engine = str(known.variables(host).get("director_engine", "agent"))
+    engine = str(inventory.variables(host).get("director_engine", "agent"))
     system = {"engine": engine, "check_ports": _check_ports(document), "tunnel_types": _tunnel_types(document)}
     return {"peers": sorted(peers), **_vrrp(document), **_between_directors(document), **system, **rows}
 

@@ -44,9 +44,12 @@ class Files:
         """(path, text) of the files that an include line names, in keepalived's order (expand.Opener)."""
         files: list[tuple[str, str | None]] = []
         for alternative in expand_braces(pattern):
-            wanted = _absolute(alternative, including)
-            paths = sorted(path for path in self._texts if _matches(path, wanted))
-            files += [(path, self._texts.get(path)) for path in (paths if glob.has_magic(wanted) else [wanted])]
+            absolute_pattern = _absolute(alternative, including)
+            paths = sorted(path for path in self._texts if _matches(path, absolute_pattern))
+            files += [
+                (path, self._texts.get(path))
+                for path in (paths if glob.has_magic(absolute_pattern) else [absolute_pattern])
+            ]
         return files
 
 
@@ -85,8 +88,8 @@ def text_of(lines: Iterable[Line]) -> str:
 def _expand(text: str, stack: tuple[str, ...], conditions: str, files: Files) -> Iterator[Line]:
     """stack: the including files, and this one last. conditions: the @ words before their include lines."""
     file = stack[-1]
-    for number, written in enumerate(text.removesuffix("\n").split("\n"), 1):
-        line = _FOLDER_VARIABLE.sub(lambda _found: posixpath.dirname(file), written)
+    for number, source_line in enumerate(text.removesuffix("\n").split("\n"), 1):
+        line = _FOLDER_VARIABLE.sub(lambda _match: posixpath.dirname(file), source_line)
         include = _INCLUDE.match(line)
         if include is None:
             yield Line(conditions + line if line.strip()[:1] not in ("", "#", "!") else line, file, number)

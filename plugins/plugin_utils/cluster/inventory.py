@@ -80,8 +80,10 @@ class Inventory(NamedTuple):
 
     def directors(self, host: str) -> list[str]:
         """All directors of the cluster that `host` belongs to, in order."""
-        mine = self.cluster_name(host)
-        return [one for one in self.groups.get(self.directors_group, ()) if self.cluster_name(one) == mine] or [host]
+        own_cluster = self.cluster_name(host)
+        return [one for one in self.groups.get(self.directors_group, ()) if self.cluster_name(one) == own_cluster] or [
+            host
+        ]
 
     def addresses_of_directors(self, clusters: Collection[str]) -> list[str]:
         """The addresses of the directors of these clusters, or of all directors if no cluster is named."""

@@ -69,10 +69,10 @@ def _loopback(directors: Sequence[str], document: model.Document, inventory: Inv
 
     With Vagrant, ansible_host is 127.0.0.1 with a forwarded port. That is not the host's address in the cluster.
     """
-    spoken = {peer.address for instance in document.vrrp_instances for peer in instance.unicast_peer}
-    spoken |= {instance.unicast_src_ip or "" for instance in document.vrrp_instances}
-    talking = [host for host in directors if spoken & set(inventory.addresses(host))]
-    for host in dict.fromkeys([*talking, *_servers(document, inventory)]):
+    peer_addresses = {peer.address for instance in document.vrrp_instances for peer in instance.unicast_peer}
+    peer_addresses |= {instance.unicast_src_ip or "" for instance in document.vrrp_instances}
+    unicast_hosts = [host for host in directors if peer_addresses & set(inventory.addresses(host))]
+    for host in dict.fromkeys([*unicast_hosts, *_servers(document, inventory)]):
         for address in inventory.addresses(host):
             if ipaddress.ip_address(address).is_loopback:
                 yield (

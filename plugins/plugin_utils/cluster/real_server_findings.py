@@ -98,11 +98,16 @@ def _unknown_servers(document: model.Document, inventory: Inventory) -> Iterator
     if not _prepared_hosts(inventory):
         return
     hosts = inventory.groups.get("all", ())
-    known = {real_server_plan.normalise(address) for host in hosts for address in inventory.addresses(host)}
+    inventory_addresses = {
+        real_server_plan.normalise(address) for host in hosts for address in inventory.addresses(host)
+    }
     unknown: dict[str, dict[str, None]] = {}
     for server in document.virtual_servers:
         for address, _port, forwarding in endpoints.destinations(server):
-            if real_server_plan.normalise(address) not in known and not ipaddress.ip_address(address).is_loopback:
+            if (
+                real_server_plan.normalise(address) not in inventory_addresses
+                and not ipaddress.ip_address(address).is_loopback
+            ):
                 unknown.setdefault(forwarding.method, {})[address] = None
     for method, addresses in unknown.items():
         missing = "route back through the directors" if method == "NAT" else "virtual address"

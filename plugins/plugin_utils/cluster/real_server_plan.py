@@ -33,26 +33,26 @@ def services(document: model.Document, addresses: Collection[str], marks: Sequen
     """
     uses = uses_of(document, addresses)
     virtual: dict[tuple[tuple[str, object], ...], dict[str, None]] = {}
-    back: dict[tuple[object, ...], Service] = {}
+    nat_services: dict[tuple[object, ...], Service] = {}
     for server, destination in uses:
         if destination.forwarding.method == "NAT":
             nat_service = _nat_service(document, server, destination, marks)
-            back.setdefault(tuple(nat_service.values()), nat_service)
+            nat_services.setdefault(tuple(nat_service.values()), nat_service)
         else:
             names = virtual_addresses(document, server, marks, uses)
             virtual.setdefault(tuple(_method(destination).items()), {}).update(dict.fromkeys(names))
     result = [{**dict(method), "virtual_ipaddress": list(names)} for method, names in virtual.items() if names]
-    return result + list(back.values())
+    return result + list(nat_services.values())
 
 
 def uses_of(document: model.Document, addresses: Collection[str]) -> list[Use]:
     """Each place where a virtual server sends to one of these addresses."""
-    mine = {normalise(address) for address in addresses}
+    own_addresses = {normalise(address) for address in addresses}
     return [
         (server, destination)
         for server in document.virtual_servers
         for destination in endpoints.destinations(server)
-        if normalise(destination.address) in mine
+        if normalise(destination.address) in own_addresses
     ]
 
 

@@ -31,7 +31,7 @@ class Described(NamedTuple):
     origins: mapping.Origins | None = None
     lines: Sequence[includes.Line] = ()
 
-    def shown(self, finding: Finding, host: str = "") -> str:
+    def render_finding(self, finding: Finding, host: str = "") -> str:
         """A finding about the text, reported at the place in the YAML where the user wrote the value. host: its
         director."""
         if finding.column and 0 < finding.line <= len(self.lines):
@@ -46,14 +46,14 @@ def described(config: Any, path: str) -> Described:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
     if includes.has_includes(config):
         return _joined(config, None, path)
-    return _written(derive.Derived(config, [], {}), path)
+    return _render_derived(derive.Derived(config, [], {}), path)
 
 
 def of_host(description: Any, host: str, inventory: Inventory, path: str) -> Described:
     """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
     if includes.has_includes(description):
         return _joined(description, host.split(".", 1)[0], path)
-    return _written(derive.derive(description, host, inventory, path), path)
+    return _render_derived(derive.derive(description, host, inventory, path), path)
 
 
 def _joined(description: Mapping[str, object], config_id: str | None, path: str) -> Described:
@@ -64,7 +64,7 @@ def _joined(description: Mapping[str, object], config_id: str | None, path: str)
     return Described(includes.text_of(lines), [], [], lines=lines)
 
 
-def _written(derived: derive.Derived, path: str) -> Described:
+def _render_derived(derived: derive.Derived, path: str) -> Described:
     if isinstance(derived.config, str):
         return Described(derived.config, [], [])
     rendered = mapping.described(derived.config, path)
@@ -88,6 +88,6 @@ def between(rendered: Mapping[str, Described], documents: Mapping[str, model.Doc
     every = "\n".join(one.text or "" for one in rendered.values())
     for finding in cluster.check(directors):
         host = files[finding.file]
-        shown = output.masked_as_in(rendered[host].shown(finding, host), every)
-        (errors if finding.level == conf.ERROR else warnings).append(shown)
+        text = output.masked_as_in(rendered[host].render_finding(finding, host), every)
+        (errors if finding.level == conf.ERROR else warnings).append(text)
     return errors, warnings

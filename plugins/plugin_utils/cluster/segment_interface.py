@@ -47,8 +47,10 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
 
 def completed(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, Any]:
     """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
-    given = args.get("address") or []
-    interface = place(host, [str(one) for one in (given if isinstance(given, (list, tuple)) else [given])], inventory)
+    requested = args.get("address") or []
+    interface = place(
+        host, [str(one) for one in (requested if isinstance(requested, (list, tuple)) else [requested])], inventory
+    )
     return {**args, "interface": interface.interface, "near": interface.near}
 
 

@@ -92,9 +92,9 @@ class _Search:
                     hidden = secret or key == "password" or key in masking.keys()  # noqa: SIM118 - it is a function
                     self.visit(part, f"{path}.{key}", inner, secret=hidden)
         elif isinstance(item, (list, tuple)):
-            known = isinstance(node, yaml.SequenceNode) and len(node.value) == len(item)
+            has_nodes = isinstance(node, yaml.SequenceNode) and len(node.value) == len(item)
             for number, part in enumerate(item):
-                self.visit(part, f"{path}[{number}]", node.value[number] if node and known else None, secret=secret)
+                self.visit(part, f"{path}[{number}]", node.value[number] if node and has_nodes else None, secret=secret)
         elif habits.is_number(item):
             position = _position(item)
             own = self._file(position.file).values.get(position) if position else None
@@ -128,36 +128,36 @@ class _Search:
 
 def _position(value: object) -> _Position | None:
     if not HAS_ORIGIN:
-        found = getattr(value, "ansible_pos", None)
-        return _Position(*found) if found and found[0] else None
+        position = getattr(value, "ansible_pos", None)
+        return _Position(*position) if position and position[0] else None
     origin = Origin.get_tag(value)
     return _Position(origin.path, origin.line_num or 0, origin.col_num or 0) if origin and origin.path else None
 
 
 def _read_file(name: str) -> _File:
-    found, path = _File({}, {}), Path(name)
+    parsed, path = _File({}, {}), Path(name)
     try:
         if not path.is_file() or not _ODD_NUMBER.search(path.read_text("utf-8")):
-            return found
+            return parsed
         with path.open(encoding="utf-8") as stream:
             waiting = [yaml.compose(stream, _LOADER)]
     except (OSError, ValueError, yaml.YAMLError):
-        return found
-    seen = set()  # an alias is the node of its anchor
+        return parsed
+    visited = set()  # an alias is the node of its anchor
 
     def position(node: yaml.Node) -> _Position:
         return _Position(name, node.start_mark.line + 1, node.start_mark.column + 1)
 
     while waiting:
         node = waiting.pop()
-        if node in seen:
+        if node in visited:
             continue
-        seen.add(node)
+        visited.add(node)
         if isinstance(node, yaml.MappingNode):
-            found.of_keys.update({position(key): value for key, value in node.value})
+            parsed.of_keys.update({position(key): value for key, value in node.value})
             waiting += [value for _key, value in node.value]
         elif isinstance(node, yaml.SequenceNode):
             waiting += node.value
         elif isinstance(node, yaml.ScalarNode):
-            found.values[position(node)] = node
-    return found
+            parsed.values[position(node)] = node
+    return parsed

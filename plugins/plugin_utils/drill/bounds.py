@@ -62,10 +62,10 @@ def bound(kind: str, vrrp: Vrrp | None, check: float | None = None) -> Bound:
     if vrrp is None:
         return Bound(None, "advert_int and priority are not known")
     skew = skew_time(vrrp)
-    how = f"(256 - {vrrp.priority})/256" + (f" x {vrrp.advert_int:g} s" if vrrp.version == 3 else " s")
+    skew_formula = f"(256 - {vrrp.priority})/256" + (f" x {vrrp.advert_int:g} s" if vrrp.version == 3 else " s")
     if kind == "graceful":
-        return Bound(skew, f"skew_time = {how}")
-    return Bound(master_down_interval(vrrp), f"3 x {vrrp.advert_int:g} s + skew_time, skew_time = {how}")
+        return Bound(skew, f"skew_time = {skew_formula}")
+    return Bound(master_down_interval(vrrp), f"3 x {vrrp.advert_int:g} s + skew_time, skew_time = {skew_formula}")
 
 
 def tracked_bound(vrrp: Vrrp | None, detection: float | None, *, weighted: bool) -> Bound:

@@ -21,13 +21,13 @@ def compare(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
     resolution = max(old["probe"]["resolution"], new["probe"]["resolution"])
     rows = []
     for name in (*SECONDS, *COUNTS):
-        was, now = old["measured"][name], new["measured"][name]
-        row: dict[str, Any] = {"name": name, "old": was, "new": now, "difference": None, "judgement": "unknown"}
-        if was is not None and now is not None:
-            difference = now - was
+        old_value, now = old["measured"][name], new["measured"][name]
+        row: dict[str, Any] = {"name": name, "old": old_value, "new": now, "difference": None, "judgement": "unknown"}
+        if old_value is not None and now is not None:
+            difference = now - old_value
             row["difference"] = round(difference, 6)
             row["judgement"] = _judge(name, difference, resolution)
-        elif was is None and now is None:
+        elif old_value is None and now is None:
             row["judgement"] = "same"
         rows.append(row)
     return {

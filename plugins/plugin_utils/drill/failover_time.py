@@ -40,7 +40,7 @@ def texts(hosts: Iterable[str], inventory: Inventory) -> dict[str, str]:
 
 def theory(directors: Mapping[str, object], target: str, address: str) -> Theory:
     """directors: the text of each director's file. target: the hosts with the fault. address: the virtual address."""
-    hurt = target.replace(",", " ").split()
+    faulty_hosts = target.replace(",", " ").split()
     routers: list[bounds.Vrrp] = []
     checks: list[float] = []
     for host, text in directors.items():
@@ -48,7 +48,8 @@ def theory(directors: Mapping[str, object], target: str, address: str) -> Theory
         routers += [
             _vrrp_settings(document, instance)
             for instance in document.vrrp_instances
-            if host not in hurt and any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
+            if host not in faulty_hosts
+            and any(_same_address(entry.address, address) for entry in instance.virtual_ipaddress)
         ]
         checks += list(_check_times(document, address))
     return Theory(max(routers, key=lambda vrrp: vrrp.priority, default=None), max(checks, default=None))

@@ -114,6 +114,6 @@ def _longest(document: Document) -> float:
     """The time in seconds at the end of the page's bars, a little more than the largest one that they show."""
     values = [0.0]
     for report in (row["report"] for row in document["drills"] if row["report"]):
-        shown = (report["measured"]["blackout"], report["theory"]["seconds"], report["limits"]["max_blackout"])
-        values += [value for value in shown if value is not None]
+        durations = (report["measured"]["blackout"], report["theory"]["seconds"], report["limits"]["max_blackout"])
+        values += [value for value in durations if value is not None]
     return 1.02 * max(values)

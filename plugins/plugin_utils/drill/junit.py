@@ -14,7 +14,7 @@ def junit(report: Mapping[str, Any]) -> str:
     """The XML text."""
     scenario = report["scenario"]["name"]
     cases = _cases(report)
-    failures = sum(1 for _name, _time, trouble in cases if trouble)
+    failures = sum(1 for _name, _time, failure in cases if failure)
     suite = (
         f"<testsuite name={quoteattr('lvs.cluster.drill.' + scenario)} tests="
         f'"{len(cases)}" failures="{failures}" errors="0" skipped="0" time="{report["duration"]}"'
@@ -29,10 +29,10 @@ def junit(report: Mapping[str, Any]) -> str:
         ),
         " </properties>",
     ]
-    for name, time, trouble in cases:
+    for name, time, failure in cases:
         head = f" <testcase classname={quoteattr('drill.' + scenario)} name={quoteattr(name)} time={quoteattr(time)}"
-        if trouble:
-            rows += [head + ">", f"  <failure message={quoteattr(trouble)}>{escape(trouble)}</failure>", " </testcase>"]
+        if failure:
+            rows += [head + ">", f"  <failure message={quoteattr(failure)}>{escape(failure)}</failure>", " </testcase>"]
         else:
             rows.append(head + "/>")
     return "\n".join([*rows, "</testsuite>", ""])
@@ -45,8 +45,8 @@ def _cases(report: Mapping[str, Any]) -> list[tuple[str, str, str]]:
     rows = []
     for name, time in (("max_blackout", measured["blackout"]), ("max_lost", report["duration"])):
         if report["limits"][name] is not None:
-            mine = [reason for reason in reasons if name in reason]
-            reasons = [reason for reason in reasons if reason not in mine]
-            rows.append((name, str(time), "; ".join(mine)))
+            own_reasons = [reason for reason in reasons if name in reason]
+            reasons = [reason for reason in reasons if reason not in own_reasons]
+            rows.append((name, str(time), "; ".join(own_reasons)))
     rows.append(("measured", str(report["duration"]), "; ".join(reasons)))
     return rows

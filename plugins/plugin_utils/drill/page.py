@@ -27,12 +27,12 @@ def template(name: str, *folders: pathlib.Path) -> jinja2.Template:
 
 
 def page(
-    seen: Timeline,
+    timeline: Timeline,
     report: Mapping[str, object],
     names: Mapping[str, str],
     comparison: Mapping[str, Any] | None = None,
 ) -> str:
     """The HTML page, with a comparison if an earlier report is given. The page needs no other files."""
     return template("report.html.j2").render(
-        report=report, pictures=picture.pictures(seen, report, names), meanings=MEANINGS, comparison=comparison
+        report=report, pictures=picture.pictures(timeline, report, names), meanings=MEANINGS, comparison=comparison
     )

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from .report import Names, moments
 
 if TYPE_CHECKING:
+    from .shapes import Band, Flag, Lane, Shape, Tick
     from .timeline import Attempt, Connection, Timeline
 
 WIDTH, LEFT, RIGHT, TOP, GAP = 1200.0, 210.0, 24.0, 30.0, 10.0
@@ -24,9 +25,9 @@ LEVEL = 15.0
 """The height of a line of text above the diagram."""
 COLUMN = 2.5
 """The smallest width of a histogram column."""
-ROOM = 25
+MAX_LABEL_LENGTH = 25
 """The number of characters of a row's label that fit into LEFT."""
-MOST = 8
+MAX_LANES = 8
 """The largest number of rows of one kind."""
 
 
@@ -52,36 +53,36 @@ class Scale:
         return end - self.zero >= self.begin and begin - self.zero <= self.end
 
 
-def pictures(seen: Timeline, report: Mapping[str, Any], names: Mapping[str, str]) -> list[dict[str, Any]]:
+def pictures(timeline: Timeline, report: Mapping[str, Any], names: Mapping[str, str]) -> list[dict[str, object]]:
     """A diagram of the whole time. If the interruption is only a small part of it, a diagram of that part comes
     first."""
-    fault, _undo = moments(seen)
-    zero = fault if fault is not None else seen.begin
-    whole = (seen.begin - zero, seen.end - zero)
-    drawn = []
+    fault, _undo = moments(timeline)
+    zero = fault if fault is not None else timeline.begin
+    full_range = (timeline.begin - zero, timeline.end - zero)
+    diagrams = []
     measured = report["measured"]
     bound = report["theory"]["seconds"] or 0.0
     length = max(measured["blackout_end"], bound, measured["detection"] or 0.0, 20 * report["probe"]["resolution"])
-    near = (max(-0.25 * length, whole[0]), min(1.35 * length, whole[1]))
-    if near[1] - near[0] < 0.6 * (whole[1] - whole[0]):
-        drawn.append(_picture("The fault and what followed", seen, report, Names(names), Scale(zero, *near)))
-    drawn.append(_picture("The whole observation", seen, report, Names(names), Scale(zero, *whole)))
-    return drawn
+    near = (max(-0.25 * length, full_range[0]), min(1.35 * length, full_range[1]))
+    if near[1] - near[0] < 0.6 * (full_range[1] - full_range[0]):
+        diagrams.append(_picture("The fault and what followed", timeline, report, Names(names), Scale(zero, *near)))
+    diagrams.append(_picture("The whole observation", timeline, report, Names(names), Scale(zero, *full_range)))
+    return diagrams
 
 
-def _picture(title: str, seen: Timeline, report: Mapping[str, Any], name: Names, scale: Scale) -> dict[str, Any]:
+def _picture(title: str, timeline: Timeline, report: Mapping[str, Any], name: Names, scale: Scale) -> dict[str, object]:
     hosts = sorted({row["host"] for row in [*report["holders"], *report["speakers"]]})
     colours = {host: f"n{index % 6}" for index, host in enumerate(hosts)}
-    column = scale.column(float(seen.settings.get("interval") or 0.01))
-    lanes = [_histogram("New connections", seen.new, scale, 64.0, column)]
-    lanes += _server_lanes(seen.new, scale, column)
-    lanes += _holder_lanes(seen, report, name, colours, scale)
-    lanes += _speaker_lanes(seen, name, colours, scale)
-    lanes += _held_lanes(seen.held, seen, scale)
-    if seen.datagrams:
-        column = scale.column(float(seen.settings.get("udp_interval") or 0.02))
-        lanes.append(_histogram("Datagrams", seen.datagrams, scale, 24.0, column))
-    flags = _flags(seen, report, scale)
+    column = scale.column(float(timeline.settings.get("interval") or 0.01))
+    lanes = [_histogram("New connections", timeline.new, scale, 64.0, column)]
+    lanes += _server_lanes(timeline.new, scale, column)
+    lanes += _holder_lanes(timeline, report, name, colours, scale)
+    lanes += _speaker_lanes(timeline, name, colours, scale)
+    lanes += _held_lanes(timeline.held, timeline, scale)
+    if timeline.datagrams:
+        column = scale.column(float(timeline.settings.get("udp_interval") or 0.02))
+        lanes.append(_histogram("Datagrams", timeline.datagrams, scale, 24.0, column))
+    flags = _flags(timeline, report, scale)
     y = top = TOP + LEVEL * max((flag["level"] for flag in flags), default=0)
     for lane in lanes:
         lane["y"] = y
@@ -103,17 +104,17 @@ def _picture(title: str, seen: Timeline, report: Mapping[str, Any], name: Names,
     }
 
 
-def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: float, width: float) -> dict[str, Any]:
+def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: float, width: float) -> Lane:
     """Columns by the time of the request, with the answered share at the bottom and the lost share above it."""
     good: dict[int, int] = {}
     bad: dict[int, int] = {}
     for attempt in attempts:
-        if attempt.open or not scale.shows(attempt.began, attempt.began):
+        if attempt.open or not scale.shows(attempt.started_at, attempt.started_at):
             continue
-        column = int((scale(attempt.began) - LEFT) / width)
+        column = int((scale(attempt.started_at) - LEFT) / width)
         side = bad if attempt.answered is None else good
         side[column] = side.get(column, 0) + 1
-    shapes = []
+    shapes: list[Shape] = []
     for column in sorted({*good, *bad}):
         share = good.get(column, 0) / (good.get(column, 0) + bad.get(column, 0))
         x = round(LEFT + column * width, 2)
@@ -126,17 +127,24 @@ def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: fl
     return {"label": label, "note": note, "height": height, "shapes": _merged(shapes)}
 
 
-def _rectangle(x: float, y: float, width: float, height: float, colour: str, words: str = "") -> dict[str, Any]:
-    shape = {"kind": "rect", "x": x, "y": round(y, 2), "w": round(width, 2), "h": round(height, 2), "class": colour}
+def _rectangle(x: float, y: float, width: float, height: float, colour: str, words: str = "") -> Shape:
+    shape: Shape = {
+        "kind": "rect",
+        "x": x,
+        "y": round(y, 2),
+        "w": round(width, 2),
+        "h": round(height, 2),
+        "class": colour,
+    }
     if words:
         shape["title"] = words
     return shape
 
 
-def _merged(shapes: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
+def _merged(shapes: Sequence[Shape]) -> list[Shape]:
     """Join neighbouring columns of the same height and colour to one rectangle, to keep the page small."""
-    done: list[dict[str, Any]] = []
-    last: dict[str, dict[str, Any]] = {}
+    merged: list[Shape] = []
+    last: dict[str, Shape] = {}
     for shape in shapes:
         before = last.get(shape["class"])
         same = before and all(before[key] == shape[key] for key in ("y", "h"))
@@ -144,34 +152,34 @@ def _merged(shapes: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
             before["w"] = round(before["w"] + shape["w"], 2)
         else:
             last[shape["class"]] = shape
-            done.append(shape)
-    return done
+            merged.append(shape)
+    return merged
 
 
-def _server_lanes(attempts: Sequence[Attempt], scale: Scale, width: float) -> list[dict[str, Any]]:
+def _server_lanes(attempts: Sequence[Attempt], scale: Scale, width: float) -> list[Lane]:
     columns: dict[str, dict[int, int]] = {}
     for attempt in attempts:
         if attempt.answered is not None and attempt.server and scale.shows(attempt.answered, attempt.answered):
             column = int((scale(attempt.answered) - LEFT) / width)
-            mine = columns.setdefault(attempt.server, {})
-            mine[column] = mine.get(column, 0) + 1
-    lanes = []
-    for server in sorted(columns)[:MOST]:
+            counts = columns.setdefault(attempt.server, {})
+            counts[column] = counts.get(column, 0) + 1
+    lanes: list[Lane] = []
+    for server in sorted(columns)[:MAX_LANES]:
         shapes = [_rectangle(round(LEFT + c * width, 2), 0, width, 13, "server") for c in sorted(columns[server])]
         note = str(sum(columns[server].values()))
         lanes.append({"label": _label("answered by", server), "note": note, "height": 13.0, "shapes": _merged(shapes)})
     return _grouped(lanes)
 
 
-def _label(what: str, name: str) -> str:
-    """A label that fits. If it is too long, `what` is left out first, then the beginning of the name."""
-    for text in (f"{what} {name}", name):
-        if len(text) <= ROOM:
+def _label(prefix: str, name: str) -> str:
+    """A label that fits. If it is too long, the prefix is left out first, then the beginning of the name."""
+    for text in (f"{prefix} {name}", name):
+        if len(text) <= MAX_LABEL_LENGTH:
             return text
-    return f"…{name[1 - ROOM :]}"
+    return f"…{name[1 - MAX_LABEL_LENGTH :]}"
 
 
-def _grouped(lanes: list[dict[str, Any]]) -> list[dict[str, Any]]:
+def _grouped(lanes: list[Lane]) -> list[Lane]:
     """Mark rows of one kind, so that they are drawn close together."""
     for lane in lanes[:-1]:
         lane["last"] = False
@@ -179,28 +187,28 @@ def _grouped(lanes: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def _holder_lanes(
-    seen: Timeline, report: Mapping[str, Any], name: Names, colours: Mapping[str, str], scale: Scale
-) -> list[dict[str, Any]]:
-    lanes = []
+    timeline: Timeline, report: Mapping[str, Any], name: Names, colours: Mapping[str, str], scale: Scale
+) -> list[Lane]:
+    lanes: list[Lane] = []
     for host in sorted({row["host"] for row in report["holders"] if row["address"] == report["probe"]["address"]}):
-        shapes = []
+        shapes: list[Shape] = []
         for row in report["holders"]:
             begin, end = row["begin"] + scale.zero, row["end"] + scale.zero
-            mine = row["host"] == host and row["address"] == report["probe"]["address"]
-            if mine and scale.shows(begin, end):
+            is_holder = row["host"] == host and row["address"] == report["probe"]["address"]
+            if is_holder and scale.shows(begin, end):
                 words = f"{row['mac']} from {row['begin']:.3f} s to {row['end']:.3f} s"
                 x = scale(begin)
                 shapes.append(_rectangle(x, 0, max(scale(end) - x, 2), 16, colours[host], words))
-        for t, mac, address in seen.announcements:
+        for t, mac, address in timeline.announcements:
             if address == report["probe"]["address"] and name(mac) == host and scale.shows(t, t):
                 shapes.append({"kind": "flag", "x": scale(t), "y": 16, "title": f"announced at {t - scale.zero:.3f} s"})
         lanes.append({"label": _label("address at", host), "height": 16.0, "shapes": shapes})
     return _grouped(lanes)
 
 
-def _speaker_lanes(seen: Timeline, name: Names, colours: Mapping[str, str], scale: Scale) -> list[dict[str, Any]]:
-    lanes = []
-    for speaker in seen.speakers[:MOST]:
+def _speaker_lanes(timeline: Timeline, name: Names, colours: Mapping[str, str], scale: Scale) -> list[Lane]:
+    lanes: list[Lane] = []
+    for speaker in timeline.speakers[:MAX_LANES]:
         host = name(speaker.source, speaker.mac)
         places: dict[float, str] = {}
         for t, priority in speaker.adverts:
@@ -212,9 +220,9 @@ def _speaker_lanes(seen: Timeline, name: Names, colours: Mapping[str, str], scal
     return _grouped(lanes)
 
 
-def _held_lanes(held: Sequence[Connection], seen: Timeline, scale: Scale) -> list[dict[str, Any]]:
+def _held_lanes(held: Sequence[Connection], timeline: Timeline, scale: Scale) -> list[Lane]:
     """One thin row for each slot with its connections in order: a line while answers arrive, and a cross at a loss."""
-    allowed = 3.5 * float(seen.settings.get("held_interval") or 0.05)
+    allowed = 3.5 * float(timeline.settings.get("held_interval") or 0.05)
     rows: list[list[Connection]] = []
     for connection in held:
         free = next((row for row in rows if (row[-1].ended or math.inf) <= connection.opened), None)
@@ -222,8 +230,8 @@ def _held_lanes(held: Sequence[Connection], seen: Timeline, scale: Scale) -> lis
             rows.append([connection])
         else:
             free.append(connection)
-    lanes = []
-    for row in rows[:MOST]:
+    lanes: list[Lane] = []
+    for row in rows[:MAX_LANES]:
         shapes = [shape for connection in row for shape in _connection_shapes(connection, allowed, scale)]
         lanes.append({"label": "", "height": 6.0, "shapes": shapes})
     if lanes:
@@ -231,8 +239,8 @@ def _held_lanes(held: Sequence[Connection], seen: Timeline, scale: Scale) -> lis
     return _grouped(lanes)
 
 
-def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> list[dict[str, Any]]:
-    shapes = []
+def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> list[Shape]:
+    shapes: list[Shape] = []
     begin = last = connection.opened
     times = [r.answered for r in connection.requests if r.answered is not None]
     for t in [*times, math.inf]:
@@ -242,16 +250,16 @@ def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> 
             begin = t
         last = t
     if connection.lost and connection.ended is not None and scale.shows(connection.ended, connection.ended):
-        shapes.append({"kind": "cross", "x": scale(connection.ended), "y": 3, "title": connection.why})
+        shapes.append({"kind": "cross", "x": scale(connection.ended), "y": 3, "title": connection.end_reason})
     return shapes
 
 
-def _ticks(scale: Scale) -> list[dict[str, Any]]:
+def _ticks(scale: Scale) -> list[Tick]:
     """About ten ticks at round numbers of seconds."""
     step = nice((scale.end - scale.begin) / 10)
     first = math.ceil(scale.begin / step)
     digits = max(0, -math.floor(math.log10(step) + 1e-9))
-    rows = []
+    rows: list[Tick] = []
     for number in range(first, math.floor(scale.end / step) + 1):
         value = number * step
         label = f"{value:.{digits}f}" if number else "0"
@@ -265,7 +273,7 @@ def nice(step: float) -> float:
     return next(factor * power for factor in (1, 2, 5, 10) if factor * power >= step * 0.999)
 
 
-def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
+def _bands(report: Mapping[str, Any], scale: Scale) -> list[Band]:
     """The shaded area of the interruption across all rows, if there was one."""
     measured = report["measured"]
     if measured["blackout"] <= 5 * report["probe"]["resolution"]:
@@ -282,10 +290,10 @@ def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
 WORDS: Mapping[str, str] = {"fault": "fault", "done": "", "undo": "put back", "undone": ""}
 
 
-def _flags(seen: Timeline, report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
+def _flags(timeline: Timeline, report: Mapping[str, Any], scale: Scale) -> list[Flag]:
     """Vertical lines for the marks, and for the longest interruption that the protocol allows."""
     rows: list[tuple[float, str, str]] = []
-    for mark in seen.marks:
+    for mark in timeline.marks:
         words = WORDS.get(mark.label, mark.label)
         if words:
             rows.append((mark.at, words, "moment"))
@@ -293,7 +301,7 @@ def _flags(seen: Timeline, report: Mapping[str, Any], scale: Scale) -> list[dict
     if bound:
         rows.append((scale.zero + bound, f"allowed {bound:.2f} s", "bound"))
     rows = [row for row in sorted(rows) if scale.shows(row[0], row[0])]
-    placed: list[dict[str, Any]] = []
+    placed: list[Flag] = []
     for t, words, colour in rows:
         x = scale(t)
         # If two lines are close together, the text of the later one is placed higher.

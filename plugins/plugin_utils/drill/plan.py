@@ -29,14 +29,14 @@ PAUSE = 30.0
 """The seconds before a drill that sets no `pause`. Before the first drill there are none."""
 OWN: Mapping[str, Mapping[str, Any]] = {"pause": {"type": "float"}, "confirmed_by": {"type": "list"}}
 """What a drill of a plan has beside the role's options."""
-ELSEWHERE = {
+FORBIDDEN_OPTIONS = {
     "confirm": "a plan needs no confirmation by name; confirmed_by lists the people who have to confirm a drill",
     "dest": "it holds for the whole plan: set drill_dest in the inventory or with -e",
     "extra_scenarios": "set drill_extra_scenarios in the inventory; the plan can name these scenarios",
     "previous": "the last report of this plan is found in drill_dest",
 }
 """Options of the role that have no place in a plan, each with the help for it."""
-LONGEST = 3300
+MAX_DURATION = 3300
 """The longest drill in seconds. Its hosts are locked for 300 seconds more, and a lock lasts an hour at most."""
 CONTROLLER = ("localhost", "127.0.0.1", "::1")
 """The names of the controller, which can be the probing host without being in the inventory."""
@@ -45,7 +45,7 @@ _TOP = ("name", "drills")
 _WINDOW = re.compile(r"([01]\d|2[0-4]):[0-5]\d-([01]\d|2[0-4]):[0-5]\d\Z")
 
 
-class Known(NamedTuple):
+class Catalogue(NamedTuple):
     """What a plan can name. options: the role's argument specification. scenarios: those of the role. hosts: all hosts
     of the inventory. variables: the role's variables, for what the plan does not set. confirmed: the people who have
     confirmed already."""
@@ -86,9 +86,9 @@ class _Options(NamedTuple):
         return _Options({**other.values, **self.values}, {**other.paths, **self.paths}, {*other.unread, *self.unread})
 
 
-def read(content: object, known: Known, name: str) -> Plan:
+def read(content: object, catalogue: Catalogue, name: str) -> Plan:
     """The plan from the content of its YAML file. name: what it is called unless it says so itself."""
-    reader = _Reader(known)
+    reader = _Reader(catalogue)
     drills = reader.read_plan(content)
     title = content.get("name", name) if isinstance(content, dict) else name
     return Plan(str(title), drills, list(dict.fromkeys(reader.errors)))
@@ -107,11 +107,11 @@ _DRILL = schema.expect_type(dict, "a mapping, as scenario: kill")
 class _Reader:
     """Reads one plan. errors: in the order of the file."""
 
-    def __init__(self, known: Known) -> None:
-        self.known = known
+    def __init__(self, catalogue: Catalogue) -> None:
+        self.catalogue = catalogue
         self.errors: list[PathFinding] = []
-        options = {name[len(PREFIX) :]: spec for name, spec in known.options.items() if name.startswith(PREFIX)}
-        options = {**{name: spec for name, spec in options.items() if name not in ELSEWHERE}, **OWN}
+        options = {name[len(PREFIX) :]: spec for name, spec in catalogue.options.items() if name.startswith(PREFIX)}
+        options = {**{name: spec for name, spec in options.items() if name not in FORBIDDEN_OPTIONS}, **OWN}
         self.fields = {name: _build_rule(spec) for name, spec in options.items()}
 
     def _validate(self, rule: object, item: object, path: str) -> Any:
@@ -124,21 +124,21 @@ class _Reader:
         plan = self._validate(_PLAN, content, "")
         if plan is None:
             return []
-        variables = {name[len(PREFIX) :]: item for name, item in self.known.variables.items()}
-        given = self._read_options({name: item for name, item in variables.items() if name in self.fields}, PREFIX)
+        variables = {name[len(PREFIX) :]: item for name, item in self.catalogue.variables.items()}
+        defaults = self._read_options({name: item for name, item in variables.items() if name in self.fields}, PREFIX)
         if self.errors:
             return []
         common = self._read_options({key: item for key, item in plan.items() if key not in _TOP}, "", _TOP)
         drills = self._validate(_DRILLS, plan.get("drills"), "drills") or []
-        return [self._read_drill(one, f"drills[{number}]", common, given) for number, one in enumerate(drills)]
+        return [self._read_drill(one, f"drills[{number}]", common, defaults) for number, one in enumerate(drills)]
 
-    def _read_drill(self, item: object, path: str, common: _Options, given: _Options) -> Drill:
+    def _read_drill(self, item: object, path: str, common: _Options, defaults: _Options) -> Drill:
         drill = self._validate(_DRILL, item, path)
         if drill is None:
             return Drill({}, 0, [])
         own = self._read_options(drill, path + ".").over(common)
-        every = own.over(given)
-        for name, mistake in _mistakes(every.values, self.known):
+        every = own.over(defaults)
+        for name, mistake in _mistakes(every.values, self.catalogue):
             if name not in every.unread:  # that mistake is known already
                 place = every.paths.get(name, join(path, name))
                 self.errors.append(PathFinding(ERROR, mistake.code, mistake.message, mistake.help, place))
@@ -147,11 +147,11 @@ class _Reader:
         return Drill(
             {PREFIX + name: value for name, value in own.values.items() if name not in OWN},
             own.values.get("pause", 0.0 if first else PAUSE),
-            [one for one in people if _folded(one) not in map(_folded, self.known.confirmed)],
+            [one for one in people if _folded(one) not in map(_folded, self.catalogue.confirmed)],
         )
 
-    def _read_options(self, mapping: Mapping[object, object], prefix: str, beside: Sequence[str] = ()) -> _Options:
-        """The options of a mapping. prefix: what comes before their names in a path. beside: its other keys.
+    def _read_options(self, mapping: Mapping[object, object], prefix: str, other_keys: Sequence[str] = ()) -> _Options:
+        """The options of a mapping. prefix: what comes before their names in a path. other_keys: its other keys.
 
         Each is validated alone, so that the valid ones can still be compared with each other.
         """
@@ -161,7 +161,7 @@ class _Reader:
             if name in self.fields:
                 value = self._validate(self.fields[name], item, prefix + name)
             else:
-                value, mistake = None, self._explain_unknown(name, beside)
+                value, mistake = None, self._explain_unknown(name, other_keys)
                 self.errors.append(PathFinding(ERROR, mistake.code, mistake.message, mistake.help, prefix + name))
             if value is None:
                 options.unread.add(name if name in self.fields else nearest(name, self.fields) or name)
@@ -169,13 +169,13 @@ class _Reader:
                 options.values[name], options.paths[name] = value, prefix + name
         return options
 
-    def _explain_unknown(self, name: str, beside: Sequence[str]) -> InvalidValue:
+    def _explain_unknown(self, name: str, other_keys: Sequence[str]) -> InvalidValue:
         short = name.removeprefix(PREFIX)
-        if short in ELSEWHERE:
-            return InvalidValue("it does not belong into a plan", ELSEWHERE[short], code="misplaced-keyword")
+        if short in FORBIDDEN_OPTIONS:
+            return InvalidValue("it does not belong into a plan", FORBIDDEN_OPTIONS[short], code="misplaced-keyword")
         if short in self.fields:
             return InvalidValue(f"there is no '{name}' here", f"write {short}", code="unknown-option")
-        return unknown_key(name, [*beside, *self.fields])
+        return unknown_key(name, [*other_keys, *self.fields])
 
 
 def _build_rule(spec: Mapping[str, Any]) -> object:
@@ -195,20 +195,21 @@ def _build_rule(spec: Mapping[str, Any]) -> object:
     )
 
 
-def _build_number_rule(whole: bool) -> object:
-    wanted = "a whole number" if whole else "a number of seconds"
+def _build_number_rule(is_integer: bool) -> object:
+    expected = "a whole number" if is_integer else "a number of seconds"
 
     def explain_text(item: object) -> InvalidValue:
         if not isinstance(item, str):
-            return InvalidValue(f"{shape_of(item)} does not belong here", wanted)
-        help_text = instead_of_number(item, wanted, 0 if whole else 1)
+            return InvalidValue(f"{shape_of(item)} does not belong here", expected)
+        help_text = instead_of_number(item, expected, 0 if is_integer else 1)
         return InvalidValue(f"'{item}' is no number", help_text, code="not-a-number")
 
-    in_range = vol.All(vol.Coerce(float), vol.Range(0, sys.float_info.max), *([_to_integer] if whole else []))
+    in_range = vol.All(vol.Coerce(float), vol.Range(0, sys.float_info.max), *([_to_integer] if is_integer else []))
     return vol.All(
         schema.expect(vol.All(vol.Coerce(str), _as_number_text), explain_text),
         schema.expect(
-            in_range, lambda item: InvalidValue(f"{item} is not possible", f"{wanted}, 0 or more", code="out-of-range")
+            in_range,
+            lambda item: InvalidValue(f"{item} is not possible", f"{expected}, 0 or more", code="out-of-range"),
         ),
     )
 
@@ -225,10 +226,16 @@ def _to_integer(number: float) -> int:
     return int(number)
 
 
-def _unknown(code: str, what: str, word: str, known: Collection[str]) -> InvalidValue:
-    meant = nearest(word, known)
-    help_text = f"did you mean '{meant}'?" if meant else f"one of {', '.join(sorted(known))}" if known else ""
-    return InvalidValue(f"{what} '{word}'", help_text, code=code)
+def _unknown(code: str, kind: str, word: str, valid_names: Collection[str]) -> InvalidValue:
+    suggestion = nearest(word, valid_names)
+    help_text = (
+        f"did you mean '{suggestion}'?"
+        if suggestion
+        else f"one of {', '.join(sorted(valid_names))}"
+        if valid_names
+        else ""
+    )
+    return InvalidValue(f"{kind} '{word}'", help_text, code=code)
 
 
 def _folded(name: str) -> str:
@@ -238,49 +245,52 @@ def _folded(name: str) -> str:
 Mistakes = Iterator[tuple[str, InvalidValue]]
 
 
-def _mistakes(drill: Mapping[str, Any], known: Known) -> Mistakes:
+def _mistakes(drill: Mapping[str, Any], catalogue: Catalogue) -> Mistakes:
     """What is wrong with the options of one drill, each with the name of the option."""
-    scenario = known.scenarios.get(drill.get("scenario", ""))
+    scenario = catalogue.scenarios.get(drill.get("scenario", ""))
     if "scenario" not in drill:
         yield "scenario", InvalidValue("it is missing", "the scenario, as kill", code="missing-keyword")
     elif scenario is None:
-        yield "scenario", _unknown("unknown-value", "there is no scenario", drill["scenario"], known.scenarios)
+        yield "scenario", _unknown("unknown-value", "there is no scenario", drill["scenario"], catalogue.scenarios)
     elif drill["engine"] not in scenario.get("engines", [drill["engine"]]):
         only = f"only with {' or '.join(scenario['engines'])}, and drill_engine is {drill['engine']}"
         yield "scenario", InvalidValue(f"{drill['scenario']} is not possible here", only, code="contradiction")
-    yield from _hosts(drill, known, scenario or {})
+    yield from _hosts(drill, catalogue, scenario or {})
     yield from _times(drill)
     yield from _probe(drill)
     yield from _limit(drill)
 
 
-def _hosts(drill: Mapping[str, Any], known: Known, scenario: Mapping[str, Any]) -> Mistakes:
+def _hosts(drill: Mapping[str, Any], catalogue: Catalogue, scenario: Mapping[str, Any]) -> Mistakes:
     if not drill.get("probe_host"):
         need = "the host that sends requests as a client: probe_host in the plan, or drill_probe_host in the inventory"
         yield "probe_host", InvalidValue("it is missing", need, code="missing-keyword")
     for name in ("probe_host", "target", "directors", "real_servers"):
         value = drill.get(name) or []
         for host in value if isinstance(value, list) else [value]:
-            if host not in known.hosts and not (name == "probe_host" and host in CONTROLLER):
-                yield name, _unknown("unknown-host", "the inventory has no host", host, known.hosts)
+            if host not in catalogue.hosts and not (name == "probe_host" and host in CONTROLLER):
+                yield name, _unknown("unknown-host", "the inventory has no host", host, catalogue.hosts)
     if len(drill["directors"]) < 2:
         yield "directors", InvalidValue("a drill needs at least two directors", "see the group directors")
     group = "real_servers" if str(scenario.get("where", "")).startswith("real_server") else "directors"
     target = drill.get("target")
-    if scenario and target in known.hosts and target not in drill[group]:
+    if scenario and target in catalogue.hosts and target not in drill[group]:
         help_text = f"one of {', '.join(drill[group])}"
         wrong = f"{drill['scenario']} is not possible on {target}, which is not among the {group.replace('_', ' ')}"
         yield "target", InvalidValue(wrong, help_text, code="contradiction")
 
 
 def _times(drill: Mapping[str, Any]) -> Mistakes:
-    for name, least in (("before", 2), ("hold", 0), ("abort_after", 0)):
-        if drill[name] <= least:
-            yield name, InvalidValue(f"{drill[name]:g} is too short", f"more than {least} seconds", code="out-of-range")
+    for name, minimum in (("before", 2), ("hold", 0), ("abort_after", 0)):
+        if drill[name] <= minimum:
+            yield (
+                name,
+                InvalidValue(f"{drill[name]:g} is too short", f"more than {minimum} seconds", code="out-of-range"),
+            )
     total = drill["before"] + drill["hold"] + drill["after"]
-    if total > LONGEST:
+    if total > MAX_DURATION:
         wrong = f"before, hold and after are {total:g} seconds together"
-        yield "hold", InvalidValue(wrong, f"{LONGEST} at most", code="out-of-range")
+        yield "hold", InvalidValue(wrong, f"{MAX_DURATION} at most", code="out-of-range")
     if drill.get("window") and not _WINDOW.match(drill["window"]):
         yield "window", InvalidValue(f"'{drill['window']}' is no time of day", "write it as 02:00-04:00")
 
@@ -292,8 +302,8 @@ def _probe(drill: Mapping[str, Any]) -> Mistakes:
         yield "address", InvalidValue("it is missing", need, code="missing-keyword")
         return
     names = ("address", "port", "protocol", "path", "virtualhost", "interval", "udp_port", "mark_port")
-    asked = settings.Settings(log="", limit=1, **{name: drill[name] for name in names if name in drill})
-    for problem in settings.problems(asked):
+    probe_settings = settings.Settings(log="", limit=1, **{name: drill[name] for name in names if name in drill})
+    for problem in settings.problems(probe_settings):
         name, _colon, words = problem.partition(": ")
         yield name.partition(" ")[0], InvalidValue(words)  # "path and virtualhost" is one problem
 

@@ -62,40 +62,40 @@ class Limits:
 
 
 def report(
-    seen: Timeline, scenario: Scenario, limit: Bound, limits: Limits, names: Mapping[str, str] | None = None
+    timeline: Timeline, scenario: Scenario, limit: Bound, limits: Limits, names: Mapping[str, str] | None = None
 ) -> dict[str, Any]:
     """The report as a document for JSON. `names`: the host names by MAC and IP address."""
-    fault, undo = moments(seen)
-    zero = fault if fault is not None else seen.begin
+    fault, undo = moments(timeline)
+    zero = fault if fault is not None else timeline.begin
     name = Names(names or {})
-    measured = _measured(seen, zero, undo)
-    interval = float(seen.settings.get("interval") or 0.01)
+    measured = _measured(timeline, zero, undo)
+    interval = float(timeline.settings.get("interval") or 0.01)
     probe = {
-        "host": seen.host,
-        "address": seen.settings.get("address"),
-        "port": seen.settings.get("port"),
-        "protocol": seen.settings.get("protocol"),
+        "host": timeline.host,
+        "address": timeline.settings.get("address"),
+        "port": timeline.settings.get("port"),
+        "protocol": timeline.settings.get("protocol"),
         "resolution": round(interval, 6),
-        "stall": round(stall(seen), 6),
-        "skipped": len(seen.skipped),
-        "drops": seen.drops,
-        "ended": seen.why,
+        "stall": round(stall(timeline), 6),
+        "skipped": len(timeline.skipped),
+        "drops": timeline.drops,
+        "ended": timeline.end_reason,
     }
     theory = {"kind": scenario.kind, "seconds": _round(limit.seconds), "formula": limit.formula}
     document: dict[str, Any] = {
         "format": FORMAT,
         "version": VERSION,
         "scenario": dict(vars(scenario)),
-        "started": _iso(seen.wall),
-        "duration": round(seen.end - seen.begin, 3),
+        "started": _iso(timeline.wall),
+        "duration": round(timeline.end - timeline.begin, 3),
         "probe": probe,
         "measured": measured,
         "theory": theory,
         "limits": dict(vars(limits)),
-        "moments": _moments(seen, zero, measured),
+        "moments": _moments(timeline, zero, measured),
         "holders": [
             dict(_span(span, zero, name(span.name)), address=address, mac=span.name)
-            for address, held in seen.holders.items()
+            for address, held in timeline.holders.items()
             for span in held
         ],
         "speakers": [
@@ -110,16 +110,16 @@ def report(
                 "first": round(speaker.adverts[0][0] - zero, 6),
                 "last": round(speaker.adverts[-1][0] - zero, 6),
             }
-            for speaker in seen.speakers
+            for speaker in timeline.speakers
         ],
-        "servers": _servers(seen.new),
-        "errors": _errors(seen.new),
+        "servers": _servers(timeline.new),
+        "errors": _errors(timeline.new),
         "both_held": [
             {"begin": round(begin - zero, 6), "end": round(end - zero, 6), "hosts": sorted(map(name, macs))}
-            for begin, end, macs in both_held(seen)
+            for begin, end, macs in both_held(timeline)
         ],
     }
-    document["verdict"], document["reasons"] = verdict(document, fault is not None, _baseline(seen, zero))
+    document["verdict"], document["reasons"] = verdict(document, fault is not None, _baseline(timeline, zero))
     return document
 
 
@@ -140,25 +140,27 @@ class Names:
         return keys[0]
 
 
-def moments(seen: Timeline) -> tuple[float | None, float | None]:
+def moments(timeline: Timeline) -> tuple[float | None, float | None]:
     """The times of the fault and of its repair, from the marks."""
-    fault = next((mark.at for mark in seen.marks if mark.label == "fault"), None)
-    undo = next((mark.at for mark in seen.marks if mark.label == "undo" and (fault is None or mark.at > fault)), None)
+    fault = next((mark.at for mark in timeline.marks if mark.label == "fault"), None)
+    undo = next(
+        (mark.at for mark in timeline.marks if mark.label == "undo" and (fault is None or mark.at > fault)), None
+    )
     return fault, undo
 
 
-def stall(seen: Timeline) -> float:
+def stall(timeline: Timeline) -> float:
     """The longest time in seconds in which the probe started no request. The results cannot be more precise than
     that."""
-    begun = sorted([*(a.began for a in seen.new), *seen.skipped])
-    return max((later - earlier for earlier, later in zip(begun, begun[1:])), default=0.0)
+    start_times = sorted([*(a.started_at for a in timeline.new), *timeline.skipped])
+    return max((later - earlier for earlier, later in zip(start_times, start_times[1:])), default=0.0)
 
 
-def both_held(seen: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
+def both_held(timeline: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
     """The times in which two MAC addresses answered for the virtual address, if longer than a normal takeover."""
     periods = []
-    tolerance = 2.5 * float(seen.settings.get("arp_interval") or 0.1)
-    held = seen.holders.get(str(seen.settings.get("address")), ())
+    tolerance = 2.5 * float(timeline.settings.get("arp_interval") or 0.1)
+    held = timeline.holders.get(str(timeline.settings.get("address")), ())
     for index, one in enumerate(held):
         for other in held[index + 1 :]:
             begin, end = max(one.begin, other.begin), min(one.end, other.end)
@@ -167,52 +169,52 @@ def both_held(seen: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
     return periods
 
 
-def _measured(seen: Timeline, zero: float, undo: float | None) -> dict[str, Any]:
-    end = seen.end if undo is None else undo
-    interval = float(seen.settings.get("interval") or 0.01)
-    tail = float(seen.settings.get("timeout") or 1.0)
-    first, last = longest(gaps(seen.new, zero, end)) if seen.new else (zero, zero)
-    back = longest(gaps(seen.new, undo, seen.end)) if seen.new and undo is not None else (0.0, 0.0)
-    counted = [a for a in seen.new if not a.open]
-    held = [c for c in seen.held if c.opened <= zero and (c.ended is None or c.ended > zero)]
-    kept = [c for c in held if not c.lost and (c.ended is not None or c.last_answer >= last)]
+def _measured(timeline: Timeline, zero: float, undo: float | None) -> dict[str, Any]:
+    end = timeline.end if undo is None else undo
+    interval = float(timeline.settings.get("interval") or 0.01)
+    tail = float(timeline.settings.get("timeout") or 1.0)
+    first, last = longest(gaps(timeline.new, zero, end)) if timeline.new else (zero, zero)
+    return_gap = longest(gaps(timeline.new, undo, timeline.end)) if timeline.new and undo is not None else (0.0, 0.0)
+    counted = [a for a in timeline.new if not a.open]
+    held = [c for c in timeline.held if c.opened <= zero and (c.ended is None or c.ended > zero)]
+    survivors = [c for c in held if not c.lost and (c.ended is not None or c.last_answer >= last)]
     lost = [c for c in held if c.lost]
     return {
         "blackout": round(last - first, 6),
         "blackout_begin": round(first - zero, 6),
         "blackout_end": round(last - zero, 6),
-        "blackout_open": bool(seen.new) and last >= seen.end - 1e-9 and last - first > tail,
-        "return_blackout": round(back[1] - back[0], 6),
-        "detection": _detection(seen, zero),
-        "vip_move": _vip_move(seen, zero),
+        "blackout_open": bool(timeline.new) and last >= timeline.end - 1e-9 and last - first > tail,
+        "return_blackout": round(return_gap[1] - return_gap[0], 6),
+        "detection": _detection(timeline, zero),
+        "vip_move": _vip_move(timeline, zero),
         "first_answer": round(last - zero, 6) if last - first > 5 * interval else None,
         "requests": len(counted),
         "lost": sum(1 for a in counted if a.answered is None),
         "held": len(held),
-        "kept": len(kept),
+        "kept": len(survivors),
         "broken": len(lost),
-        "silent": len(held) - len(kept) - len(lost),
-        "held_pause": _round(max((c.longest_pause for c in kept), default=None)),
-        "datagrams": len(seen.datagrams),
-        "datagrams_lost": sum(1 for d in seen.datagrams if d.answered is None and not d.open),
+        "silent": len(held) - len(survivors) - len(lost),
+        "held_pause": _round(max((c.longest_pause for c in survivors), default=None)),
+        "datagrams": len(timeline.datagrams),
+        "datagrams_lost": sum(1 for d in timeline.datagrams if d.answered is None and not d.open),
     }
 
 
-def _detection(seen: Timeline, zero: float) -> float | None:
+def _detection(timeline: Timeline, zero: float) -> float | None:
     """The time in seconds until another director than the last one before the fault sent an advert, without priority
     0."""
     times: list[float] = []
-    for vrid in {speaker.vrid for speaker in seen.speakers}:
-        heard = sorted((t, s.source, p) for s in seen.speakers if s.vrid == vrid for t, p in s.adverts)
-        before = [source for t, source, _p in heard if t <= zero]
+    for vrid in {speaker.vrid for speaker in timeline.speakers}:
+        adverts = sorted((t, s.source, p) for s in timeline.speakers if s.vrid == vrid for t, p in s.adverts)
+        before = [source for t, source, _p in adverts if t <= zero]
         # RFC 9568, 5.2.4: priority 0 is a goodbye.
-        after = [t for t, source, p in heard if t > zero and before and source != before[-1] and p]
+        after = [t for t, source, p in adverts if t > zero and before and source != before[-1] and p]
         times += after[:1]
     return _round(min(times) - zero) if times else None
 
 
-def _vip_move(seen: Timeline, zero: float) -> float | None:
-    held = seen.holders.get(str(seen.settings.get("address")), ())
+def _vip_move(timeline: Timeline, zero: float) -> float | None:
+    held = timeline.holders.get(str(timeline.settings.get("address")), ())
     before = [span for span in held if span.begin <= zero]
     if not before:
         return None
@@ -221,9 +223,9 @@ def _vip_move(seen: Timeline, zero: float) -> float | None:
     return _round(min(after) - zero) if after else None
 
 
-def _baseline(seen: Timeline, zero: float) -> tuple[int, int]:
+def _baseline(timeline: Timeline, zero: float) -> tuple[int, int]:
     """The number of new connections before the fault, and how many of them got no answer."""
-    quiet = [a for a in seen.new if a.began < zero - float(seen.settings.get("timeout") or 1.0)]
+    quiet = [a for a in timeline.new if a.started_at < zero - float(timeline.settings.get("timeout") or 1.0)]
     return len(quiet), sum(1 for a in quiet if a.answered is None and not a.open)
 
 
@@ -254,11 +256,11 @@ def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, i
     return ("unmeasured" if unsure else "passed"), unsure
 
 
-def _moments(seen: Timeline, zero: float, measured: Mapping[str, object]) -> list[dict[str, Any]]:
-    listed = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in seen.marks]
+def _moments(timeline: Timeline, zero: float, measured: Mapping[str, object]) -> list[dict[str, Any]]:
+    rows = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in timeline.marks]
     own = ("detection", "vip_move", "first_answer")
-    listed += [{"at": measured[label], "label": label, "host": ""} for label in own if measured[label] is not None]
-    return sorted(listed, key=lambda row: float(str(row["at"])))
+    rows += [{"at": measured[label], "label": label, "host": ""} for label in own if measured[label] is not None]
+    return sorted(rows, key=lambda row: float(str(row["at"])))
 
 
 def _span(span: Span, zero: float, host: str) -> dict[str, Any]:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 class Attempt:
     """One request on a new or held connection, or one datagram. `answered` is None if there was no answer."""
 
-    began: float
+    started_at: float
     answered: float | None
     error: str = ""
     server: str = ""
@@ -60,7 +60,7 @@ class Connection:
     opened: float
     ended: float | None
     lost: bool
-    why: str
+    end_reason: str
     requests: tuple[Attempt, ...]
 
     @property
@@ -97,7 +97,7 @@ class Timeline:
     marks: tuple[Mark, ...]
     lateness: float
     drops: int
-    why: str
+    end_reason: str
 
 
 @dataclass(frozen=True)
@@ -129,7 +129,7 @@ def timeline(records: Sequence[Record]) -> Timeline:
         wall=first.get("w", 0.0),
         settings=settings,
         host=first.get("host", ""),
-        new=tuple(sorted((_attempt(record) for record in by_kind.get("new", ())), key=lambda a: a.began)),
+        new=tuple(sorted((_attempt(record) for record in by_kind.get("new", ())), key=lambda a: a.started_at)),
         skipped=tuple(record["t"] for record in by_kind.get("skip", ())),
         datagrams=tuple(_attempt(record) for record in by_kind.get("udp", ())),
         held=tuple(_connections(records)),
@@ -142,17 +142,17 @@ def timeline(records: Sequence[Record]) -> Timeline:
         marks=tuple(_marks(by_kind.get("mark", ()))),
         lateness=max((record["by"] for record in by_kind.get("late", ())), default=0.0),
         drops=last.get("drops", 0),
-        why=last.get("why", "no end record: the probe was killed, or still runs"),
+        end_reason=last.get("why", "no end record: the probe was killed, or still runs"),
     )
 
 
 def _marks(records: Iterable[Record]) -> Iterable[Mark]:
     """Each mark once, with the time of its first arrival. Hosts repeat marks in case one gets lost."""
-    known = set()
+    seen = set()
     for record in records:
         key = (record["label"], record.get("host", ""), record.get("w", 0.0))
-        if key not in known:
-            known.add(key)
+        if key not in seen:
+            seen.add(key)
             yield Mark(record["t"], *key)
 
 
@@ -164,26 +164,26 @@ def _attempt(record: Record) -> Attempt:
     return Attempt(record["t"], record.get("a"), record.get("x", ""), record.get("by", ""))
 
 
-def spans(seen: Iterable[tuple[float, str]], tolerance: float) -> tuple[Span, ...]:
+def spans(sightings: Iterable[tuple[float, str]], tolerance: float) -> tuple[Span, ...]:
     """The periods in which each name was seen without a pause longer than `tolerance` seconds, in order of their
     start."""
-    done: list[Span] = []
+    finished: list[Span] = []
     live: dict[str, Span] = {}
-    for t, name in sorted(seen):
+    for t, name in sorted(sightings):
         span = live.get(name)
         if span is None or t - span.end > tolerance:
             if span is not None:
-                done.append(span)
+                finished.append(span)
             live[name] = Span(name, t, t, 1)
         else:
             live[name] = Span(name, span.begin, t, span.count + 1)
-    return tuple(sorted([*done, *live.values()], key=lambda span: (span.begin, span.name)))
+    return tuple(sorted([*finished, *live.values()], key=lambda span: (span.begin, span.name)))
 
 
 def _connections(records: Sequence[Record]) -> Iterable[Connection]:
     requests: dict[int, list[Attempt]] = {}
     opened: dict[int, float] = {}
-    gone: dict[int, Record] = {}
+    end_records: dict[int, Record] = {}
     for record in records:
         kind = record["e"]
         if kind == "open":
@@ -191,9 +191,9 @@ def _connections(records: Sequence[Record]) -> Iterable[Connection]:
         elif kind == "held":
             requests.setdefault(record["k"], []).append(_attempt(record))
         elif kind == "gone":
-            gone[record["k"]] = record
+            end_records[record["k"]] = record
     for key in sorted(opened):
-        end = gone.get(key)
+        end = end_records.get(key)
         yield Connection(
             key,
             opened[key],

@@ -22,7 +22,7 @@ MISSING = 3.0
 _VIRTUAL = ("00:00:5e:00:01:", "00:00:5e:00:02:")
 
 
-class Spell(NamedTuple):
+class AdvertRun(NamedTuple):
     """Adverts of one sender with the same priority and without a pause, in the capture of one host."""
 
     host: str
@@ -40,8 +40,8 @@ class Capture(NamedTuple):
     host: str
     begin: float
     end: float
-    spells: list[Spell]
-    happened: list[Event]
+    advert_runs: list[AdvertRun]
+    events: list[Event]
 
 
 class Names:
@@ -59,10 +59,10 @@ class Names:
         pairs |= {
             (one.address, one.mac) for one in packets if isinstance(one, Holder) and not self.virtual(one.address)
         }
-        for known, other in ((0, 1), (1, 0)):
+        for known_index, other in ((0, 1), (1, 0)):
             for pair in sorted(pairs):
-                if pair[known] in self._names and not pair[1].startswith(_VIRTUAL):
-                    self._names.setdefault(pair[other], self._names[pair[known]])
+                if pair[known_index] in self._names and not pair[1].startswith(_VIRTUAL):
+                    self._names.setdefault(pair[other], self._names[pair[known_index]])
 
     def __call__(self, address: str) -> str:
         """The director's name, or the address."""
@@ -80,23 +80,23 @@ class Names:
 def capture(host: str, read: Read, names: Names) -> Capture:
     """The events in one host's capture."""
     names.learn(read.packets)
-    spells, happened = _adverts(host, read, names)
-    happened += _holders(host, [one for one in read.packets if isinstance(one, Holder)], names)
-    happened += _syncs(host, [one for one in read.packets if isinstance(one, Sync)], names)
-    happened += _sessions(host, [one for one in read.packets if isinstance(one, Session)], names)
-    return Capture(host, read.begin, read.end, spells, sorted(happened, key=lambda one: one.at))
+    advert_runs, events = _adverts(host, read, names)
+    events += _holders(host, [one for one in read.packets if isinstance(one, Holder)], names)
+    events += _syncs(host, [one for one in read.packets if isinstance(one, Sync)], names)
+    events += _sessions(host, [one for one in read.packets if isinstance(one, Session)], names)
+    return Capture(host, read.begin, read.end, advert_runs, sorted(events, key=lambda one: one.at))
 
 
 def _event(host: str, at: float, text: str) -> Event:
     return Event(at, host, KIND, text, {})
 
 
-def _adverts(host: str, read: Read, names: Names) -> tuple[list[Spell], list[Event]]:
+def _adverts(host: str, read: Read, names: Names) -> tuple[list[AdvertRun], list[Event]]:
     by_sender: dict[tuple[str, int, int], list[Advert]] = {}
     for one in read.packets:
         if isinstance(one, Advert):
             by_sender.setdefault((one.source, one.version, one.vrid), []).append(one)
-    spells, happened = [], []
+    advert_runs, events = [], []
     for adverts in by_sender.values():
         start, before = 0, None
         for number, one in enumerate(adverts):
@@ -106,16 +106,16 @@ def _adverts(host: str, read: Read, names: Names) -> tuple[list[Spell], list[Eve
                 continue
             first, count = adverts[start], number + 1 - start
             sender, router = names(one.source), names.router(one)
-            spells.append(Spell(host, sender, router, one.priority, first.at, one.at, count))
-            happened.append(_event(host, first.at, _begun(sender, router, first, before)))
+            advert_runs.append(AdvertRun(host, sender, router, one.priority, first.at, one.at, count))
+            events.append(_event(host, first.at, _describe_start(sender, router, first, before)))
             if pause and one.priority:
                 text = f"no more adverts of {sender} for {router}: the last one was sent at {clock(one.at)}"
-                happened.append(_event(host, one.at + one.interval, text))
+                events.append(_event(host, one.at + one.interval, text))
             start, before = number + 1, None if pause else one
-    return spells, happened
+    return advert_runs, events
 
 
-def _begun(sender: str, router: str, one: Advert, before: Advert | None) -> str:
+def _describe_start(sender: str, router: str, one: Advert, before: Advert | None) -> str:
     if not one.priority:
         return f"{sender} gives {router} up: an advert with priority 0"
     if before is not None and before.priority:
@@ -128,14 +128,14 @@ def _begun(sender: str, router: str, one: Advert, before: Advert | None) -> str:
 def _holders(host: str, holders: list[Holder], names: Names) -> list[Event]:
     """The changes of the MAC address that each virtual address has."""
     held: dict[str, str] = {}
-    happened = []
+    events = []
     for one in holders:
         if names.virtual(one.address) and held.get(one.address) != one.mac:
             held[one.address] = one.mac
-            who = names(one.mac)
-            shown = one.mac if who == one.mac else f"{who} ({one.mac})"
-            happened.append(_event(host, one.at, f"{one.address} is at {shown}"))
-    return happened
+            name = names(one.mac)
+            holder = one.mac if name == one.mac else f"{name} ({one.mac})"
+            events.append(_event(host, one.at, f"{one.address} is at {holder}"))
+    return events
 
 
 def _syncs(host: str, syncs: list[Sync], names: Names) -> list[Event]:
@@ -157,11 +157,11 @@ def _syncs(host: str, syncs: list[Sync], names: Names) -> list[Event]:
 def _sessions(host: str, sessions: list[Session], names: Names) -> list[Event]:
     """The changes of each BFD session."""
     states: dict[tuple[str, str], str] = {}
-    happened = []
+    events = []
     for one in sessions:
         if states.get((one.source, one.destination)) != one.state:
             states[one.source, one.destination] = one.state
             reason = f": {one.reason}" if one.reason and one.state != "Up" else ""
             text = f"BFD from {names(one.source)} to {names(one.destination)} is {one.state}{reason}"
-            happened.append(_event(host, one.at, text))
-    return happened
+            events.append(_event(host, one.at, text))
+    return events

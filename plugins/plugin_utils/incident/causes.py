@@ -15,17 +15,17 @@ from . import holders
 from .events import REVERTED
 from .keepalived_lines import ENDED
 from .kills import KILLED
-from .times import clock, lasted
+from .times import clock, format_duration
 
 if TYPE_CHECKING:
-    from .event_index import Past
+    from .event_index import EventIndex
     from .events import Event
 
-NEAR = 3.0
+CAUSE_WINDOW = 3.0
 """The time in seconds within which a log line about a link or a script explains a later event."""
-FAREWELL = 1.5
+RESIGNATION_WINDOW = 1.5
 """Seconds at most from an advert with priority 0 until the next master: a skew time, with room."""
-ASKED = 10.0
+REQUEST_WINDOW = 10.0
 """The longest time in seconds from a request until another director is master."""
 _PLAIN = {
     "takeover": "as was asked: lvs-agent takeover",
@@ -41,185 +41,193 @@ _PLAIN = {
 }
 
 
-def of_state(move: holders.Move, instance: str, past: Past) -> str:
+def of_state(move: holders.Move, instance: str, index: EventIndex) -> str:
     """The reason why a virtual router changed its state."""
     if move.after == "MASTER" and move.reason in ("down timer expired", ""):
-        return _after_silence(move, instance, past)
+        return _after_silence(move, instance, index)
     if move.before == "MASTER" and move.reason.startswith("advert with"):
-        return _after_advert(move, past)
+        return _after_advert(move, index)
     if move.reason in _PLAIN:
         return _PLAIN[move.reason]
     if move.after == "FAULT":
-        return _fault(move, past)
+        return _fault(move, index)
     return move.reason
 
 
-def _fault(move: holders.Move, past: Past) -> str:
+def _fault(move: holders.Move, index: EventIndex) -> str:
     reason = move.reason
     for word in ("interface", "script"):
         if word not in reason:
             continue
         name = reason.partition(f"{word} ")[2].split(",")[0].split(" ")[0]
         if word == "script":
-            event = past.last(move.host, "script", name, at=move.at + 0.05, within=NEAR)
+            event = index.last(move.host, "script", name, at=move.at + 0.05, within=CAUSE_WINDOW)
             return f"{reason}: {event.fields['how']}" if event else reason
-        lines = [one for one in past.between(move.host, "kernel", move.at - NEAR, move.at + 0.5) if name in one.text]
+        lines = [
+            one for one in index.between(move.host, "kernel", move.at - CAUSE_WINDOW, move.at + 0.5) if name in one.text
+        ]
         return f"{reason}; the kernel: {lines[-1].text}" if lines else reason
     return reason
 
 
-def _after_advert(move: holders.Move, past: Past) -> str:
+def _after_advert(move: holders.Move, index: EventIndex) -> str:
     rank = move.reason.partition("advert with ")[2]
-    doubt = past.doubt(move.host)
-    others = past.masters(move.router, move.at, but=move.host)
+    doubt = index.doubt(move.host)
+    others = index.masters(move.router, move.at, but=move.host)
     # A new master sends its advert before it writes its log.
-    others = others or past.masters(move.router, move.at, but=move.host, around=doubt)
+    others = others or index.masters(move.router, move.at, but=move.host, around=doubt)
     if len(others) == 1:
         return f"{move.host} heard {others[0]}, which has {rank}, and stepped down"
-    unknown = f"; {_listed(past.missing)} could not be asked" if past.missing and not others else ""
+    unknown = f"; {_join_names(index.missing)} could not be asked" if index.missing and not others else ""
     return f"{move.host} heard another master with {rank}, and stepped down{unknown}"
 
 
-def _after_silence(move: holders.Move, instance: str, past: Past) -> str:
+def _after_silence(move: holders.Move, instance: str, index: EventIndex) -> str:
     """The reason for a takeover after the down interval, in which the backup received no relevant advert."""
-    member = past.routers.member(move.host, instance)
-    since = move.at - (member.patience or 0.0)
-    gone = _after_resignation(move, member.patience or 0.0, past) or _after_host_failure(move, since, past)
-    if gone:
-        return gone
-    others = past.masters(move.router, since, but=move.host)
+    member = index.routers.member(move.host, instance)
+    since = move.at - (member.down_interval or 0.0)
+    cause = _after_resignation(move, member.down_interval or 0.0, index) or _after_host_failure(move, since, index)
+    if cause:
+        return cause
+    others = index.masters(move.router, since, but=move.host)
     if not others:
-        if past.missing:
-            return f"{move.host} heard no master; {_listed(past.missing)} could not be asked"
-        proved = since >= past.known.get(move.router, math.inf)
+        if index.missing:
+            return f"{move.host} heard no master; {_join_names(index.missing)} could not be asked"
+        proved = since >= index.known_since.get(move.router, math.inf)
         return "nobody was master" if proved else f"{move.host} heard no master"
     other = others[0]
-    theirs = past.routers.of(move.router).get(other)
-    named = theirs.instance if theirs else instance
-    asked = past.last(other, "mastership-request", named, at=move.at, within=ASKED)
-    if asked and asked.fields["what"] == "standby":
+    other_member = index.routers.of(move.router).get(other)
+    other_instance = other_member.instance if other_member else instance
+    request = index.last(other, "mastership-request", other_instance, at=move.at, within=REQUEST_WINDOW)
+    if request and request.fields["what"] == "standby":
         return f"{other} was asked to stand by"
-    if _outranks(member, theirs):
+    if _outranks(member, other_member):
         return f"it ranks higher than {other}, which was master"
-    return _missing_adverts_reason(other, move, member, past) + _reloaded((other, move.host), since, move.at, past)
+    return _missing_adverts_reason(other, move, member, index) + _reloaded((other, move.host), since, move.at, index)
 
 
-def missed(move: holders.Move, instance: str, past: Past) -> tuple[str, float] | None:
+def missed(move: holders.Move, instance: str, index: EventIndex) -> tuple[str, float] | None:
     """The master whose adverts did not arrive, and since when. None unless the takeover proves that."""
-    member = past.routers.member(move.host, instance)
-    if move.after != "MASTER" or move.reason != "down timer expired" or member.patience is None:
+    member = index.routers.member(move.host, instance)
+    if move.after != "MASTER" or move.reason != "down timer expired" or member.down_interval is None:
         return None
-    since = move.at - member.patience
-    then = past.masters(move.router, since, but=move.host)
-    others = [host for host in past.masters(move.router, move.at, but=move.host) if host in then]
-    if not others or _outranks(member, past.routers.of(move.router).get(others[0])):
+    since = move.at - member.down_interval
+    then = index.masters(move.router, since, but=move.host)
+    others = [host for host in index.masters(move.router, move.at, but=move.host) if host in then]
+    if not others or _outranks(member, index.routers.of(move.router).get(others[0])):
         return None
     return others[0], since
 
 
-def _missing_adverts_reason(other: str, move: holders.Move, member: holders.Member, past: Past) -> str:
+def _missing_adverts_reason(other: str, move: holders.Move, member: holders.Member, index: EventIndex) -> str:
     """The reason why the adverts of another master were not received."""
-    refused = past.last(move.host, "advert-refused", member.instance, at=move.at, within=60.0)
+    refused = index.last(move.host, "advert-refused", member.instance, at=move.at, within=60.0)
     if refused:
         return f"{move.host} refused {other}'s adverts: {refused.fields['reason']}"
-    late = _blocked_timer(other, move, past)
+    late = _blocked_timer(other, move, index)
     if late:
         return f"{other} sent no adverts in time: its own timer was served {late.fields['seconds']} s late"
-    if member.patience is None or member.priority is None:  # its file has no such router now
+    if member.down_interval is None or member.priority is None:  # its file has no such router now
         return f"it heard no adverts of {other}, which was master, or ranks higher"
-    since = clock(move.at - member.patience)
-    shown = _captured(other, move, member.patience, past)
-    died = past.last(other, "child-died", at=move.at, within=member.patience + 1.0)
+    since = clock(move.at - member.down_interval)
+    evidence = _captured(other, move, member.down_interval, index)
+    died = index.last(other, "child-died", at=move.at, within=member.down_interval + 1.0)
     if died:
         return f"{other} sent no adverts from {since} on: {died.text}"
     return (
         f"{other}'s adverts stopped reaching {move.host} at {since}, though {other} was still master;"
-        f" {lasted(member.patience)} later {move.host} took over{shown}"
+        f" {format_duration(member.down_interval)} later {move.host} took over{evidence}"
     )
 
 
-def _captured(other: str, move: holders.Move, patience: float, past: Past) -> str:
+def _captured(other: str, move: holders.Move, down_interval: float, index: EventIndex) -> str:
     """What captures prove about adverts that a director did not hear."""
-    times = (move.at - 0.8 * patience, move.at - 0.1 * patience)
-    came = past.captured(move.host, other, move.router, *times)
-    sent = past.captured(other, other, move.router, *times)
-    if came:
+    times = (move.at - 0.8 * down_interval, move.at - 0.1 * down_interval)
+    arrived = index.captured(move.host, other, move.router, *times)
+    sent = index.captured(other, other, move.router, *times)
+    if arrived:
         return f". The capture on {move.host} has them: its own firewall or engine refused them"
     if sent is False:
         return f". {other} sent none, as its capture shows"
     if sent:
-        lost = ": the network lost them" if came is False else ""
+        lost = ": the network lost them" if arrived is False else ""
         return f". {other} sent them, as its capture shows{lost}"
-    return f". The capture on {move.host} has none of them" if came is False else ""
+    return f". The capture on {move.host} has none of them" if arrived is False else ""
 
 
-def _reloaded(hosts: tuple[str, ...], since: float, at: float, past: Past) -> str:
+def _reloaded(hosts: tuple[str, ...], since: float, at: float, index: EventIndex) -> str:
     """The directors that reloaded their files shortly before. This may not be the cause, so only the time is given."""
-    reloads = [past.last(host, "reloaded", at=at, within=at - since + NEAR) for host in hosts]
-    changes = [one for host in hosts for one in past.between(host, "change", since - NEAR, at)]
+    reloads = [index.last(host, "reloaded", at=at, within=at - since + CAUSE_WINDOW) for host in hosts]
+    changes = [one for host in hosts for one in index.between(host, "change", since - CAUSE_WINDOW, at)]
     reverts = [
         f". {one.host} had reverted a change at {clock(one.at)}" for one in changes if one.fields["what"] == REVERTED
     ]
     return "".join([*(f". {one.host} had reloaded its file at {clock(one.at)}" for one in reloads if one), *reverts])
 
 
-def _after_resignation(move: holders.Move, patience: float, past: Past) -> str:
+def _after_resignation(move: holders.Move, down_interval: float, index: EventIndex) -> str:
     """The master before it left by itself: in FAULT, or at a stop. A dead link loses its last advert, of priority 0."""
-    slack = past.doubt(move.host)
-    for span in past.ended(move.router, move.at - max(FAREWELL, patience) - slack, move.at + slack, but=move.host):
+    slack = index.doubt(move.host)
+    for span in index.ended(
+        move.router, move.at - max(RESIGNATION_WINDOW, down_interval) - slack, move.at + slack, but=move.host
+    ):
         end = span.end or 0.0
-        for one in past.between(span.host, "vrrp-state", end - 0.001, end + 0.001):
-            left = holders.move(one, past.routers)
+        for one in index.between(span.host, "vrrp-state", end - 0.001, end + 0.001):
+            left = holders.move(one, index.routers)
             if left.router != move.router or left.after not in ("FAULT", "INIT"):
                 continue
             if left.reason.startswith(KILLED):
                 return f"{span.host} stopped being master at {clock(end)}: {left.reason}"
-            why = _PLAIN.get(left.reason, left.reason) or left.after
-            if move.at - end <= FAREWELL + slack or left.reason.startswith(ENDED):  # it sends no last advert then
-                return f"{span.host} stepped down at {clock(end)}: {why}"
-            return f"{span.host} stepped down at {clock(end)}, and its last advert did not reach {move.host}: {why}"
+            reason = _PLAIN.get(left.reason, left.reason) or left.after
+            if move.at - end <= RESIGNATION_WINDOW + slack or left.reason.startswith(
+                ENDED
+            ):  # it sends no last advert then
+                return f"{span.host} stepped down at {clock(end)}: {reason}"
+            return f"{span.host} stepped down at {clock(end)}, and its last advert did not reach {move.host}: {reason}"
     return ""
 
 
-def _after_host_failure(move: holders.Move, since: float, past: Past) -> str:
+def _after_host_failure(move: holders.Move, since: float, index: EventIndex) -> str:
     """The previous master stopped without a last advert. The last minute of its journal may be lost."""
-    for span in past.ended(move.router, move.at - 60.0, move.at + past.doubt(move.host, move.host), but=move.host):
+    for span in index.ended(move.router, move.at - 60.0, move.at + index.doubt(move.host, move.host), but=move.host):
         end = span.end or 0.0
-        start = past.crashed.get(span)
+        start = index.crashed.get(span)
         if start is not None and start.at > since:
             end = start.fields["last"]
-            how = "was shut down" if start.fields["stopped"] else "went down without a shutdown (power, or a crash)"
-            return f"{span.host} {how}: its journal ends at {clock(end)}, and it started again at {clock(start.at)}"
+            ending = "was shut down" if start.fields["stopped"] else "went down without a shutdown (power, or a crash)"
+            return f"{span.host} {ending}: its journal ends at {clock(end)}, and it started again at {clock(start.at)}"
     return ""
 
 
-def _outranks(mine: holders.Member, other: holders.Member | None) -> bool:
-    if other is None or mine.priority is None or other.priority is None:
+def _outranks(member: holders.Member, other: holders.Member | None) -> bool:
+    if other is None or member.priority is None or other.priority is None:
         return False
-    return mine.preempt and mine.priority > other.priority
+    return member.preempt and member.priority > other.priority
 
 
-def _blocked_timer(host: str, move: holders.Move, past: Past) -> Event | None:
+def _blocked_timer(host: str, move: holders.Move, index: EventIndex) -> Event | None:
     """The log line of a master that was blocked at that time, which it writes when it continues."""
-    member = past.routers.of(move.router).get(host)
-    event = past.last(host, "timer-late", member.instance, at=move.at + 60.0, within=62.0) if member else None
-    stood = event and event.at - float(event.fields["seconds"]) <= move.at <= event.at + past.doubt(host, move.host)
-    return event if stood else None
+    member = index.routers.of(move.router).get(host)
+    event = index.last(host, "timer-late", member.instance, at=move.at + 60.0, within=62.0) if member else None
+    was_blocked = event and event.at - float(event.fields["seconds"]) <= move.at <= event.at + index.doubt(
+        host, move.host
+    )
+    return event if was_blocked else None
 
 
-def _listed(names: tuple[str, ...]) -> str:
+def _join_names(names: tuple[str, ...]) -> str:
     return " and ".join(names)
 
 
-def of_server(one: Event, past: Past) -> str:
+def of_server(one: Event, index: EventIndex) -> str:
     """The reason why a real server went down or came back."""
     service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
-    event = past.last(one.host, "check", service, server, at=one.at + 0.01, within=5.0)
-    event = event or past.last(
+    event = index.last(one.host, "check", service, server, at=one.at + 0.01, within=5.0)
+    event = event or index.last(
         one.host, "check", "", server, at=one.at + 0.01, within=5.0
     )  # keepalived names no service
     if event:
         fields = event.fields
         return f"{fields.get('check', 'its check')} {fields.get('result', '')}: {fields.get('text', '')}".rstrip(": ")
-    drain = past.last(one.host, "drain", at=one.at + 0.01, within=5.0)
+    drain = index.last(one.host, "drain", at=one.at + 0.01, within=5.0)
     return "as was asked" if drain else ""

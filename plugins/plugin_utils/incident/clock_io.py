@@ -14,7 +14,7 @@ from . import clocks
 SAMPLES = 5
 
 
-def measured(execute: Callable[[str], Mapping[str, Any]]) -> clocks.Clock:
+def measure(execute: Callable[[str], Mapping[str, Any]]) -> clocks.Clock:
     """The host's clock. execute: runs a command there, and returns its stdout. Raises ValueError."""
 
     def take_sample() -> tuple[float, str, float]:

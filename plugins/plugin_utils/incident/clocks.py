@@ -10,8 +10,11 @@ effect. Older entries only have the date of the host's clock, which is corrected
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from ...module_utils.incident.journal import Entry, Moment
 
 STEP = 0.5
 """The smallest change of a clock in seconds that is reported."""
@@ -46,15 +49,15 @@ def best(samples: Iterable[tuple[float, str, float]]) -> Clock:
 class Dates:
     """Converts the times in one host's log to the controller's clock."""
 
-    def __init__(self, now: Mapping[str, Any], clock: Clock) -> None:
+    def __init__(self, now: Moment, clock: Clock) -> None:
         self._boot, self._offset = now["boot"], clock.offset
         self._start = now["at"] - now["mono"] - clock.offset
 
-    def __call__(self, entry: Mapping[str, object]) -> float:
+    def __call__(self, entry: Moment) -> float:
         """The time of a log entry."""
         return self._start + entry["mono"] if entry["boot"] == self._boot else self.plain(entry["at"])
 
-    def plain(self, at: Any) -> float:
+    def plain(self, at: float) -> float:
         """The time of something that only has a date by the host's clock."""
         return float(at) - self._offset
 
@@ -62,15 +65,15 @@ class Dates:
 class Step(NamedTuple):
     """A change of a clock: the last entry before it, the first one after it, and the seconds forward."""
 
-    before: Mapping[str, Any]
-    after: Mapping[str, Any]
+    before: Entry
+    after: Entry
     seconds: float
 
 
-def steps(entries: Iterable[Mapping[str, Any]]) -> list[Step]:
+def steps(entries: Iterable[Entry]) -> list[Step]:
     """Each change of the clock that the entries show."""
     result = []
-    last: dict[str, Mapping[str, Any]] = {}
+    last: dict[str, Entry] = {}
     for entry in entries:
         before = last.get(entry["boot"], entry)
         forward = entry["at"] - entry["mono"] - (before["at"] - before["mono"])

@@ -1,26 +1,29 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts the report of an incident to the shapes of a diagram, like module_utils/drill/picture for a drill; pure."""
+"""Converts the report of an incident to the shapes of a diagram, like drill/picture.py for a drill; pure."""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.picture import (
     GAP,
     LEFT,
     LEVEL,
+    MAX_LABEL_LENGTH,
     RIGHT,
-    ROOM,
     TOP,
     WIDTH,
     Scale,
 )
 
 from .times import clock
+
+if TYPE_CHECKING:
+    from ..drill.shapes import Band, Flag, Lane, Shape, Tick
 
 ADDRESSES, SERVERS, SENDERS, MOMENTS = 6, 12, 6, 10
 """The largest number of each in the diagram. The tables contain all of them."""
@@ -31,21 +34,21 @@ _DAY = 86400.0
 _MOMENTS = {"reloaded": "reload", "change": "change", "start": "start", "killed": "killed", "clock": "clock set"}
 
 
-def pictures(report: Mapping[str, Any]) -> list[dict[str, Any]]:
+def pictures(report: Mapping[str, Any]) -> list[dict[str, object]]:
     """A diagram of the whole time. If the events are only in a small part of it, a diagram of that part comes first."""
     since, until = report["since"], report["until"]
     times = [event["at"] for event in report["events"] if event["kind"] in ("vrrp-state", "server-down", "start")]
-    drawn = []
+    diagrams = []
     if times:
         room = max(2.0, 0.1 * (times[-1] - times[0]))
         near = (max(since, times[0] - room), min(until, times[-1] + room))
         if near[1] - near[0] < 0.6 * (until - since):
-            drawn.append(_picture("What happened, near", report, Scale(0.0, *near)))
-    drawn.append(_picture("The whole time", report, Scale(0.0, since, until)))
-    return drawn
+            diagrams.append(_picture("What happened, near", report, Scale(0.0, *near)))
+    diagrams.append(_picture("The whole time", report, Scale(0.0, since, until)))
+    return diagrams
 
 
-def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, Any]:
+def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, object]:
     hosts = [one["host"] for one in report["directors"]]
     colours = {host: f"n{index % 6}" for index, host in enumerate(hosts)}
     lanes = [*_masters(report, colours, scale), *_adverts(report, colours, scale), *_outages(report, scale)]
@@ -83,13 +86,13 @@ def _describe_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
             turns.setdefault(one["router"], []).append((begin, end, one["host"]))
     sentences = []
     for router, periods in sorted(turns.items(), key=lambda each: -len(each[1]))[:ADDRESSES]:
-        shown = []
+        texts = []
         for begin, end, host in sorted(periods)[:TURNS]:
             first = f" from {clock(begin)}" if begin > scale.begin else ""
             last = f" until {clock(end)}" if end < scale.end else ""
-            shown.append(f"{host}{first}{last}" if first or last else f"{host} all the time")
+            texts.append(f"{host}{first}{last}" if first or last else f"{host} all the time")
         more = f"; {len(periods) - TURNS} more changes" if len(periods) > TURNS else ""
-        sentences.append(f"Master of {router}: {'; '.join(shown)}{more}.")
+        sentences.append(f"Master of {router}: {'; '.join(texts)}{more}.")
     return sentences
 
 
@@ -106,15 +109,15 @@ def _describe_outages(report: Mapping[str, Any], scale: Scale) -> list[str]:
     ]
 
 
-def _label(what: str, name: str) -> str:
-    """A label that fits. If it is too long, `what` is left out first, then the beginning of the name."""
-    text = f"{what} {name}".strip() if len(what) + len(name) < ROOM else name
-    return text if len(text) <= ROOM else f"…{text[1 - ROOM :]}"
+def _label(prefix: str, name: str) -> str:
+    """A label that fits. If it is too long, the prefix is left out first, then the beginning of the name."""
+    text = f"{prefix} {name}".strip() if len(prefix) + len(name) < MAX_LABEL_LENGTH else name
+    return text if len(text) <= MAX_LABEL_LENGTH else f"…{text[1 - MAX_LABEL_LENGTH :]}"
 
 
-def _lane(label: str, spans: Iterable[tuple[float, float]], colour: str, scale: Scale, last: bool) -> dict[str, Any]:
+def _lane(label: str, spans: Iterable[tuple[float, float]], colour: str, scale: Scale, last: bool) -> Lane:
     """One row of the diagram. Spans that would touch each other are joined."""
-    shapes: list[dict[str, Any]] = []
+    shapes: list[Shape] = []
     for begin, end in sorted(spans):
         if not scale.shows(begin, end):
             continue
@@ -127,13 +130,13 @@ def _lane(label: str, spans: Iterable[tuple[float, float]], colour: str, scale: 
     return {"label": label, "height": 14.0, "shapes": shapes, "last": last}
 
 
-def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[dict[str, Any]]:
+def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[Lane]:
     spans: dict[str, dict[str, list[tuple[float, float]]]] = {}
     for one in report["masters"]:
         begin = report["since"] if one["begin"] is None else one["begin"]
         end = report["until"] if one["end"] is None else one["end"]
         spans.setdefault(one["router"], {}).setdefault(one["host"], []).append((begin, end))
-    lanes = []
+    lanes: list[Lane] = []
     # addresses with the most changes come first
     for router, by_host in sorted(spans.items(), key=lambda each: -sum(map(len, each[1].values())))[:ADDRESSES]:
         for host in sorted(by_host):
@@ -142,7 +145,7 @@ def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale
     return lanes
 
 
-def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[dict[str, Any]]:
+def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[Lane]:
     """The adverts in captures: one row for each sender and each host that captured them."""
     spans: dict[tuple[str, str], list[tuple[float, float]]] = {}
     for one in report["adverts"]:
@@ -153,7 +156,7 @@ def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale
     ]
 
 
-def _outages(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
+def _outages(report: Mapping[str, Any], scale: Scale) -> list[Lane]:
     spans: dict[str, list[tuple[float, float]]] = {}
     for one in report["outages"]:
         end = report["until"] if one["end"] is None else one["end"]
@@ -163,14 +166,14 @@ def _outages(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     ]
 
 
-def _ticks(scale: Scale) -> list[dict[str, Any]]:
+def _ticks(scale: Scale) -> list[Tick]:
     """At most ten ticks at round times of day."""
     length = scale.end - scale.begin
     step = next((step for step in _STEPS if length / step <= 10), _DAY * max(1, -(-length // (10 * _DAY))))
-    here = dt.datetime.fromtimestamp(scale.begin).astimezone().utcoffset()
-    zone = here.total_seconds() if here else 0.0
+    utc_offset = dt.datetime.fromtimestamp(scale.begin).astimezone().utcoffset()
+    zone = utc_offset.total_seconds() if utc_offset else 0.0
     number = -(-(scale.begin + zone) // step)
-    rows = []
+    rows: list[Tick] = []
     while number * step - zone <= scale.end:
         at = number * step - zone
         form = "%m-%d" if step >= _DAY else "%H:%M" if step >= 60 else "%H:%M:%S"
@@ -180,9 +183,9 @@ def _ticks(scale: Scale) -> list[dict[str, Any]]:
     return rows
 
 
-def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
+def _bands(report: Mapping[str, Any], scale: Scale) -> list[Band]:
     """Shaded areas for the times without a master or with more than one. Those that overlap are joined."""
-    rows: list[dict[str, Any]] = []
+    rows: list[Band] = []
     for one in sorted(report["odd"], key=lambda each: each["begin"]):
         if scale.shows(one["begin"], one["end"]):
             x = scale(one["begin"])
@@ -195,10 +198,10 @@ def _bands(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
     return rows
 
 
-def _flags(report: Mapping[str, Any], scale: Scale) -> list[dict[str, Any]]:
+def _flags(report: Mapping[str, Any], scale: Scale) -> list[Flag]:
     """Vertical lines for single events. If two are close together, the text of the later one is placed higher."""
     flagged = [one for one in report["events"] if one["kind"] in _MOMENTS and scale.shows(one["at"], one["at"])]
-    placed: list[dict[str, Any]] = []
+    placed: list[Flag] = []
     for one in flagged[:MOMENTS]:
         x, label, level = scale(one["at"]), f"{one['host']}: {_MOMENTS[one['kind']]}", 0
         while any(each["level"] == level and x - each["x"] < 7.5 * len(each["label"]) + 8 for each in placed):

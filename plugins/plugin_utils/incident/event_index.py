@@ -35,7 +35,7 @@ _SUBJECTS: Mapping[str, tuple[str, ...]] = {
 """The kinds of events that can be a cause, each with the fields that identify its subject."""
 
 
-class Past:
+class EventIndex:
     """The events of all hosts. missing: the hosts whose logs could not be read. captures: what was captured."""
 
     def __init__(
@@ -48,19 +48,19 @@ class Past:
     ) -> None:
         self.routers, self.missing = routers, tuple(missing)
         self.clocks, self.captures = clocks, captures
-        sources = [*(log.happened for log in logs.values()), *(one.happened for one in captures)]
-        self.happened = sorted((one for source in sources for one in source), key=lambda one: one.at)
+        sources = [*(log.events for log in logs.values()), *(one.events for one in captures)]
+        self.events = sorted((one for source in sources for one in source), key=lambda one: one.at)
         self.crashed: dict[holders.Span, Event] = {}
         """The spans that ended as their host went down, each with the host's next start."""
         self.spans = self._spans([span for log in logs.values() for span in holders.spans(log, routers)])
-        self.known: dict[str, float] = {}
+        self.known_since: dict[str, float] = {}
         """The time since which the states of each router are known on all its hosts. Empty if a host's log is
         missing."""
         for host, log in ({} if missing else logs).items():
-            for router, at in holders.known(host, log, routers).items():
-                self.known[router] = max(at, self.known.get(router, at))
+            for router, at in holders.known_since(host, log, routers).items():
+                self.known_since[router] = max(at, self.known_since.get(router, at))
         self._by: dict[tuple[str, ...], tuple[list[float], list[Event]]] = {}
-        for one in self.happened:
+        for one in self.events:
             subject = _SUBJECTS.get(one.kind)
             if subject is not None:
                 key = (one.host, one.kind, *(str(one.fields.get(name, "")) for name in subject))
@@ -80,16 +80,16 @@ class Past:
 
     def _spans(self, periods: list[holders.Span]) -> list[holders.Span]:
         """The spans, those that a host's end cut short as long as the others prove."""
-        starts = {(one.host, one.fields["last"]): one for one in self.happened if one.kind == "start"}
-        moves = [holders.move(one, self.routers) for one in self.happened if one.kind == "vrrp-state"] if starts else []
+        starts = {(one.host, one.fields["last"]): one for one in self.events if one.kind == "start"}
+        moves = [holders.move(one, self.routers) for one in self.events if one.kind == "vrrp-state"] if starts else []
         spans = []
         for span in periods:
             start = starts.get((span.host, span.end)) if span.end is not None else None
             proved = span
             if start is not None:
-                mine = [one for one in periods if one.router == span.router]
+                router_periods = [one for one in periods if one.router == span.router]
                 if not start.fields["stopped"]:
-                    proved = holders.lived(span, start.at, moves, mine, self.routers)
+                    proved = holders.extend_span(span, start.at, moves, router_periods, self.routers)
                 self.crashed[proved] = start
             spans.append(proved)
         return spans
@@ -119,7 +119,9 @@ class Past:
     def captured(self, host: str, sender: str, router: str, begin: float, end: float) -> bool | None:
         """Whether a host's capture has adverts of a sender between two times. None if nothing was captured then."""
         captures = [one for one in self.captures if one.host == host and one.begin <= begin and end <= one.end]
-        spells = [spell for one in captures for spell in one.spells if (spell.sender, spell.router) == (sender, router)]
+        spells = [
+            spell for one in captures for spell in one.advert_runs if (spell.sender, spell.router) == (sender, router)
+        ]
         return any(spell.begin <= end and begin <= spell.end for spell in spells) if captures else None
 
     def doubt(self, *hosts: str) -> float:

@@ -13,10 +13,13 @@ from __future__ import annotations
 import collections
 import re
 from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .clocks import Clock, Dates, steps
 from .keepalived_lines import Translator, plain
+
+if TYPE_CHECKING:
+    from ...module_utils.incident.journal import Entry
 
 REVERTED = "taken back"
 """What became of a change that was reverted."""
@@ -38,7 +41,7 @@ class Event(NamedTuple):
 class Log(NamedTuple):
     """The events of one host in order. before: the states of its virtual routers before that time."""
 
-    happened: list[Event]
+    events: list[Event]
     before: list[Event]
 
 
@@ -80,7 +83,7 @@ def of_host(host: str, log: Mapping[str, Any], clock: Clock) -> Log:
     return Log(sorted(events, key=lambda one: one.at), [one for one in before if one.kind == "vrrp-state"])
 
 
-def _of_entry(host: str, at: float, entry: Mapping[str, Any], translate: Translator) -> list[Event]:
+def _of_entry(host: str, at: float, entry: Entry, translate: Translator) -> list[Event]:
     text, level = entry["text"], entry["level"]
     if "event" in entry:
         fields = {name: plain(name, value) for name, value in entry["fields"].items()}

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Member(NamedTuple):
-    """A virtual router in the file of one host. patience: the time in seconds without an advert before it takes
+    """A virtual router in the file of one host. down_interval: the time in seconds without an advert before it takes
     over."""
 
     router: str
@@ -26,7 +26,7 @@ class Member(NamedTuple):
     interface: str = ""
     priority: int | None = None
     preempt: bool = True
-    patience: float | None = None
+    down_interval: float | None = None
 
 
 class Move(NamedTuple):
@@ -67,8 +67,8 @@ class Routers:
         for host, rows in reported.items():
             for row in rows:
                 addresses = tuple(row["addresses"])
-                known = self.having(addresses)
-                router = known or (addresses[0] if addresses else row["instance"])
+                router_name = self.having(addresses)
+                router = router_name or (addresses[0] if addresses else row["instance"])
                 self._by_address.update(dict.fromkeys(addresses, router))
                 self._names.setdefault(row["instance"], router)
                 self._members[host, row["instance"]] = Member(
@@ -89,7 +89,7 @@ class Routers:
             return entry
         router = self._names.get(instance, instance)
         others = self.of(router).values()
-        return Member(router, instance, patience=next((one.patience for one in others), None))
+        return Member(router, instance, down_interval=next((one.down_interval for one in others), None))
 
     def of(self, router: str) -> dict[str, Member]:
         """The members of a router, by host."""
@@ -119,15 +119,15 @@ def spans(log: Log, routers: Routers) -> list[Span]:
     """The times in which one host was master of each router, in order. They end when the host goes down."""
     held: dict[str, float | None] = {}
     result: list[Span] = []
-    starts = [one for one in log.happened if one.kind == "start"]
+    starts = [one for one in log.events if one.kind == "start"]
     for one in log.before:
-        known = move(one, routers)
-        if known.after == "MASTER":
-            held[known.router] = None
+        earlier_move = move(one, routers)
+        if earlier_move.after == "MASTER":
+            held[earlier_move.router] = None
         else:
-            held.pop(known.router, None)
+            held.pop(earlier_move.router, None)
     seen: set[str] = set(held)
-    for one in log.happened:
+    for one in log.events:
         if one in starts:
             last = one.fields["last"]
             result += [
@@ -136,40 +136,40 @@ def spans(log: Log, routers: Routers) -> list[Span]:
             held.clear()
         if one.kind != "vrrp-state":
             continue
-        moved = move(one, routers)
-        if moved.before == "MASTER" and moved.router not in seen:
-            held.setdefault(moved.router, None)
-        seen.add(moved.router)
-        if moved.after == "MASTER":
-            held.setdefault(moved.router, one.at)
-        elif moved.router in held:
-            result.append(Span(moved.router, one.host, held.pop(moved.router), one.at))
-    host = next((one.host for one in (*log.happened, *log.before)), "")
+        change = move(one, routers)
+        if change.before == "MASTER" and change.router not in seen:
+            held.setdefault(change.router, None)
+        seen.add(change.router)
+        if change.after == "MASTER":
+            held.setdefault(change.router, one.at)
+        elif change.router in held:
+            result.append(Span(change.router, one.host, held.pop(change.router), one.at))
+    host = next((one.host for one in (*log.events, *log.before)), "")
     return [*result, *(Span(router, host, begin, None) for router, begin in held.items())]
 
 
-def lived(span: Span, start: float, moves: Iterable[Move], spans: Iterable[Span], routers: Routers) -> Span:
+def extend_span(span: Span, start: float, moves: Iterable[Move], spans: Iterable[Span], routers: Routers) -> Span:
     """The span of a host that went down without a shutdown, until when the others prove that it was master.
 
     span: it ends with the host's journal, which may be long before: a master with nothing to report writes nothing.
     start: when the host started again; moves: the others', in order; spans: all hosts' spans of this router.
     """
     alive = silent = span.end or 0.0
-    taken = False
+    taken_over = False
     for one in moves:
         if one.router != span.router or one.host == span.host or not alive < one.at < start:
             continue
-        if one.after == "MASTER" and one.reason in ("down timer expired", "") and not taken:
+        if one.after == "MASTER" and one.reason in ("down timer expired", "") and not taken_over:
             member = routers.of(span.router).get(one.host)
-            silent, taken = one.at - ((member and member.patience) or 0.0), True
+            silent, taken_over = one.at - ((member and member.down_interval) or 0.0), True
         elif one.before == "MASTER" and one.reason.startswith("advert with"):
             others = [each for each in spans if each.host not in (span.host, one.host) and each.covers(one.at)]
             if not others:
-                alive, taken = one.at, False
-    return span._replace(end=max(alive, silent) if taken else alive)
+                alive, taken_over = one.at, False
+    return span._replace(end=max(alive, silent) if taken_over else alive)
 
 
-class Together(NamedTuple):
+class Anomaly(NamedTuple):
     """A time without exactly one master. hosts: the masters at that time, empty if there was none."""
 
     router: str
@@ -178,45 +178,43 @@ class Together(NamedTuple):
     end: float
 
 
-def known(host: str, log: Log, routers: Routers) -> dict[str, float]:
+def known_since(host: str, log: Log, routers: Routers) -> dict[str, float]:
     """The time since which the state of each router on a host is known. The first line also contains the state before
     it."""
-    lost = max(
-        (one.at for one in log.happened if one.kind == "start" and one.fields["last"] is None), default=-math.inf
-    )
+    lost = max((one.at for one in log.events if one.kind == "start" and one.fields["last"] is None), default=-math.inf)
     since = dict.fromkeys(routers.on(host), math.inf)
     since.update({move(one, routers).router: lost for one in log.before})
-    for one in log.happened:
+    for one in log.events:
         if one.kind == "vrrp-state":
-            moved = move(one, routers)
-            if since.get(moved.router, math.inf) == math.inf:
-                since[moved.router] = lost if moved.before else one.at
+            change = move(one, routers)
+            if since.get(change.router, math.inf) == math.inf:
+                since[change.router] = lost if change.before else one.at
     return since
 
 
-def odd(
-    all_spans: Sequence[Span], begin: float, end: float, least: float, since: Mapping[str, float]
-) -> list[Together]:
-    """The times in which a router had no master or several ones for longer than `least` seconds.
+def find_anomalies(
+    all_spans: Sequence[Span], begin: float, end: float, min_seconds: float, since: Mapping[str, float]
+) -> list[Anomaly]:
+    """The times in which a router had no master or several ones for longer than `min_seconds` seconds.
 
     since: the time since which the states of a router are known on all its directors. Only then is it certain that
     there was no master.
     """
-    rows: list[Together] = []
+    rows: list[Anomaly] = []
     by_router: dict[str, list[Span]] = {}
     for one in all_spans:
         by_router.setdefault(one.router, []).append(one)
-    for router, mine in by_router.items():
+    for router, router_spans in by_router.items():
         changes: list[tuple[float, int, str]] = []
-        for one in mine:
+        for one in router_spans:
             changes.append((begin if one.begin is None else max(begin, one.begin), 1, one.host))
             changes.append((end if one.end is None else min(end, one.end), -1, one.host))
         holders: list[str] = []
         last = begin
         for at, sign, host in [*sorted(changes, key=lambda each: (each[0], -each[1])), (end, 0, "")]:
             first = last if holders else max(last, since.get(router, math.inf))
-            if at - first > least and len(holders) != 1:
-                rows.append(Together(router, tuple(sorted(holders)), first, at))
+            if at - first > min_seconds and len(holders) != 1:
+                rows.append(Anomaly(router, tuple(sorted(holders)), first, at))
             last = max(at, last)
             if sign > 0:
                 holders.append(host)

@@ -33,7 +33,7 @@ _REASONS: tuple[tuple[re.Pattern[str], str], ...] = (
     (re.compile(_NAME + r"entering FAULT state (?:due to )?\(?(?P<why>[^)]+)", re.IGNORECASE), ""),
     (re.compile(_NAME + r"(?P<why>interface \S+ is down)"), ""),
 )
-_TROUBLES: tuple[tuple[re.Pattern[str], str], ...] = (
+_FAILURES: tuple[tuple[re.Pattern[str], str], ...] = (
     (re.compile(r"VRRP_Script\((.+?)\) (failed.*|timed out.*)"), "script {0} {1}"),
     (re.compile(r"Netlink reports (\S+) down"), "interface {0} is down"),
 )
@@ -73,7 +73,7 @@ class Translator:
     def __init__(self) -> None:
         self._states: dict[str, str] = {}
         self._reasons: dict[str, str] = {}
-        self._trouble = (float("-inf"), "")
+        self._last_failure = (float("-inf"), "")
         self._mistake = self._end = ""
 
     def __call__(self, text: str, at: float) -> list[Event]:
@@ -88,19 +88,19 @@ class Translator:
             return [("child-died", {"why": self._end})]
         state = _STATE.search(text)
         if state:
-            return [self._moved(state["vrrp_instance"], state["to"].upper(), at)]
+            return [self._state_event(state["vrrp_instance"], state["to"].upper(), at)]
         if _STOPPED.match(text):
             held = [name for name, state_of in self._states.items() if state_of == "MASTER"]
-            return [("stopped", {}), *(self._moved(name, "INIT", at) for name in held)]
+            return [("stopped", {}), *(self._state_event(name, "INIT", at) for name in held)]
         for pattern, reason in _REASONS:
             match = pattern.search(text)
             if match:
                 self._reasons[match["vrrp_instance"]] = reason or match["why"]
                 return [("line", {})]
-        for pattern, words in _TROUBLES:
+        for pattern, words in _FAILURES:
             match = pattern.search(text)
             if match:
-                self._trouble = (at, words.format(*match.groups()))
+                self._last_failure = (at, words.format(*match.groups()))
                 return [("line", {})]
         for kind, pattern, more in _EVENTS:
             match = pattern.search(text)
@@ -108,13 +108,13 @@ class Translator:
                 return [(kind, {**{name: plain(name, value) for name, value in match.groupdict().items()}, **more})]
         return [("line", {})]
 
-    def _moved(self, name: str, after: str, at: float) -> Event:
+    def _state_event(self, name: str, after: str, at: float) -> Event:
         before, self._states[name] = self._states.get(name, ""), after
         reason = self._reasons.pop(name, "")
         if not reason and (before, after) == ("BACKUP", "MASTER"):
             reason = "down timer expired"  # the only possible reason; keepalived logs it only with -D
-        if not reason and after == "FAULT" and at - self._trouble[0] <= JUST_BEFORE:
-            reason = self._trouble[1]
+        if not reason and after == "FAULT" and at - self._last_failure[0] <= JUST_BEFORE:
+            reason = self._last_failure[1]
         if after == "INIT":
             reason = self._end or "shutdown"
         return "vrrp-state", {"vrrp_instance": name, "from": before, "to": after, "reason": reason}

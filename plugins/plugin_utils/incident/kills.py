@@ -24,16 +24,16 @@ _EXIT = re.compile(
 _RELEASED, _SURVIVED = "nothing of it is left on this host", "a process of the agent serves on"
 
 
-def mark_kills(before: Sequence[Event], happened: Sequence[Event]) -> list[Event]:
+def mark_kills(before: Sequence[Event], events: Sequence[Event]) -> list[Event]:
     """The events of one host, with the kinds `killed` and `released`, and a killed master's change of state."""
     states = {one.fields.get("vrrp_instance", ""): one.fields.get("to", "") for one in before}
     marked: list[Event] = []
     killed_at = float("-inf")
-    for position, event in enumerate(happened):
+    for position, event in enumerate(events):
         match = _EXIT.match(event.text) if event.kind == "unit" else None
         if match:
             killed_at, signal = event.at, f"SIG{match[2]}"
-            is_whole = match["engine"] == "keepalived" or not _has_survivor(event, happened[position + 1 :])
+            is_whole = match["engine"] == "keepalived" or not _has_survivor(event, events[position + 1 :])
             marked.append(
                 event._replace(kind="killed", fields={"engine": match["engine"], "signal": signal, "whole": is_whole})
             )

@@ -22,7 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     VRRP_PROTOCOL,
 )
 
-MOST = 30_000
+MAX_FRAMES = 30_000
 """The largest number of different frames that are read of one file. scapy reads about 2,000 in a second."""
 SYNC_PORTS = range(SYNC_PORT, SYNC_PORT + 64)
 BFD_PORTS = (BFD_PORT, BFD_MULTIHOP_PORT)
@@ -106,7 +106,7 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
     packets: list[Packet] = []
     times: list[float] = []
     cut = False
-    known: dict[tuple[int, bytes], Packet | None] = {}
+    cache: dict[tuple[int, bytes], Packet | None] = {}
     try:
         with scapy.RawPcapReader(io.BytesIO(data)) as frames:
             for frame, about in frames:
@@ -115,13 +115,13 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
                 if not since <= at <= until:
                     continue
                 times.append(at)
-                key = (link, _lasting(frame))
-                if key not in known:
-                    if len(known) >= MOST:
+                key = (link, _without_varying_fields(frame))
+                if key not in cache:
+                    if len(cache) >= MAX_FRAMES:
                         cut = True
                         break
-                    known[key] = of_frame(scapy.conf.l2types.num2layer[link](frame))
-                packet = known[key]
+                    cache[key] = of_frame(scapy.conf.l2types.num2layer[link](frame))
+                packet = cache[key]
                 if packet is not None:
                     packets.append(packet._replace(at=at))
     except (scapy.Scapy_Exception, EOFError, KeyError, struct.error) as error:
@@ -136,7 +136,7 @@ def _place(frames: Any, about: Any) -> tuple[float, int]:
     return about.sec + about.usec / (1e9 if frames.nano else 1e6), frames.linktype
 
 
-def _lasting(frame: bytes) -> bytes:
+def _without_varying_fields(frame: bytes) -> bytes:
     """The frame without what differs in each IPv4 packet: its number and the header's checksum. Adverts repeat."""
     if frame[12:14] != b"\x08\x00":
         return frame

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import template
 
 from . import drawing
-from .times import clock, lasted
+from .times import clock, format_duration
 
 TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 
@@ -20,7 +20,7 @@ TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 def page(report: Mapping[str, object]) -> str:
     """The HTML page. Its times are in the controller's time zone."""
     return template("incident.html.j2", TEMPLATES).render(
-        report=report, pictures=drawing.pictures(report), clock=clock, lasted=lasted, day=_day
+        report=report, pictures=drawing.pictures(report), clock=clock, lasted=format_duration, day=_day
     )
 
 

@@ -22,36 +22,36 @@ CHECK_TIME = 5.0
 """The longest time in seconds from a failed check to the line about its server."""
 
 
-def mark_reverts(happened: Sequence[Event]) -> list[Event]:
+def mark_reverts(events: Sequence[Event]) -> list[Event]:
     """The events of one host with one `change` event for each revert, in the place of its reload.
 
     The guard logs a revert when it begins, and saves the last one when it has ended.
     """
-    marked: list[Event | None] = list(happened)
-    logged = [one.at for one in happened if one.kind == "change" and one.text]
-    for position, event in enumerate(happened):
+    marked: list[Event | None] = list(events)
+    logged = [one.at for one in events if one.kind == "change" and one.text]
+    for position, event in enumerate(events):
         if event.kind != "change" or event.fields["what"] != REVERTED:
             continue
         if not event.text and any(0 <= event.at - at <= 4 * REVERT_TIME for at in logged):
             marked[position] = None
             continue
-        candidates = range(position + 1, len(happened)) if event.text else range(position - 1, -1, -1)
+        candidates = range(position + 1, len(events)) if event.text else range(position - 1, -1, -1)
         for other in candidates:
-            if abs(happened[other].at - event.at) > REVERT_TIME:
+            if abs(events[other].at - event.at) > REVERT_TIME:
                 break
-            if happened[other].kind == "reloaded":
-                marked[position], marked[other] = None, event._replace(at=happened[other].at)
+            if events[other].kind == "reloaded":
+                marked[position], marked[other] = None, event._replace(at=events[other].at)
                 break
     return [event for event in marked if event is not None]
 
 
-def mark_removals(happened: Sequence[Event]) -> list[Event]:
+def mark_removals(events: Sequence[Event]) -> list[Event]:
     """The events of one host, with the kind `server-removed` for a server that a reload took out of the file."""
-    reloads = [one.at for one in happened if one.kind == "reloaded"]
-    marked = list(happened)
+    reloads = [one.at for one in events if one.kind == "reloaded"]
+    marked = list(events)
     failures: dict[str, float] = {}
     removed: dict[tuple[str, str], int] = {}
-    for position, event in enumerate(happened):
+    for position, event in enumerate(events):
         server = event.fields.get("real_server", "")
         key = (event.fields.get("virtual_server", ""), server)
         if event.kind == "check":
@@ -62,8 +62,8 @@ def mark_removals(happened: Sequence[Event]) -> list[Event]:
         elif event.kind == "server-up" and key in removed:
             earlier = removed.pop(key)
             # It came back without another reload, so it stayed in the file and waited for a new check.
-            if not _has_between(reloads, happened[earlier].at + RELOAD_TIME, event.at + RELOAD_TIME):
-                marked[earlier] = happened[earlier]
+            if not _has_between(reloads, events[earlier].at + RELOAD_TIME, event.at + RELOAD_TIME):
+                marked[earlier] = events[earlier]
     return marked
 
 

@@ -16,15 +16,15 @@ from typing import Any, NamedTuple
 
 from . import capture_events, causes, events, holders, kills, packets, reloads, rows
 from .clocks import Clock
-from .event_index import Past
-from .times import clock, lasted
+from .event_index import EventIndex
+from .times import clock, format_duration
 
 FORMAT = "lvs.cluster incident report"
 VERSION = 1
-LEAST = 0.3
+MIN_ANOMALY_TIME = 0.3
 """The shortest time in seconds without a master or with two masters that is reported. Planned takeovers overlap for
 less."""
-MOST_SPANS = 1000
+MAX_SPANS = 1000
 """The largest number of rows in each table, except that of the events."""
 _NOTABLE = ("killed", "server-removed", "drain", "quorum-down", "vrrp-addresses-taken", "table-refused")
 """The further kinds of events without which the summary would claim that nothing happened."""
@@ -56,9 +56,9 @@ def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> di
     files: the captures on the controller.
     """
     answers = {str(host): log for host, log in logs.items() if isinstance(log, dict) and "log" in log}
-    missing = {str(host): _why(log) for host, log in logs.items() if str(host) not in answers}
+    missing = {str(host): _describe_failure(log) for host, log in logs.items() if str(host) not in answers}
     if not answers:
-        reasons = "".join(f"\n  {host}: {why}" for host, why in missing.items())
+        reasons = "".join(f"\n  {host}: {reason}" for host, reason in missing.items())
         raise ValueError(f"no director could be asked, so there is nothing to report:{reasons}")
     try:
         since = min(float(log["since"]) for log in answers.values())
@@ -69,7 +69,7 @@ def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> di
         raise ValueError(message) from error
 
 
-def _why(log: object) -> str:
+def _describe_failure(log: object) -> str:
     """The reason why a director has no log, in one line."""
     message = str(log.get("msg") or "") if isinstance(log, dict) else ""
     return " ".join(message.split()) or "it gave no answer"
@@ -91,13 +91,13 @@ def report(
     files = [*files, *(one for host, log in logs.items() for one in _on_host(host, log, clocks[host]))]
     names = capture_events.Names({host: log.get("addresses", ()) for host, log in logs.items()}, routers)
     captures, captured = _captures(files, since, until, names)
-    past = Past(read, clocks, routers, tuple(missing), captures)
-    doubt = LEAST + sum(each.uncertainty for each in clocks.values())
-    table, less = rows.rows(past)
-    spans = sorted((one for one in past.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
-    odd = holders.odd(spans, since, until, doubt, past.known)
-    outages, missed = _outages(past.happened), _missed(past)
-    spells = [spell for one in captures for spell in one.spells]
+    index = EventIndex(read, clocks, routers, tuple(missing), captures)
+    doubt = MIN_ANOMALY_TIME + sum(each.uncertainty for each in clocks.values())
+    table, less = rows.rows(index)
+    spans = sorted((one for one in index.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
+    anomalies = holders.find_anomalies(spans, since, until, doubt, index.known_since)
+    outages, missed = _outages(index.events), _missed(index)
+    spells = [spell for one in captures for spell in one.advert_runs]
     document = {
         "format": FORMAT,
         "version": VERSION,
@@ -105,24 +105,24 @@ def report(
         "until": round(until, 3),
         "directors": [
             *(_director(host, logs[host], read[host], clocks[host]) for host in sorted(logs)),
-            *({"host": host, "asked": False, "why": why} for host, why in sorted(missing.items())),
+            *({"host": host, "asked": False, "why": reason} for host, reason in sorted(missing.items())),
         ],
-        "masters": [_span(span, past) for span in spans[:MOST_SPANS]],
-        "odd": [{**one._asdict(), "addresses": list(routers.addresses(one.router))} for one in odd[:MOST_SPANS]],
-        "missed": missed[:MOST_SPANS],
-        "captures": captured[:MOST_SPANS],
-        "adverts": [spell._asdict() for spell in spells[:MOST_SPANS]],
-        "outages": outages[:MOST_SPANS],
-        "servers": _servers(outages, until)[:MOST_SPANS],
+        "masters": [_span(span, index) for span in spans[:MAX_SPANS]],
+        "odd": [{**one._asdict(), "addresses": list(routers.addresses(one.router))} for one in anomalies[:MAX_SPANS]],
+        "missed": missed[:MAX_SPANS],
+        "captures": captured[:MAX_SPANS],
+        "adverts": [spell._asdict() for spell in spells[:MAX_SPANS]],
+        "outages": outages[:MAX_SPANS],
+        "servers": _servers(outages, until)[:MAX_SPANS],
         "events": table,
         "left_out": {
             **less,
-            "masters": max(0, len(spans) - MOST_SPANS),
-            "missed": max(0, len(missed) - MOST_SPANS),
-            "odd": max(0, len(odd) - MOST_SPANS),
-            "outages": max(0, len(outages) - MOST_SPANS),
-            "adverts": max(0, len(spells) - MOST_SPANS),
-            "captures": max(0, len(captured) - MOST_SPANS),
+            "masters": max(0, len(spans) - MAX_SPANS),
+            "missed": max(0, len(missed) - MAX_SPANS),
+            "odd": max(0, len(anomalies) - MAX_SPANS),
+            "outages": max(0, len(outages) - MAX_SPANS),
+            "adverts": max(0, len(spells) - MAX_SPANS),
+            "captures": max(0, len(captured) - MAX_SPANS),
         },
     }
     return {**document, "summary": summary(document)}
@@ -130,8 +130,8 @@ def report(
 
 def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> events.Log:
     """The events of one host, with those that only several lines together prove."""
-    happened, before = events.of_host(host, log, clock_of)
-    return events.Log(reloads.mark_reverts(reloads.mark_removals(kills.mark_kills(before, happened))), before)
+    host_events, before = events.of_host(host, log, clock_of)
+    return events.Log(reloads.mark_reverts(reloads.mark_removals(kills.mark_kills(before, host_events))), before)
 
 
 def _on_host(host: str, log: Mapping[str, Any], clock_of: Clock) -> list[CaptureFile]:
@@ -163,8 +163,8 @@ def _captures(
 
 def _within(log: events.Log, since: float, until: float) -> events.Log:
     """The part of the log in the requested time. More was read because clocks can be wrong. Earlier states are kept."""
-    earlier = [one for one in log.happened if one.at < since and one.kind == "vrrp-state"]
-    return events.Log([one for one in log.happened if since <= one.at <= until], [*log.before, *earlier])
+    earlier = [one for one in log.events if one.at < since and one.kind == "vrrp-state"]
+    return events.Log([one for one in log.events if since <= one.at <= until], [*log.before, *earlier])
 
 
 def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clock) -> dict[str, Any]:
@@ -173,21 +173,21 @@ def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clo
         "host": host,
         "asked": True,
         "engine": " and ".join(sorted(engines)),
-        "lines": len(read.happened),
+        "lines": len(read.events),
         "clock": clock_of._asdict(),
         "left_out": log["left_out"],
     }
 
 
-def _span(span: holders.Span, past: Past) -> dict[str, Any]:
-    return {**span._asdict(), "addresses": list(past.routers.addresses(span.router))}
+def _span(span: holders.Span, index: EventIndex) -> dict[str, Any]:
+    return {**span._asdict(), "addresses": list(index.routers.addresses(span.router))}
 
 
-def _outages(happened: Iterable[events.Event]) -> list[dict[str, Any]]:
+def _outages(host_events: Iterable[events.Event]) -> list[dict[str, Any]]:
     """The times in which each director had a server of a service down. end: None if that lasted until the end."""
     out: dict[tuple[str, str, str], dict[str, Any]] = {}
     outages: list[dict[str, Any]] = []
-    for one in happened:
+    for one in host_events:
         if one.kind not in ("server-up", "server-down", "server-removed"):
             continue
         service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
@@ -213,19 +213,19 @@ def _servers(outages: Iterable[Mapping[str, Any]], until: float) -> list[dict[st
     return list(servers.values())
 
 
-def _missed(past: Past) -> list[dict[str, Any]]:
+def _missed(index: EventIndex) -> list[dict[str, Any]]:
     """The times in which the adverts of a master did not arrive at another director, as proved by its takeover."""
     rows = []
-    for one in past.happened:
+    for one in index.events:
         if one.kind != "vrrp-state":
             continue
-        moved = holders.move(one, past.routers)
-        missed = causes.missed(moved, one.fields.get("vrrp_instance", ""), past)
+        change = holders.move(one, index.routers)
+        missed = causes.missed(change, one.fields.get("vrrp_instance", ""), index)
         if missed:
-            addresses = list(past.routers.addresses(moved.router))
+            addresses = list(index.routers.addresses(change.router))
             rows.append(
                 {
-                    "router": moved.router,
+                    "router": change.router,
                     "addresses": addresses,
                     "sender": missed[0],
                     "host": one.host,
@@ -242,21 +242,23 @@ def summary(document: Mapping[str, Any]) -> list[str]:
     for one in document["directors"]:
         if one["asked"] and abs(one["clock"]["offset"]) >= 1:
             way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
-            length = lasted(abs(one["clock"]["offset"]))
+            length = format_duration(abs(one["clock"]["offset"]))
             lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
     for one in document["odd"][:10]:
-        what = ", ".join(one["addresses"][:3]) or one["router"]
-        who = f"{' and '.join(one['hosts'])} were both master of" if one["hosts"] else "nobody was master of"
-        length = lasted(one["end"] - one["begin"])
-        lines.append(f"{who} {what} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
+        subject = ", ".join(one["addresses"][:3]) or one["router"]
+        holders_text = f"{' and '.join(one['hosts'])} were both master of" if one["hosts"] else "nobody was master of"
+        length = format_duration(one["end"] - one["begin"])
+        lines.append(f"{holders_text} {subject} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
     if len(document["odd"]) > 10:
         lines.append(f"that happened {len(document['odd']) - 10} more times")
-    took = [one for one in document["events"] if one["kind"] == "vrrp-state" and "became master" in one["what"]]
-    lines += [f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in took[:5]]
+    takeovers = [one for one in document["events"] if one["kind"] == "vrrp-state" and "became master" in one["what"]]
+    lines += [
+        f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in takeovers[:5]
+    ]
     broken = [one for one in document["events"] if one["kind"] in ("reload-refused", "child-died")]
     lines += [f"{one['host']} at {clock(one['at'])}: {one['cause'] or one['what']}" for one in broken[:5]]
     notable = [one for one in document["events"] if one["kind"] in _NOTABLE or one["what"].endswith(" was reverted")]
-    if not took:  # then no other line would say that a master was lost
+    if not takeovers:  # then no other line would say that a master was lost
         notable += [
             one for one in document["events"] if one["kind"] == "vrrp-state" and "no longer master" in one["what"]
         ]
@@ -265,6 +267,6 @@ def summary(document: Mapping[str, Any]) -> list[str]:
     ]
     servers = sorted({one["server"] for one in document["outages"]})
     if servers:
-        shown = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
-        lines.append(f"real servers that were down: {shown}")
+        server_list = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
+        lines.append(f"real servers that were down: {server_list}")
     return lines or ["nothing happened to an address or a server in this time, as far as the logs show"]

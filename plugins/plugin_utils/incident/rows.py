@@ -12,14 +12,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import ex
 
 from . import causes, holders
 from .events import REVERTED, WARNING, Event
-from .times import clock, lasted
+from .times import clock, format_duration
 
 if TYPE_CHECKING:
-    from .event_index import Past
+    from .event_index import EventIndex
 
-MOST = 2000
+MAX_ROWS = 2000
 """The largest number of rows on a page. The page shows how many were left out."""
-LONGEST = 400
+MAX_TEXT_LENGTH = 400
 """The largest number of characters of a text in a row."""
 _SERVER = ("server-up", "server-down")
 _QUORUM = ("quorum-up", "quorum-down")
@@ -46,38 +46,40 @@ _FINDING = re.compile(r"(?:error|warning)\[([a-z0-9-]+)\]: ")
 _ROUTINE = ("check", "check-failed-once", "script", "vrrp-group", "server-weight", "child-started")
 
 
-def rows(past: Past) -> tuple[list[dict[str, Any]], dict[str, int]]:
+def rows(index: EventIndex) -> tuple[list[dict[str, Any]], dict[str, int]]:
     """The rows in order, and the number of events without a row as {"routine": ..., "less important": ...}."""
     subjects: dict[tuple[str, ...], list[Event]] = {}
     routine = 0
-    for one in past.happened:
-        rank = None if _is_reported(one, past) else _rank(one)
+    for one in index.events:
+        rank = None if _is_reported(one, index) else _rank(one)
         if rank is None:
             routine += 1
             continue
         subjects.setdefault((str(rank), one.host, *_subject(one)), []).append(one)
-    chosen: list[tuple[int, float, Event, list[Event]]] = []
+    selected: list[tuple[int, float, Event, list[Event]]] = []
     for (rank_text, *_subject_of), group in subjects.items():
         rank = int(rank_text)
         if len(group) > _REPEATED[rank]:
-            chosen.append((rank, group[0].at, group[0], group[1:]))
+            selected.append((rank, group[0].at, group[0], group[1:]))
         else:
-            chosen += [(rank, one.at, one, []) for one in group]
-    chosen.sort(key=lambda each: each[:2])
-    kept, rest = chosen[:MOST], chosen[MOST:]
-    result = [_row(one, more, past) for _rank_of, _at, one, more in sorted(kept, key=lambda each: each[1])]
+            selected += [(rank, one.at, one, []) for one in group]
+    selected.sort(key=lambda each: each[:2])
+    visible, rest = selected[:MAX_ROWS], selected[MAX_ROWS:]
+    result = [_row(one, more, index) for _rank_of, _at, one, more in sorted(visible, key=lambda each: each[1])]
     return result, {"routine": routine, "less important": sum(1 + len(more) for *_ignored, more in rest)}
 
 
-def _is_reported(one: Event, past: Past) -> bool:
+def _is_reported(one: Event, index: EventIndex) -> bool:
     """Whether this is the mistake for which a file was refused. The row of the refusal has it."""
-    refused = past.last(one.host, "reload-refused", at=one.at, within=causes.NEAR) if one.kind == "line" else None
-    return refused is not None and _mistake(refused, past) is one
+    refused = (
+        index.last(one.host, "reload-refused", at=one.at, within=causes.CAUSE_WINDOW) if one.kind == "line" else None
+    )
+    return refused is not None and _mistake(refused, index) is one
 
 
-def _mistake(refused: Event, past: Past) -> Event | None:
+def _mistake(refused: Event, index: EventIndex) -> Event | None:
     """The first mistake that is named after a refusal."""
-    lines = past.between(refused.host, "line", refused.at, refused.at + causes.NEAR)
+    lines = index.between(refused.host, "line", refused.at, refused.at + causes.CAUSE_WINDOW)
     return next((one for one in lines if "error[" in one.text), None)
 
 
@@ -103,22 +105,22 @@ def _subject(one: Event) -> tuple[str, ...]:
     return one.kind, one.text
 
 
-def _row(one: Event, more: list[Event], past: Past) -> dict[str, Any]:
-    what, cause = _description(one, past)
+def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, Any]:
+    text, cause = _description(one, index)
     if more and one.kind in _SERVER:
         outs = sum(each.kind == "server-down" for each in (one, *more))
-        what = f"{one.fields.get('real_server')} of {one.fields.get('virtual_server')} went down {outs} times"
+        text = f"{one.fields.get('real_server')} of {one.fields.get('virtual_server')} went down {outs} times"
     if more and one.kind in _QUORUM:
         losses = sum(each.kind == "quorum-down" for each in (one, *more))
-        what = f"{one.fields.get('virtual_server')} lost its quorum {losses} times"
+        text = f"{one.fields.get('virtual_server')} lost its quorum {losses} times"
     row = {
         "at": round(one.at, 3),
         "host": one.host,
         "kind": one.kind,
-        "what": _shortened(what),
+        "what": _shortened(text),
         "cause": _shortened(cause),
     }
-    if one.text and one.text != what:
+    if one.text and one.text != text:
         row["line"] = _shortened(one.text)
     if one.kind == "change":
         row["difference"] = list(one.fields["difference"])
@@ -128,17 +130,17 @@ def _row(one: Event, more: list[Event], past: Past) -> dict[str, Any]:
 
 
 def _shortened(text: str) -> str:
-    return text if len(text) <= LONGEST else text[: LONGEST - 1] + "…"
+    return text if len(text) <= MAX_TEXT_LENGTH else text[: MAX_TEXT_LENGTH - 1] + "…"
 
 
-def _description(one: Event, past: Past) -> tuple[str, str]:
+def _description(one: Event, index: EventIndex) -> tuple[str, str]:
     """(the event, its cause) as texts."""
     if one.kind == "vrrp-state":
-        return _state(one, past)
+        return _state(one, index)
     fields = one.fields
     if one.kind in _SERVER:
         word = "is up" if one.kind == "server-up" else "is down"
-        return f"{fields.get('real_server')} of {fields.get('virtual_server')} {word}", causes.of_server(one, past)
+        return f"{fields.get('real_server')} of {fields.get('virtual_server')} {word}", causes.of_server(one, index)
     if one.kind == "server-removed":
         return (
             f"{fields.get('real_server')} was removed from {fields.get('virtual_server')}",
@@ -152,36 +154,40 @@ def _description(one: Event, past: Past) -> tuple[str, str]:
     if one.kind == "start":
         if fields["last"] is None:
             return f"{one.host} started", ""
-        how = "after a shutdown" if fields["stopped"] else "without a shutdown before: its power was cut, or it crashed"
-        return f"{one.host} started", f"{how}; its journal ends {lasted(one.at - fields['last'])} before"
+        manner = (
+            "after a shutdown" if fields["stopped"] else "without a shutdown before: its power was cut, or it crashed"
+        )
+        return f"{one.host} started", f"{manner}; its journal ends {format_duration(one.at - fields['last'])} before"
     if one.kind == "clock":
         way = "forward" if fields["seconds"] > 0 else "back"
         return (
-            f"{one.host}'s clock was set {way} by {lasted(abs(fields['seconds']))}",
+            f"{one.host}'s clock was set {way} by {format_duration(abs(fields['seconds']))}",
             f"at some time since {clock(fields['since'])}",
         )
     if one.kind == "change":
-        what = "reverted" if fields["what"] == REVERTED else fields["what"]
-        return f"the configuration of {one.host} was {what}", "; ".join(fields["reasons"])
+        outcome = "reverted" if fields["what"] == REVERTED else fields["what"]
+        return f"the configuration of {one.host} was {outcome}", "; ".join(fields["reasons"])
     if one.kind == "reload-refused":
-        mistake = _mistake(one, past)
+        mistake = _mistake(one, index)
         return one.text.rstrip(":"), mistake.text.splitlines()[0] if mistake else ""
     if one.kind == "child-died" and "why" in fields:
         return one.text, fields["why"]
     finding = _FINDING.search(one.text)
-    known = explain(finding[1]) if finding else None
-    return one.text, known.text if known else ""
+    explanation = explain(finding[1]) if finding else None
+    return one.text, explanation.text if explanation else ""
 
 
-def _state(one: Event, past: Past) -> tuple[str, str]:
-    moved = holders.move(one, past.routers)
+def _state(one: Event, index: EventIndex) -> tuple[str, str]:
+    change = holders.move(one, index.routers)
     instance = one.fields.get("vrrp_instance", "")
-    addresses = past.routers.addresses(moved.router)
-    shown = f"{instance} ({', '.join(addresses[:3])}{', …' if len(addresses) > 3 else ''})" if addresses else instance
-    if moved.after == "MASTER":
-        what = f"{one.host} became master of {shown}"
-    elif moved.before == "MASTER":
-        what = f"{one.host} is no longer master of {shown}: it is in {moved.after}"
+    addresses = index.routers.addresses(change.router)
+    router_text = (
+        f"{instance} ({', '.join(addresses[:3])}{', …' if len(addresses) > 3 else ''})" if addresses else instance
+    )
+    if change.after == "MASTER":
+        text = f"{one.host} became master of {router_text}"
+    elif change.before == "MASTER":
+        text = f"{one.host} is no longer master of {router_text}: it is in {change.after}"
     else:
-        what = f"{one.host} is in {moved.after} for {shown}"
-    return what, causes.of_state(moved, instance, past)
+        text = f"{one.host} is in {change.after} for {router_text}"
+    return text, causes.of_state(change, instance, index)

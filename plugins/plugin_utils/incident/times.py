@@ -18,13 +18,13 @@ def clock(at: float) -> str:
     return dt.datetime.fromtimestamp(round(at, 1)).astimezone().strftime("%H:%M:%S.%f")[:-5]
 
 
-def lasted(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """The text for a duration."""
     if seconds < 60:
         return f"{seconds:.1f} s"
-    whole = round(seconds)
-    hours, minutes = whole // 3600, whole // 60 % 60
-    return f"{hours} h {minutes} min" if hours else f"{minutes} min {whole % 60} s"
+    rounded = round(seconds)
+    hours, minutes = rounded // 3600, rounded // 60 % 60
+    return f"{hours} h {minutes} min" if hours else f"{minutes} min {rounded % 60} s"
 
 
 _AGO = re.compile(r"-\s*(\d+(?:\.\d+)?)\s*(s|m|min|h|d)")
@@ -45,13 +45,13 @@ def moment(text: str, now: float, word: str = "since") -> float:
         return now - float(ago[1]) * _SECONDS[ago[2]]
     if _SECONDS_SINCE_1970.fullmatch(stripped):
         return float(stripped)
-    here = dt.datetime.fromtimestamp(now).astimezone()
+    local_now = dt.datetime.fromtimestamp(now).astimezone()
     try:
         if re.fullmatch(r"\d\d?:\d\d(:\d\d(\.\d+)?)?", stripped):
             time = dt.time.fromisoformat(stripped.zfill(len(stripped) + (stripped.index(":") == 1)))
-            result = dt.datetime.combine(here.date(), time).astimezone()
-            if result > here:
-                result = dt.datetime.combine(here.date() - dt.timedelta(days=1), time).astimezone()
+            result = dt.datetime.combine(local_now.date(), time).astimezone()
+            if result > local_now:
+                result = dt.datetime.combine(local_now.date() - dt.timedelta(days=1), time).astimezone()
             return result.timestamp()
         return dt.datetime.fromisoformat(re.sub(r"(?<=\d)Z$", "+00:00", stripped)).timestamp()
     except (ValueError, OverflowError):

@@ -105,7 +105,7 @@ def test_a_label_has_no_more_than_its_room(name, label):
         holder["host"] = name if holder["host"] == "dir1" else holder["host"]
     labels = [lane["label"] for lane in picture.pictures(seen, found, NAMES)[-1]["lanes"]]
     assert label in labels
-    assert max(map(len, labels)) <= picture.ROOM
+    assert max(map(len, labels)) <= picture.MAX_LABEL_LENGTH
 
 
 def test_a_long_observation_is_shown_twice():

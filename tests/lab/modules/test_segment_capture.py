@@ -63,7 +63,7 @@ def seen():
 
     def take(program: str) -> None:
         with other:
-            taken[program] = capture_io.take("eth0", ADDRESSES, 150, MOST, program)
+            taken[program] = capture_io.capture_frames("eth0", ADDRESSES, 150, MOST, program)
 
     threads = [threading.Thread(target=take, args=(program,)) for program in ("tcpdump", "probe")]
     for thread in threads:
@@ -94,7 +94,7 @@ def timeline(taken, routers):
     """[(time, text without times)]."""
     names = capture_events.Names({"a": ["10.0.0.1", "fe80::1"]}, routers)
     told = capture_events.capture("b", packets.read(taken.data, 0, 4e9), names)
-    return [(one.at, re.sub(r"\d\d:\d\d:\d\d\.\d", "T", one.text)) for one in told.happened]
+    return [(one.at, re.sub(r"\d\d:\d\d:\d\d\.\d", "T", one.text)) for one in told.events]
 
 
 def test_both_programs_give_the_same_timeline(seen) -> None:
@@ -125,7 +125,7 @@ def test_a_capture_ends_when_it_is_full(seen) -> None:
 
 
 def test_the_filter_is_what_tcpdump_makes_of_the_expression(seen) -> None:
-    words = ["tcpdump", "-i", "lo", "-y", "EN10MB", "-s", str(capture.LONGEST), "-dd", capture.FILTER]
+    words = ["tcpdump", "-i", "lo", "-y", "EN10MB", "-s", str(capture.SNAP_LENGTH), "-dd", capture.FILTER]
     done = subprocess.run(words, capture_output=True, text=True, check=True)
     steps = [
         tuple(int(number, 0) for number in re.findall(r"0x[0-9a-f]+|\d+", line)) for line in done.stdout.splitlines()

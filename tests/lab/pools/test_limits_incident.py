@@ -138,7 +138,7 @@ def test_a_capture(segment, program, times):
 
     def take():
         with host:
-            return capture_io.take("eth0", [], 120, capture_io.MEBIBYTES * MIB, program)
+            return capture_io.capture_frames("eth0", [], 120, capture_io.MEBIBYTES * MIB, program)
 
     with trying(Row("incident", "a capture by `lvs.cluster.segment`"), times), ThreadPoolExecutor() as pool:
         taking, sent = pool.submit(take), 0
@@ -157,7 +157,7 @@ def test_captures_on_a_director(tmp_path, times):
         os.truncate(path, 4 * MIB)
         os.utime(path, (BEGIN, BEGIN + LENGTH - age))
     with trying(Row("incident", "captures read on a director"), times):
-        found = capture_io.kept([f"{tmp_path}/*.pcap"], BEGIN, left_out)
+        found = capture_io.read_stored([f"{tmp_path}/*.pcap"], BEGIN, left_out)
     sizes = {one["path"]: len(base64.b64decode(one["data"])) for one in found}
     assert sizes == {str(path): 4 * MIB for path in paths[:4]}
     text = told(left_out=left_out)[1]

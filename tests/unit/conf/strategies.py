@@ -159,12 +159,12 @@ def virtual_address(kind: items.AddressLines) -> st.SearchStrategy[model.Virtual
 
 
 def track(kind: items.TrackLines) -> st.SearchStrategy[model.Track]:
-    weighted = st.builds(model.Track, word, st.integers(-kind.most, kind.most), maybe(st.booleans()))
+    weighted = st.builds(model.Track, word, st.integers(-kind.max_weight, kind.max_weight), maybe(st.booleans()))
     return st.one_of(word.map(model.Track), weighted)
 
 
 def weight(kind: lines.WeightLine) -> st.SearchStrategy[model.TrackWeight]:
-    return st.builds(model.TrackWeight, st.integers(-kind.most, kind.most), st.booleans())
+    return st.builds(model.TrackWeight, st.integers(-kind.maximum, kind.maximum), st.booleans())
 
 
 encap = st.one_of(
@@ -279,11 +279,11 @@ VALUES: dict[type, Any] = {
         ["ok", "^\\d+ \\w", "a\"b'c", "\\\\", "a$A$", "é\udcff\x011", "x{2}#!", "[[:alpha:]]", "include", "\\"]
     ),
     scalars.OptionalWord: lambda kind: st.just("") | words_of(kind.longest),
-    scalars.Words: lambda kind: st.lists(words_of(kind.longest), min_size=kind.least, max_size=min(4, kind.most)).map(
-        tuple
-    ),
+    scalars.Words: lambda kind: st.lists(
+        words_of(kind.longest), min_size=kind.min_count, max_size=min(4, kind.max_count)
+    ).map(tuple),
     scalars.Numbers: lambda kind: st.lists(
-        st.integers(kind.low, kind.high), min_size=kind.least, max_size=min(4, kind.most)
+        st.integers(kind.low, kind.high), min_size=kind.min_count, max_size=min(4, kind.max_count)
     ).map(tuple),
     scalars.Choice: lambda kind: st.sampled_from([*kind.choices, *([kind.bare] if kind.bare is not None else [])]),
     ipvs_lines.Scheduler: lambda kind: st.sampled_from(kind.choices),

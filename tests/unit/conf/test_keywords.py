@@ -74,9 +74,9 @@ def example(kind: scalars.Kind) -> str:
     if isinstance(kind, scalars.Address):
         return ("ff02::12" if kind.family == 6 else "224.0.0.18") if kind.multicast else "10.0.0.3"
     if isinstance(kind, scalars.Words):
-        return " ".join(["word"] * max(1, kind.least))
+        return " ".join(["word"] * max(1, kind.min_count))
     if isinstance(kind, scalars.Numbers):
-        return " ".join([str(kind.low)] * kind.least)
+        return " ".join([str(kind.low)] * kind.min_count)
     return GOOD.get(type(kind), "word")
 
 

@@ -15,6 +15,6 @@ from .mutate import mutated, reads, seeds, words
 @pytest.mark.parametrize("seed", range(5))
 def test_mutated_files(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     # An endless sequence reaches a lower limit in the same way. test_explain.py and `make fuzz` reach the real one.
-    monkeypatch.setattr(expand, "_MOST_LINES", 5000)
+    monkeypatch.setattr(expand, "_MAX_LINES", 5000)
     for _turn, text in zip(range(150), mutated(random.Random(seed), seeds(), words())):
         reads(text, thorough=True)

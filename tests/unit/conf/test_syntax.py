@@ -196,7 +196,7 @@ def test_findings_point_where_the_person_wrote(text: str, line: int, column: int
     ids=lambda text: text[:40],  # pytest copies a test's name many times, also into the environment and the report
 )
 def test_nothing_runs_away(text: str, code: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(expand, "_MOST_LINES", 20_000)
+    monkeypatch.setattr(expand, "_MAX_LINES", 20_000)
     tracemalloc.start()
     try:
         found = read(text, "/etc/ka/t.conf", opener=opener).findings

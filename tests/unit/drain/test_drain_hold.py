@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import hold
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Asked
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Target
 from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
 
 from lvs_agent.checks.protocols.track_file import FileCheck
@@ -81,7 +81,7 @@ VRRP = """vrrp_instance V {
 def test_the_number_that_holds_a_server_out(services, more, numbers):
     found = document(*services, more=more)
     pool_entries = list(hold.pool_entries(found))
-    assert hold.numbers(pool_entries, hold.followed(found), Asked(("10.0.0.1",))) == numbers
+    assert hold.numbers(pool_entries, hold.followed(found), Target(("10.0.0.1",))) == numbers
     for entry in pool_entries:
         for watch in entry.watches:  # as the agent's own check, proved beside keepalived, takes it
             if watch.path in numbers:
@@ -103,5 +103,7 @@ ROW = Row(WEB, "10.0.0.1:80", 0, 0, 0)
 )
 def test_where_keepalived_may_bring_it_back_is_said(files, rows, lasting, said):
     found = document(("192.0.2.80 80", {1: follows("A"), 2: ""}), ("192.0.2.80 443", {1: ""}))
-    lines = list(hold.doubts(list(hold.pool_entries(found)), set(files), rows, Asked(("10.0.0.1",)), lasting=lasting))
+    lines = list(
+        hold.list_warnings(list(hold.pool_entries(found)), set(files), rows, Target(("10.0.0.1",)), lasting=lasting)
+    )
     assert [line.partition(" -> ")[0] for line in lines] == said

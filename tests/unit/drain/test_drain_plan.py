@@ -19,7 +19,7 @@ ROWS = [R1, R2, R1_DNS]
     [(None, None, [R1, R1_DNS]), (80, None, [R1]), (None, DNS, [R1_DNS]), (80, DNS, [])],
 )
 def test_which_destinations_are_the_server(port, service, found):
-    assert plan.concerned(ROWS, plan.Asked(("10.0.0.1", "2001:db8::1"), port, service)) == found
+    assert plan.matching_rows(ROWS, plan.Target(("10.0.0.1", "2001:db8::1"), port, service)) == found
 
 
 PLACES = [(WEB, "10.0.0.1:80"), (None, "10.0.0.2:80"), (DNS, "[2001:db8::1]:53")]
@@ -41,13 +41,13 @@ THERE = "; real servers here: 10.0.0.1:80, 10.0.0.2:80, [2001:db8::1]:53"
     ],
 )
 def test_a_server_that_stands_nowhere(servers, port, service, why):
-    assert plan.unknown(PLACES, plan.Asked(tuple(servers), port, service)) == why
+    assert plan.unknown(PLACES, plan.Target(tuple(servers), port, service)) == why
 
 
 def test_a_long_list_is_cut():
     places = [(None, f"10.0.1.{n}:80") for n in range(25)]
-    assert plan.unknown(places, plan.Asked(("::9",))).endswith(", 10.0.1.19:80 and 5 more")
-    assert plan.unknown([], plan.Asked(("::9",))) == "::9 is in no service here; real servers here: none"
+    assert plan.unknown(places, plan.Target(("::9",))).endswith(", 10.0.1.19:80 and 5 more")
+    assert plan.unknown([], plan.Target(("::9",))) == "::9 is in no service here; real servers here: none"
 
 
 def test_what_the_agent_s_status_names():
@@ -85,7 +85,7 @@ def test_a_server_is_taken_out(rows, mine, record, floor, changes, kept, refused
     ],
 )
 def test_a_server_is_brought_back(mine, record, changes, kept):
-    assert plan.restore(mine, record, plan.Asked(("10.0.0.1",))) == plan.Plan(changes, kept)
+    assert plan.restore(mine, record, plan.Target(("10.0.0.1",))) == plan.Plan(changes, kept)
 
 
 @pytest.mark.parametrize(

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import records_io
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Asked
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.plan import Target
 
-ONE, TWO = Asked(("10.0.0.1",)), Asked(("10.0.0.2",))
+ONE, TWO = Target(("10.0.0.1",)), Target(("10.0.0.2",))
 
 
 @pytest.fixture

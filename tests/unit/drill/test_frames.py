@@ -12,11 +12,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.segment.frames import 
     Advert,
     Sighting,
     arp_probe,
-    asker,
+    build_request,
     link_local,
     mac_bytes,
-    question,
     read,
+    reply_mac,
     solicitation,
 )
 
@@ -72,14 +72,14 @@ def test_our_arp_probe_is_the_kernels_request_without_a_sender():
 
 
 def test_answers_go_to_an_address_that_nobody_has():
-    assert asker("52:54:00:12:34:56") == "56:54:00:12:34:56"
-    assert asker(KEEPALIVED) == "06:00:00:00:00:01"
-    assert asker("00:16:3e:00:00:01") == "06:16:3e:00:00:01"
-    frame = question(KEEPALIVED, asker(KEEPALIVED), "10.1.0.10")
+    assert reply_mac("52:54:00:12:34:56") == "56:54:00:12:34:56"
+    assert reply_mac(KEEPALIVED) == "06:00:00:00:00:01"
+    assert reply_mac("00:16:3e:00:00:01") == "06:16:3e:00:00:01"
+    frame = build_request(KEEPALIVED, reply_mac(KEEPALIVED), "10.1.0.10")
     assert frame[6:12] == mac_bytes(KEEPALIVED)
-    assert frame[22:28] == mac_bytes(asker(KEEPALIVED))
-    assert read(question(KEEPALIVED, asker(KEEPALIVED), "fd00::1")) == Sighting(
-        asker(KEEPALIVED), "fe80::400:ff:fe00:1", "request", "fd00::1"
+    assert frame[22:28] == mac_bytes(reply_mac(KEEPALIVED))
+    assert read(build_request(KEEPALIVED, reply_mac(KEEPALIVED), "fd00::1")) == Sighting(
+        reply_mac(KEEPALIVED), "fe80::400:ff:fe00:1", "request", "fd00::1"
     )
 
 

@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     settled,
     with_owner,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, beside
+from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, combine
 
 ONE, TWO = "192.0.2.80", "192.0.2.81"
 DR, OTHER = {"virtual_ipaddress": [ONE]}, {"virtual_ipaddress": [TWO]}
@@ -55,14 +55,14 @@ def there(facts):
 )
 def test_nothing_goes_before_the_second_run_and_then_all_that_is_old(old, new, goes):
     _, record, facts = run(Record(), BARE, want(old))
-    first, record, facts = run(record, facts, beside("web", record.owners["web"], want(new)))
+    first, record, facts = run(record, facts, combine("web", record.owners["web"], want(new)))
     assert [step for step in first.steps if step.value is None] == []
     assert set(live(old)) | set(live(new)) <= set(there(facts))
     # a boot in between sets both
     units = "".join(value for setting, value in facts.items() if setting.kind is Kind.FILE)
     for setting in {**live(old), **live(new)}:
         assert setting.name.split()[0].replace(".", "/" if setting.kind is Kind.SYSCTL else ".") in units
-    assert run(record, facts, beside("web", record.owners["web"], want(new)))[0].steps == ()
+    assert run(record, facts, combine("web", record.owners["web"], want(new)))[0].steps == ()
 
     second, record, facts = run(record, facts, want(new))
     assert [s.setting.name for s in second.steps if s.setting.kind is Kind.ADDRESS] == goes
@@ -73,4 +73,4 @@ def test_nothing_goes_before_the_second_run_and_then_all_that_is_old(old, new, g
 
 
 def test_without_units_there_are_none():
-    assert beside("web", live([DR]), live([OTHER])) == {**live([DR]), **live([OTHER])}
+    assert combine("web", live([DR]), live([OTHER])) == {**live([DR]), **live([OTHER])}

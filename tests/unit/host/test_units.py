@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import live
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting
-from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, beside
+from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, combine
 
 NAT = live([{"lvs_method": "NAT", "address": "10.0.0.11", "port": 80, "protocol": "tcp", "gateway": "10.0.0.1"}])
 TUN = live([{"lvs_method": "TUN", "virtual_ipaddress": ["192.0.2.1"]}])
@@ -29,7 +29,7 @@ def test_the_way_back_is_held_by_a_service_that_runs():
 def test_a_way_that_is_left_stays_held_until_it_is_taken_away():
     old = {**NAT, **at_boot("web", NAT)}
     moved = live([{"lvs_method": "NAT", "address": "10.0.0.11", "port": 80, "protocol": "tcp", "gateway": "10.0.0.2"}])
-    both = beside("web", old, {**moved, **at_boot("web", moved)})
+    both = combine("web", old, {**moved, **at_boot("web", moved)})
     assert "via 10.0.0.1 " in both[WAY]
     assert "via 10.0.0.2 " in both[WAY]
     assert both[HOLDER] == "active"

@@ -106,15 +106,15 @@ def test_what_is_no_capture(data):
 
 def test_a_file_that_was_cut_off():
     data = pcap((0, advert()), (1, advert()))
-    kept, count, cut = capture.whole(data, len(data) - 1)
+    kept, count, cut = capture.trim(data, len(data) - 1)
     assert (len(kept), count, cut) == (24 + 16 + len(advert()), 1, True)
-    assert capture.whole(data[:-1], len(data)) == (kept, 1, False)
+    assert capture.trim(data[:-1], len(data)) == (kept, 1, False)
 
 
 def test_times_of_another_clock():
     data = pcap((0.25, advert()))
-    assert capture.shifted(capture.shifted(data, -40.5), 40.5) == data
-    assert packets.read(capture.shifted(data, 40), 0, 4e9, ahead=40).packets[0].at == pytest.approx(BEGIN + 0.25)
+    assert capture.shift_times(capture.shift_times(data, -40.5), 40.5) == data
+    assert packets.read(capture.shift_times(data, 40), 0, 4e9, ahead=40).packets[0].at == pytest.approx(BEGIN + 0.25)
 
 
 def lost(**captured):

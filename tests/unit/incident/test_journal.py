@@ -131,7 +131,7 @@ def test_a_journal_that_cannot_be_read(journalctl):
 def test_secrets_stay_on_the_host(tmp_path):
     path = tmp_path / "keepalived.conf"
     path.write_text(FILE)
-    hide = changes_io.hider(changes_io.texts(str(path)), changes_io.document(str(path)))
+    hide = changes_io.make_masker(changes_io.texts(str(path)), changes_io.document(str(path)))
     texts = ["the server said geheim12", "keepalived.conf:8: auth_pass other123", "(VI_1) BACKUP -> MASTER"]
     entries = [{"text": text, "event": "check", "fields": {"text": text}} for text in texts]
     shown = journal.without_secrets(entries, hide)
@@ -151,7 +151,7 @@ def test_what_is_no_secret_stays(event):
         for mark in mark[:1]
     )
     text = event.line % arguments
-    assert changes_io.hider({"now": FILE}, changes_io.document("/nowhere"))(text) == text
+    assert changes_io.make_masker({"now": FILE}, changes_io.document("/nowhere"))(text) == text
 
 
 def test_what_a_file_says_of_its_routers(tmp_path):
@@ -169,7 +169,7 @@ def test_what_a_file_says_of_its_routers(tmp_path):
 
 
 def test_a_router_that_only_the_confirmed_file_has_is_known(tmp_path, monkeypatch):
-    monkeypatch.setattr(changes_io.director_io, "STORE", str(tmp_path))
+    monkeypatch.setattr(changes_io.history_io, "STORE", str(tmp_path))
     (tmp_path / "current.conf").write_text(FILE)
     path = tmp_path / "keepalived.conf"
     path.write_text(FILE.replace("router_id 51", "router_id 999"))
@@ -194,8 +194,8 @@ def test_what_the_kernel_tells(text, level, telling):
 
 
 def test_what_changed(tmp_path, monkeypatch):
-    monkeypatch.setattr(changes_io.director_io, "STORE", str(tmp_path))
-    monkeypatch.setattr(changes_io.director_io, "STATE", str(tmp_path / "change.json"))
+    monkeypatch.setattr(changes_io.history_io, "STORE", str(tmp_path))
+    monkeypatch.setattr(changes_io.state_io, "STATE", str(tmp_path / "change.json"))
     (tmp_path / "previous.conf").write_text(FILE)
     changed = FILE.replace("150", "90").replace("geheim12", "anderes1")
     (tmp_path / "current.conf").write_text(changed)

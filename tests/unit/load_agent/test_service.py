@@ -27,7 +27,7 @@ UNIT = Setting(Kind.UNIT, service.UNIT)
 
 
 def want(source="pass\n", **options):
-    return service.want(service.arguments({**OPTIONS, **options}), source, "/usr/bin/python3", systemd=True)
+    return service.desired_settings(service.arguments({**OPTIONS, **options}), source, "/usr/bin/python3", systemd=True)
 
 
 def started(settings):
@@ -80,11 +80,11 @@ def test_another_program_or_setting_starts_it_anew(other):
 
 
 def test_the_program_that_is_sent_is_the_one_that_was_tested():
-    settings = deploy_io.want(OPTIONS)
+    settings = deploy_io.desired_settings(OPTIONS)
     with open(program_io.__file__, encoding="utf-8") as file:
         assert settings[Setting(Kind.FILE, service.PROGRAM)] == file.read()
     with pytest.raises(ValueError, match="nobody would be answered"):
-        deploy_io.want({**OPTIONS, "allow": []})
+        deploy_io.desired_settings({**OPTIONS, "allow": []})
 
 
 def test_the_module_knows_the_figures_of_the_program():

@@ -162,7 +162,7 @@ def test_what_puts_an_address_there_at_boot(tmp_path) -> None:
     (tmp_path / "folder").mkdir()
     found = other_tools.at_boot(["10.9.0.8"], [f"{tmp_path}/*"])
     assert [(line["line"], line["address"]) for line in found] == [(3, "10.9.0.8")]
-    assert other_tools.held("1: lo    inet 127.0.0.1/8 scope host lo\\ x\n1: lo    inet 10.9.0.8/32 brd 10.9.0.8 scope global lo:0\n") == [
+    assert other_tools.parse_addresses("1: lo    inet 127.0.0.1/8 scope host lo\\ x\n1: lo    inet 10.9.0.8/32 brd 10.9.0.8 scope global lo:0\n") == [
         ("lo", "127.0.0.1", 8), ("lo", "10.9.0.8", 32),
     ]  # fmt: skip
 

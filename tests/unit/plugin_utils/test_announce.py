@@ -9,7 +9,7 @@ import shutil
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.bird_io import MARK, hidden, is_free
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config, check
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.derive import ALIKE, derive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.derive import CONSISTENT_HASHING, derive
 
 from .inventories import SERVICE, inventory
 
@@ -88,7 +88,7 @@ def test_what_follows_for_the_agent() -> None:
     config = derive({"announce": SAID, "virtual_servers": [SERVICE]}, "d1", inventory(), "lvs_cluster").config
     assert "announce" not in config
     assert config["global_defs"]["announce_table"] == announce.TABLE
-    assert ALIKE.items() <= config["virtual_servers"][0].items()
+    assert CONSISTENT_HASHING.items() <= config["virtual_servers"][0].items()
 
 
 @pytest.mark.parametrize(("engine", "errors"), [("agent", 0), ("keepalived", 2)])
@@ -101,7 +101,7 @@ def test_only_the_agent_announces(engine, errors) -> None:
     )
     found = check.check_all(known)
     assert ["announced-engine" in one for one in found.errors] == [True] * errors
-    assert found.odd == []
+    assert found.cluster_warnings == []
 
 
 def test_a_scheduler_that_was_chosen_stays() -> None:

@@ -87,7 +87,7 @@ def test_nobody_s_real_server():
 
 def test_no_errors_in_a_good_cluster():
     out = check_all(inventory(CLUSTER))
-    assert (out.errors, out.odd) == ([], [])
+    assert (out.errors, out.cluster_warnings) == ([], [])
     assert sorted(out.documents) == ["d1", "d2"]
 
 
@@ -124,7 +124,9 @@ def test_directors_that_are_real_servers(cluster, code):
 
 
 def test_a_host_of_the_group_that_nobody_uses():
-    (odd,) = check_all(inventory({**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": ["r1"]}]})).odd
+    (odd,) = check_all(
+        inventory({**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": ["r1"]}]})
+    ).cluster_warnings
     assert odd.startswith("r2: warning[unused-real-server]")
 
 

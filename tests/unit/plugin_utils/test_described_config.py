@@ -58,6 +58,6 @@ def test_between_mappings_the_paths_are_told():
 
 def test_a_finding_of_the_text_is_told_with_its_path():
     made = described({"vrrp_instances": [{**ROUTER, "virtual_ipaddress": [], "no_accept": True, "accept": True}]}, "x")
-    assert {made.shown(found).split(" ")[0] for found in conf.read(made.text or "", "c").findings} == {
+    assert {made.render_finding(found).split(" ")[0] for found in conf.read(made.text or "", "c").findings} == {
         "x.vrrp_instances[0].name:", "x.vrrp_instances[0].no_accept:"
     }  # fmt: skip

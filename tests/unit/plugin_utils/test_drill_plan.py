@@ -27,7 +27,7 @@ HOSTS = ("d1", "d2", "r1", "r2", "client1")
 
 
 def read(said, confirmed=(), **variables):
-    known = drill_plan.Known(OPTIONS, SCENARIOS, HOSTS, {**VARIABLES, **variables}, confirmed)
+    known = drill_plan.Catalogue(OPTIONS, SCENARIOS, HOSTS, {**VARIABLES, **variables}, confirmed)
     return drill_plan.read(yaml.safe_load(said), known, "release")
 
 

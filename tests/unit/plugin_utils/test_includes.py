@@ -67,7 +67,11 @@ def test_what_cannot_be_joined_is_refused(content, includes, message):
 
 def test_a_mistake_is_reported_in_the_included_file():
     made = joined("\n\n\ninclude a\n", includes={"a": "vrrp_script a {\n  script /bin/true\n  intervall 2\n}\n"})
-    assert director_needs.check(made.text, "f", "d1", "agent", made.shown).errors[0].startswith("/etc/keepalived/a:3:")
+    assert (
+        director_needs.check(made.text, "f", "d1", "agent", made.render_finding)
+        .errors[0]
+        .startswith("/etc/keepalived/a:3:")
+    )
 
 
 def test_a_setup_is_carried_whole_and_the_rest_is_named(tmp_path, monkeypatch):

@@ -12,7 +12,7 @@ from .inventories import CLUSTER, GROUPS, HOSTS, ROUTER, SERVICE, inventory
 
 def found(known):
     out = check_all(known)
-    return [line.split("]")[0] for line in out.errors], [line.split("]")[0] for line in out.odd]
+    return [line.split("]")[0] for line in out.errors], [line.split("]")[0] for line in out.cluster_warnings]
 
 
 SHOPS = {"all": list(HOSTS), "directors": ["d1", "d2"], "shops": ["r1", "r2"]}

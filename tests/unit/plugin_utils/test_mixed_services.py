@@ -32,11 +32,11 @@ def inventory(held, services, addresses=ADDRESSES, router=None, **variables):
 def codes(known):
     outcome = check_all(known)
     assert outcome.errors == []
-    return re.findall(r"^\S+(?: \d+)?: warning\[([a-z-]+)\]", "\n".join(outcome.odd), re.MULTILINE)
+    return re.findall(r"^\S+(?: \d+)?: warning\[([a-z-]+)\]", "\n".join(outcome.cluster_warnings), re.MULTILINE)
 
 
 def firewall(known):
-    return director_needs.wanted(check_all(known).documents["d1"], "d1", known)["firewall"]
+    return director_needs.all_needs(check_all(known).documents["d1"], "d1", known)["firewall"]
 
 
 @pytest.mark.parametrize(

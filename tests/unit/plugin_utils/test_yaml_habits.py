@@ -34,7 +34,9 @@ def run(router: str = "", service: str = "", top: str = "", without: str = "") -
 
 
 def findings(outcome: check.Outcome) -> str:
-    return "\n".join([*outcome.errors, *outcome.odd, *(one for each in outcome.warnings.values() for one in each)])
+    return "\n".join(
+        [*outcome.errors, *outcome.cluster_warnings, *(one for each in outcome.warnings.values() for one in each)]
+    )
 
 
 def keywords(block: type = model.Document):

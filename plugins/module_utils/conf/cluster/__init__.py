@@ -6,7 +6,7 @@
 
     check((Director("d1", document, "d1.conf", text), Director("d2", ...)))
 
-The rules are functions of a Cluster, in cluster_vrrp.py and cluster_lvs.py. A finding points to the keyword to change
+The rules are functions of a Cluster, in vrrp.py and lvs.py. A finding points to the keyword to change
 in the file of one director, and names the other director whose file differs.
 """
 
@@ -40,9 +40,9 @@ def check(directors: Sequence[Director], facts: Facts | None = None) -> tuple[Fi
 def _findings(cluster: Cluster) -> tuple[Finding, ...]:
     findings: list[Finding] = []
     for director in cluster.directors:
-        mine = [trouble for trouble in cluster.troubles if trouble.director is director]
-        positions = locate(director, [trouble.path for trouble in mine])
-        for trouble, position in zip(mine, positions):
-            findings.append(Finding(trouble.level, trouble.code, trouble.message, trouble.help, *position))
+        own = [pending for pending in cluster.pending if pending.director is director]
+        positions = locate(director, [pending.path for pending in own])
+        for pending, position in zip(own, positions):
+            findings.append(Finding(pending.level, pending.code, pending.message, pending.help, *position))
     order: dict[object, int] = {director.file or director.name: at for at, director in enumerate(cluster.directors)}
     return tuple(sorted(without_secrets(findings), key=lambda one: (order.get(one.file, 0), one.line, one.column)))

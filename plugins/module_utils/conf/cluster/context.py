@@ -44,7 +44,7 @@ class Director(NamedTuple):
     config_id: str | None = None
 
 
-class Trouble(NamedTuple):
+class PendingFinding(NamedTuple):
     """A finding whose line in the file is not known yet."""
 
     level: str
@@ -64,15 +64,15 @@ class Cluster:
     def __init__(self, directors: Sequence[Director], facts: Facts | None) -> None:
         self.directors = tuple(directors)
         self.facts = facts or {}
-        self.troubles: list[Trouble] = []
+        self.pending: list[PendingFinding] = []
 
     def error(self, code: str, director: Director, path: Path, message: str, help_text: str) -> None:
         """Report a mistake that breaks the cluster."""
-        self.troubles.append(Trouble(ERROR, code, message, help_text, director, path))
+        self.pending.append(PendingFinding(ERROR, code, message, help_text, director, path))
 
     def warning(self, code: str, director: Director, path: Path, message: str, help_text: str) -> None:
         """Report something that works but is probably not intended."""
-        self.troubles.append(Trouble(WARNING, code, message, help_text, director, path))
+        self.pending.append(PendingFinding(WARNING, code, message, help_text, director, path))
 
 
 class Member(NamedTuple):
@@ -103,7 +103,7 @@ def routers(cluster: Cluster) -> list[tuple[Member, ...]]:
     for director in cluster.directors:
         for number, instance in enumerate(director.document.vrrp_instances):
             member = Member(director, number, instance)
-            home = _home(groups, member)
+            home = _find_group(groups, member)
             if home is None:
                 groups.append([member])
             else:
@@ -111,7 +111,7 @@ def routers(cluster: Cluster) -> list[tuple[Member, ...]]:
     return [tuple(members) for members in groups]
 
 
-def _home(groups: Sequence[list[Member]], member: Member) -> list[Member] | None:
+def _find_group(groups: Sequence[list[Member]], member: Member) -> list[Member] | None:
     others = [members for members in groups if all(one.director is not member.director for one in members)]
     for members in others:
         if members[0].instance.name == member.instance.name:

@@ -25,7 +25,7 @@ def _title(server: VirtualServer) -> str:
     return f"{server.address} {server.port or 0} {effective.protocol(server)}"
 
 
-def _shape(server: VirtualServer) -> dict[str, Any]:
+def _shape(server: VirtualServer) -> dict[str, object]:
     """The values that must be the same on all directors, by attribute."""
     return {
         "lvs_sched": server.lvs_sched or "wlc",
@@ -48,16 +48,16 @@ def services_agree(cluster: Cluster) -> None:
     """All directors must have the same virtual servers with the same real servers, so that a takeover changes
     nothing."""
     first, *others = cluster.directors
-    theirs = {_title(server): (at, server) for at, server in enumerate(first.document.virtual_servers)}
+    reference_servers = {_title(server): (at, server) for at, server in enumerate(first.document.virtual_servers)}
     for director in others:
-        mine = {_title(server): (at, server) for at, server in enumerate(director.document.virtual_servers)}
-        for title, (at, server) in mine.items():
-            if title in theirs:
-                _compare(cluster, director, at, server, theirs[title][1])
+        own_servers = {_title(server): (at, server) for at, server in enumerate(director.document.virtual_servers)}
+        for title, (at, server) in own_servers.items():
+            if title in reference_servers:
+                _compare(cluster, director, at, server, reference_servers[title][1])
             else:
                 _missing(cluster, director, at, title, first)
-        for title, (at, _server) in theirs.items():
-            if title not in mine:
+        for title, (at, _server) in reference_servers.items():
+            if title not in own_servers:
                 _missing(cluster, first, at, title, director)
 
 
@@ -70,22 +70,22 @@ def _missing(cluster: Cluster, director: Director, at: int, title: str, other: D
 def _compare(cluster: Cluster, director: Director, at: int, server: VirtualServer, other: VirtualServer) -> None:
     reference = cluster.directors[0].name
     help_text = f"the same as on {reference}: connections would break or move at a takeover"
-    title, theirs = f"virtual_server {_title(server)}", _shape(other)
+    title, reference_shape = f"virtual_server {_title(server)}", _shape(other)
     for attribute, value in _shape(server).items():
-        if value != theirs[attribute]:
+        if value != reference_shape[attribute]:
             path: tuple[str | int, ...] = ("virtual_servers", at)
             if getattr(server, attribute) is not None:
                 path = (*path, attribute)
             message = f"{title}: {attribute} is not that of {reference}"
             cluster.warning("service-differs", director, path, message, help_text)
-    mine, others = _reals(server), _reals(other)
-    for key in sorted(mine.keys() ^ others.keys()):
+    own_reals, others = _reals(server), _reals(other)
+    for key in sorted(own_reals.keys() ^ others.keys()):
         address, port = key
-        path = ("virtual_servers", at, "real_servers", mine[key]) if key in mine else ("virtual_servers", at)
-        what = f"{'has in excess' if key in mine else 'lacks'} real_server {address} {port}"
-        cluster.warning("service-differs", director, path, f"{title}: {what}", help_text)
-    for key in sorted(mine.keys() & others.keys()):
-        _compare_reals(cluster, director, (at, mine[key]), server, (other, other.real_servers[others[key]]))
+        path = ("virtual_servers", at, "real_servers", own_reals[key]) if key in own_reals else ("virtual_servers", at)
+        difference = f"{'has in excess' if key in own_reals else 'lacks'} real_server {address} {port}"
+        cluster.warning("service-differs", director, path, f"{title}: {difference}", help_text)
+    for key in sorted(own_reals.keys() & others.keys()):
+        _compare_reals(cluster, director, (at, own_reals[key]), server, (other, other.real_servers[others[key]]))
 
 
 def _compare_reals(
@@ -93,24 +93,24 @@ def _compare_reals(
     director: Director,
     at: tuple[int, int],
     server: VirtualServer,
-    beside: tuple[VirtualServer, RealServer],
+    counterpart: tuple[VirtualServer, RealServer],
 ) -> None:
     """Compare a real server on two directors: its weight and its own forwarding method."""
     real, reference = server.real_servers[at[1]], cluster.directors[0].name
-    both = {
-        "weight": (effective.weight(server, real), effective.weight(*beside)),
+    pairs = {
+        "weight": (effective.weight(server, real), effective.weight(*counterpart)),
         "lvs_method": (
             real.lvs_method and real.lvs_method.method,
-            beside[1].lvs_method and beside[1].lvs_method.method,
+            counterpart[1].lvs_method and counterpart[1].lvs_method.method,
         ),
     }
-    for attribute, (mine, theirs) in both.items():
-        if mine != theirs:
+    for attribute, (own_value, other_value) in pairs.items():
+        if own_value != other_value:
             path: tuple[str | int, ...] = ("virtual_servers", at[0], "real_servers", at[1])
             if getattr(real, attribute) is not None:
                 path = (*path, attribute)
-            here, there = ("not set" if one is None else one for one in (mine, theirs))
-            message = f"real_server {real.address}: {attribute} is {here} here, {there} on {reference}"
+            own_text, other_text = ("not set" if one is None else one for one in (own_value, other_value))
+            message = f"real_server {real.address}: {attribute} is {own_text} here, {other_text} on {reference}"
             cluster.warning("service-differs", director, path, message, f"the same as on {reference}")
 
 
@@ -131,10 +131,10 @@ def sync_daemons_agree(cluster: Cluster) -> None:
             cluster.warning("sync-daemon-missing", director, path, message, "write lvs_sync_daemon here too")
             continue
         for word in ("id", "group", "port"):
-            mine, theirs = _sync(director, daemon, word), _sync(first, reference, word)
-            if mine != theirs:
-                message = f"the {word} of lvs_sync_daemon is {mine} here and {theirs} on {first.name}: both are deaf"
-                cluster.error("sync-daemon-differs", director, path, message, f"write {word} {theirs}")
+            value, expected = _sync(director, daemon, word), _sync(first, reference, word)
+            if value != expected:
+                message = f"the {word} of lvs_sync_daemon is {value} here and {expected} on {first.name}: both are deaf"
+                cluster.error("sync-daemon-differs", director, path, message, f"write {word} {expected}")
 
 
 def _sync(director: Director, daemon: LvsSyncDaemon, word: str) -> Any:

@@ -32,7 +32,7 @@ def locate(director: Director, paths: Sequence[Path], *, served: bool = False) -
     if not paths:
         return []
     if director.text is None:
-        return [(f"{director.file or director.name}: {shown(path)}", 0, 0, "") for path in paths]
+        return [(f"{director.file or director.name}: {format_path(path)}", 0, 0, "") for path in paths]
     positions = Positions()
     builder = Builder(positions)
     expander = Expander(builder, positions, director.opener, director.config_id, None)
@@ -40,28 +40,30 @@ def locate(director: Director, paths: Sequence[Path], *, served: bool = False) -
     reader = Reader(positions)
     document = reader.document(builder.top)
     if served:
-        paths = [_written_path(director.document, document, path) for path in paths]
+        paths = [_source_path(director.document, document, path) for path in paths]
     return [_position(positions, reader, document, path) for path in paths]
 
 
-def _written_path(served: object, written: object, path: Path) -> Path:
+def _source_path(served: object, source: object, path: Path) -> Path:
     """The path in the document as it is written, as far as it leads through blocks, and the keyword after them."""
     if len(path) < 2:
         return path
-    part, whole = getattr(served, str(path[0]), None), getattr(written, str(path[0]), None)
+    part, source_part = getattr(served, str(path[0]), None), getattr(source, str(path[0]), None)
     if isinstance(path[1], str):
-        return (path[0], *_written_path(part, whole, path[1:])) if isinstance(whole, Declared) else path[:1]
-    if not isinstance(part, tuple) or not isinstance(whole, tuple) or not isinstance(part[path[1]], Declared):
+        return (path[0], *_source_path(part, source_part, path[1:])) if isinstance(source_part, Declared) else path[:1]
+    if not isinstance(part, tuple) or not isinstance(source_part, tuple) or not isinstance(part[path[1]], Declared):
         return path[:1]
     block = part[path[1]]
     block_class: type = type(block)
     heads = head_names(block_class)
-    alike = [at for at, one in enumerate(whole) if all(getattr(one, key, None) == getattr(block, key) for key in heads)]
-    at = path[1] if path[1] in alike else next(iter(alike), None)
-    return path[:1] if at is None else (path[0], at, *_written_path(block, whole[at], path[2:]))
+    candidates = [
+        at for at, one in enumerate(source_part) if all(getattr(one, key, None) == getattr(block, key) for key in heads)
+    ]
+    at = path[1] if path[1] in candidates else next(iter(candidates), None)
+    return path[:1] if at is None else (path[0], at, *_source_path(block, source_part[at], path[2:]))
 
 
-def shown(path: Path) -> str:
+def format_path(path: Path) -> str:
     """A path as text: vrrp_instances[2].priority."""
     text = "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in path)
     return text.lstrip(".")

@@ -14,11 +14,12 @@ from ..model import effective
 from .context import Member, routers, segment
 
 if TYPE_CHECKING:
+    from ..model.vrrp import AuthHmac
     from .context import Cluster
 
 # in seconds: if two backups become master within a shorter time, both send adverts
-_CLOSE = 0.01
-_PASSWORD = 8
+_MIN_SKEW_DIFFERENCE = 0.01
+_PASSWORD_LENGTH = 8
 
 
 def _pairs(cluster: Cluster) -> Iterator[tuple[Member, Member]]:
@@ -45,13 +46,14 @@ def routers_have_a_backup(cluster: Cluster) -> None:
 def ids_agree(cluster: Cluster) -> None:
     """All instances of a virtual router must have the same VRID."""
     for first, other in _pairs(cluster):
-        mine, theirs = other.instance.virtual_router_id, first.instance.virtual_router_id
-        if mine != theirs:
+        own_value, other_value = other.instance.virtual_router_id, first.instance.virtual_router_id
+        if own_value != other_value:
             message = (
-                f"{other.instance.name} has VRID {mine} here and {theirs} on {first.director.name}: both are master"
+                f"{other.instance.name} has VRID {own_value} here "
+                f"and {other_value} on {first.director.name}: both are master"
             )
             path = other.path("virtual_router_id")
-            cluster.error("vrid-differs", other.director, path, message, f"write virtual_router_id {theirs}")
+            cluster.error("vrid-differs", other.director, path, message, f"write virtual_router_id {other_value}")
 
 
 def ids_are_not_shared(cluster: Cluster) -> None:
@@ -75,14 +77,17 @@ def ids_are_not_shared(cluster: Cluster) -> None:
 def versions_agree(cluster: Cluster) -> None:
     """All instances of a virtual router must have the same VRRP version."""
     for first, other in _pairs(cluster):
-        mine = effective.version(other.document, other.instance)
-        theirs = effective.version(first.document, first.instance)
-        if mine != theirs:
+        own_value = effective.version(other.document, other.instance)
+        other_value = effective.version(first.document, first.instance)
+        if own_value != other_value:
             message = (
-                f"{other.instance.name} speaks VRRPv{mine} here and v{theirs} on {first.director.name}: both are master"
+                f"{other.instance.name} speaks VRRPv{own_value} here "
+                f"and v{other_value} on {first.director.name}: both are master"
             )
             path = other.path("version")
-            cluster.error("version-differs", other.director, path, message, f"write version {theirs} in the instance")
+            cluster.error(
+                "version-differs", other.director, path, message, f"write version {other_value} in the instance"
+            )
 
 
 def intervals_agree(cluster: Cluster) -> None:
@@ -91,19 +96,22 @@ def intervals_agree(cluster: Cluster) -> None:
     VRRPv2 drops adverts with another interval. VRRPv3 uses the interval of the master.
     """
     for first, other in _pairs(cluster):
-        mine = effective.advert_int(other.document, other.instance)
-        theirs = effective.advert_int(first.document, first.instance)
-        if mine == theirs:
+        own_value = effective.advert_int(other.document, other.instance)
+        other_value = effective.advert_int(first.document, first.instance)
+        if own_value == other_value:
             continue
         old = effective.version(other.document, other.instance) == 2
         effect = (
             "VRRPv2 drops such adverts and both are master" if old else "the time of a takeover depends on the master"
         )
         message = (
-            f"advert_int of {other.instance.name} is {mine:g} here and {theirs:g} on {first.director.name}: {effect}"
+            f"advert_int of {other.instance.name} is {own_value:g} here "
+            f"and {other_value:g} on {first.director.name}: {effect}"
         )
         report = cluster.error if old else cluster.warning
-        report("interval-differs", other.director, other.path("advert_int"), message, f"write advert_int {theirs:g}")
+        report(
+            "interval-differs", other.director, other.path("advert_int"), message, f"write advert_int {other_value:g}"
+        )
 
 
 def passwords_agree(cluster: Cluster) -> None:
@@ -121,7 +129,10 @@ def _different_authentication(left: Any, right: Any) -> str:
     one, two = left.authentication, right.authentication
     if (one is None) != (two is None):
         return "authentication"
-    if one and (one.auth_type, (one.auth_pass or "")[:_PASSWORD]) != (two.auth_type, (two.auth_pass or "")[:_PASSWORD]):
+    if one and (one.auth_type, (one.auth_pass or "")[:_PASSWORD_LENGTH]) != (
+        two.auth_type,
+        (two.auth_pass or "")[:_PASSWORD_LENGTH],
+    ):
         return "authentication"
     old, new = left.auth_hmac, right.auth_hmac
     if (old is None) != (new is None):
@@ -131,11 +142,16 @@ def _different_authentication(left: Any, right: Any) -> str:
     return ""
 
 
-def _verifies(left: Any, right: Any) -> bool:
+def _verifies(left: AuthHmac, right: AuthHmac) -> bool:
     """Whether each side has the key that the other one uses. There can be several keys because of key rotation."""
-    ours, theirs = ({item.id: item.value for item in one.keys} for one in (left, right))
-    return all(number not in ours or number not in theirs or ours[number] == theirs[number] for number in ours) and (
-        left.active_key in (None, *theirs) and right.active_key in (None, *ours) and bool(set(ours) & set(theirs))
+    left_keys, right_keys = ({item.id: item.value for item in one.keys} for one in (left, right))
+    return all(
+        number not in left_keys or number not in right_keys or left_keys[number] == right_keys[number]
+        for number in left_keys
+    ) and (
+        left.active_key in (None, *right_keys)
+        and right.active_key in (None, *left_keys)
+        and bool(set(left_keys) & set(right_keys))
     )
 
 
@@ -143,13 +159,13 @@ def addresses_agree(cluster: Cluster) -> None:
     """All directors must have the same addresses, including those that are not in the adverts."""
     for first, other in _pairs(cluster):
         for attribute in ("virtual_ipaddress", "virtual_ipaddress_excluded"):
-            mine, theirs = (
+            own_value, other_value = (
                 {item.address.lower() for item in getattr(one.instance, attribute)} for one in (other, first)
             )
-            lacking, extra = sorted(theirs - mine), sorted(mine - theirs)
-            if lacking or extra:
-                what = f"lacks {', '.join(lacking)}" if lacking else f"has {', '.join(extra)} in excess"
-                message = f"{attribute} of {other.instance.name} {what}, compared with {first.director.name}"
+            missing, extra = sorted(other_value - own_value), sorted(own_value - other_value)
+            if missing or extra:
+                difference = f"lacks {', '.join(missing)}" if missing else f"has {', '.join(extra)} in excess"
+                message = f"{attribute} of {other.instance.name} {difference}, compared with {first.director.name}"
                 help_text = "the same addresses on all directors: a takeover would lose or double some"
                 cluster.error("addresses-differ", other.director, other.path(attribute), message, help_text)
 
@@ -168,7 +184,7 @@ def priorities_differ(cluster: Cluster) -> None:
                 cluster.error("priority-equal", lower.director, path, message, help_text)
                 continue
             apart = (high - low) / 256 * _skew_unit(lower)
-            if len(members) > 2 and apart < _CLOSE and upper is not ranked[0]:
+            if len(members) > 2 and apart < _MIN_SKEW_DIFFERENCE and upper is not ranked[0]:
                 message = (
                     f"priority {low} is {high - low} below that of {upper.director.name}: without a master this one "
                     f"waits only {apart * 1000:.1f} ms longer (skew time), and both may become master"
@@ -183,24 +199,24 @@ def _skew_unit(member: Member) -> float:
     return 1.0 if old else effective.advert_int(member.document, member.instance)
 
 
-def one_master_is_meant(cluster: Cluster) -> None:
+def one_master_is_configured(cluster: Cluster) -> None:
     """At most one director may have state MASTER, and it must be the one with the highest priority."""
     for members in routers(cluster):
         if len(members) < 2:
             continue
-        meant = [member for member in members if member.instance.state == "MASTER"]
+        masters = [member for member in members if member.instance.state == "MASTER"]
         best = max(members, key=lambda one: effective.priority(one.instance))
-        for member in meant[1:]:
-            message = f"{member.instance.name} starts as MASTER on {meant[0].director.name} too"
+        for member in masters[1:]:
+            message = f"{member.instance.name} starts as MASTER on {masters[0].director.name} too"
             help_text = "state MASTER on one director, state BACKUP on the others"
             cluster.warning("two-masters", member.director, member.path("state"), message, help_text)
-        if len(meant) == 1 and effective.priority(meant[0].instance) < effective.priority(best.instance):
-            high, low = effective.priority(best.instance), effective.priority(meant[0].instance)
+        if len(masters) == 1 and effective.priority(masters[0].instance) < effective.priority(best.instance):
+            high, low = effective.priority(best.instance), effective.priority(masters[0].instance)
             message = (
-                f"{meant[0].instance.name} starts as MASTER, but {best.director.name} has priority {high} above {low}"
+                f"{masters[0].instance.name} starts as MASTER, but {best.director.name} has priority {high} above {low}"
             )
             help_text = "write state BACKUP; MASTER belongs to the highest priority"
-            cluster.warning("master-not-highest", meant[0].director, meant[0].path("state"), message, help_text)
+            cluster.warning("master-not-highest", masters[0].director, masters[0].path("state"), message, help_text)
 
 
 def preemption_agrees(cluster: Cluster) -> None:
@@ -251,16 +267,16 @@ def peers_name_each_other(cluster: Cluster) -> None:
         if plain:
             continue
         for member in members:
-            _lacking_peers(cluster, member, members)
+            _report_missing_peers(cluster, member, members)
 
 
-def _lacking_peers(cluster: Cluster, member: Member, members: tuple[Member, ...]) -> None:
-    peers = {_same(peer.address): at for at, peer in enumerate(member.instance.unicast_peer)}
-    known: set[str] = set()
+def _report_missing_peers(cluster: Cluster, member: Member, members: tuple[Member, ...]) -> None:
+    peers = {_canonical(peer.address): at for at, peer in enumerate(member.instance.unicast_peer)}
+    other_addresses: set[str] = set()
     complete = True
     for other in members:
         sources = _sources(cluster, other)
-        known |= sources
+        other_addresses |= sources
         complete = complete and bool(sources)
         if other is member or not sources or sources & set(peers):
             continue
@@ -269,22 +285,24 @@ def _lacking_peers(cluster: Cluster, member: Member, members: tuple[Member, ...]
         path = member.path("unicast_peer")
         cluster.error("peer-missing", member.director, path, message, f"add {source}")
     for address, at in peers.items():
-        if complete and len(members) > 1 and address not in known:
+        if complete and len(members) > 1 and address not in other_addresses:
             message = f"no director of {member.instance.name} sends from {address}"
-            help_text = f"the others send from {', '.join(sorted(known - _sources(cluster, member)))}"
+            help_text = f"the others send from {', '.join(sorted(other_addresses - _sources(cluster, member)))}"
             cluster.warning("peer-unknown", member.director, member.path("unicast_peer", at), message, help_text)
 
 
 def _sources(cluster: Cluster, member: Member) -> set[str]:
     """The possible source addresses of a member: the configured one, or else those of its interface in the facts."""
     if member.source:
-        return {_same(member.source)}
-    known = cluster.facts.get(member.director.name, {}).get(member.instance.interface or "", ())
+        return {_canonical(member.source)}
+    interface_addresses = cluster.facts.get(member.director.name, {}).get(member.instance.interface or "", ())
     family = effective.family(member.instance)
-    return {_same(str(ip_interface(item).ip)) for item in known if ip_interface(item).version == family}
+    return {
+        _canonical(str(ip_interface(item).ip)) for item in interface_addresses if ip_interface(item).version == family
+    }
 
 
-def _same(address: str) -> str:
+def _canonical(address: str) -> str:
     return str(ip_address(address.partition("%")[0]))
 
 
@@ -299,10 +317,10 @@ def addresses_are_in_a_subnet(cluster: Cluster) -> None:
                 where = _address(item.address)
                 if where is None or not nets or any(where in net for net in nets if net.version == where.version):
                     continue
-                shown = ", ".join(str(net) for net in nets)
+                networks = ", ".join(str(net) for net in nets)
                 message = f"{item.address} is in no subnet of {device} on {member.director.name}"
                 path = member.path("virtual_ipaddress", at)
-                cluster.warning("address-off-subnet", member.director, path, message, f"{device} has {shown}")
+                cluster.warning("address-off-subnet", member.director, path, message, f"{device} has {networks}")
 
 
 def _address(text: str) -> IPv4Address | IPv6Address | None:
@@ -320,21 +338,21 @@ def groups_agree(cluster: Cluster) -> None:
     first: dict[frozenset[int], str] = {}
     for director in cluster.directors:
         groups = director.document.vrrp_sync_groups
-        mine = [
+        own_groups = [
             frozenset(names[director.name, name] for name in group.group or () if (director.name, name) in names)
             for group in groups
         ]
         if director is cluster.directors[0]:
-            first = dict(zip(mine, (group.name for group in groups)))
+            first = dict(zip(own_groups, (group.name for group in groups)))
             continue
         reference = cluster.directors[0].name
         for at, group in enumerate(groups):
-            if mine[at] not in first:
+            if own_groups[at] not in first:
                 message = f"{reference} has no sync group of the same virtual routers as {group.name}"
                 help_text = "a takeover would leave half of the group behind: the same members on all directors"
                 cluster.error("sync-group-differs", director, ("vrrp_sync_groups", at, "group"), message, help_text)
         for members, name in first.items():
-            if not any(members & own for own in mine) and members:
+            if not any(members & own for own in own_groups) and members:
                 message = f"sync group {name} of {reference} is missing here"
                 path: tuple[str | int, ...] = ("vrrp_instances", 0) if director.document.vrrp_instances else ()
                 help_text = "a takeover would leave half of the group behind: write the group here too"
@@ -350,7 +368,7 @@ RULES = (
     passwords_agree,
     addresses_agree,
     priorities_differ,
-    one_master_is_meant,
+    one_master_is_configured,
     preemption_agrees,
     tracked_scripts_weigh_enough,
     peers_name_each_other,

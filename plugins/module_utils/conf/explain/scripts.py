@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the findings about scripts on this host mean; see explain.py for the layout."""
+"""Explanations of the findings about scripts on this host."""
 
 from __future__ import annotations
 

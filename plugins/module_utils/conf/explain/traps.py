@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the findings about files that say something else than was meant mean; see explain.py for the layout."""
+"""Explanations of the findings about settings that users often misunderstand."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ from ..findings import InvalidValue
 from ..syntax.words import quoted
 from .fields import head_names
 from .lines import read_address_port, write_address_port
-from .scalars import Kind, check_extra, integer, one
+from .scalars import Kind, check_extra, first_word, integer
 
 
 class Block(Kind):
@@ -25,7 +25,7 @@ class Block(Kind):
         self.block = block
         self.head = tuple(item for item in head_names(block) if item != "members")
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> dict[str, object]:
         """The attributes that the first line of the block sets. Raises InvalidValue."""
         if self.head == ():
             return check_extra(words, 0, {})
@@ -71,14 +71,14 @@ class Checks(Kind):
 
 
 def _name(words: Sequence[str]) -> str:
-    word = one(words, "a name")
+    word = first_word(words, "a name")
     if not word:
         raise InvalidValue("the name is empty", code="empty-value")
     return word
 
 
-def _read_virtual_server(words: Sequence[str]) -> Any:
-    first = one(words, "an address and a port, fwmark MARK, or group NAME")
+def _read_virtual_server(words: Sequence[str]) -> dict[str, object]:
+    first = first_word(words, "an address and a port, fwmark MARK, or group NAME")
     if first not in ("fwmark", "group"):
         return check_extra(words, 2, dict(zip(("address", "port"), read_address_port(words))))
     if len(words) < 2:

@@ -12,12 +12,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from typing import Any
 
 from ...text import octets
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import split_command
-from .scalars import Kind, one
+from .scalars import Kind, first_word
 
 _ESCAPED = re.compile(r"\\(?:([0-7]{3}|x[0-9A-Fa-f]|[\\\"'nrtfa])|.)")  # in the group what both understand alike
 _SAFE = re.compile(r"[A-Za-z0-9_./:,+=^*?-]+\Z")
@@ -29,7 +28,7 @@ class ExpressionWord(Kind):
     raw = True
     shape = "WORD"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> str:
         """words: one string, the text after the keyword."""
         text = words[0]
         try:
@@ -40,7 +39,7 @@ class ExpressionWord(Kind):
             raise InvalidValue(
                 "keepalived takes no expression of several words", "put it in quotes", code="extra-words", word=2
             )
-        value = one(cut, "a value")
+        value = first_word(cut, "a value")
         if not value:
             raise SuspectValue(None, "the value is empty", "take the line away", code="empty-value")
         lost = [match.group() for match in _ESCAPED.finditer(text) if match.group(1) is None]
@@ -53,15 +52,15 @@ class ExpressionWord(Kind):
             )
         return value
 
-    def write(self, value: Any) -> str:
+    def write(self, value: str) -> str:
         if not value or "\0" in value:
             raise ValueError(f"{value!a} is empty or has a NUL")
         if _SAFE.match(value) and not value.startswith("include"):
             return str(value)
-        return f'"{"".join(map(_written, value, value[1:] + " "))}"'
+        return f'"{"".join(map(_escape_character, value, value[1:] + " "))}"'
 
 
-def _written(char: str, following: str) -> str:
+def _escape_character(char: str, following: str) -> str:
     if char == "\\":
         return "\\\\"
     variable = char == "$" and (following.isalnum() or following in "_{")

@@ -78,8 +78,8 @@ class Declared:
 
     def __repr__(self) -> str:
         values = ((name, getattr(self, name)) for name in self.__dataclass_fields__)
-        shown = ", ".join(f"{name}={value!r}" for name, value in values if value is not None and value != ())
-        return f"{self.__class__.__name__}({shown})"
+        arguments = ", ".join(f"{name}={value!r}" for name, value in values if value is not None and value != ())
+        return f"{self.__class__.__name__}({arguments})"
 
 
 @cache

@@ -73,7 +73,7 @@ class RuleLines(Lines):
         self.options = _RULE_OPTIONS + tracking(use)
         self.table = table_of(self.options)
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> Rule:
         parts: dict[str, Any] = {}
         plain: list[str] = []
         places: list[int] = []
@@ -139,7 +139,7 @@ class RuleLines(Lines):
             raise SuspectValue(rule, message, "write preference N", code="no-preference", word=0)
         return rule
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Rule) -> str:
         parts = [value.family] if value.family else []
         parts += write_options(value, self.options)
         if value.type is not None:

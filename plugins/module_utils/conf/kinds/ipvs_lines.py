@@ -15,8 +15,8 @@ from typing import Any
 
 from ..findings import NOTE, InvalidValue, SuspectValue
 from ..syntax.words import quoted
-from .lines import INTERFACE, name, read_numbers, write_numbers
-from .scalars import Choice, Kind, address, check_extra, integer, one
+from .lines import MAX_INTERFACE_LENGTH, name, read_numbers, write_numbers
+from .scalars import Choice, Kind, address, check_extra, first_word, integer
 from .values import LvsSyncDaemon, LvsTimeouts
 
 _MAX_TIMEOUT = 2678400
@@ -28,8 +28,8 @@ class LvsTimeoutsLine(Kind):
     shape = "[tcp N] [tcpfin N] [udp N]"
     value_class = LvsTimeouts
 
-    def read(self, words: Sequence[str]) -> Any:
-        one(words, "at least one of tcp, tcpfin, udp")
+    def read(self, words: Sequence[str]) -> LvsTimeouts:
+        first_word(words, "at least one of tcp, tcpfin, udp")
         names = {"tcp": (0, _MAX_TIMEOUT), "tcpfin": (0, _MAX_TIMEOUT), "udp": (0, _MAX_TIMEOUT)}
         return LvsTimeouts(**read_numbers(words, 0, names))
 
@@ -45,8 +45,8 @@ class SyncDaemonLine(Kind):
     value_class = LvsSyncDaemon
     _numbers = {"id": (0, 255), "maxlen": (1, 65507), "port": (1, 65535), "ttl": (1, 255)}  # noqa: RUF012
 
-    def read(self, words: Sequence[str]) -> Any:
-        interface = name(one(words, "an interface"), "an interface name", INTERFACE)
+    def read(self, words: Sequence[str]) -> LvsSyncDaemon:
+        interface = name(first_word(words, "an interface"), "an interface name", MAX_INTERFACE_LENGTH)
         parts: dict[str, Any] = {}
         at, old = 1, None
         while at < len(words):
@@ -68,15 +68,15 @@ class SyncDaemonLine(Kind):
                 old.level = NOTE
                 at += 1
             else:
-                known = "one of inst, id, maxlen, port, ttl, group"
-                raise InvalidValue(f"'{word}' is not known here", known, code="unknown-option", word=at + 1)
+                help_text = "one of inst, id, maxlen, port, ttl, group"
+                raise InvalidValue(f"'{word}' is not known here", help_text, code="unknown-option", word=at + 1)
         value = LvsSyncDaemon(interface, **parts)
         if old:
             old.value = value
             raise old
         return value
 
-    def _value(self, word: str, text: str, position: int) -> Any:
+    def _value(self, word: str, text: str, position: int) -> int | str:
         try:
             if word in self._numbers:
                 return integer(text, *self._numbers[word])
@@ -85,7 +85,7 @@ class SyncDaemonLine(Kind):
             bad.word = position
             raise
 
-    def write(self, value: Any) -> str:
+    def write(self, value: LvsSyncDaemon) -> str:
         parts = [quoted(value.interface)]
         if value.instance is not None:
             parts += ["inst", quoted(value.instance)]
@@ -103,9 +103,9 @@ class Scheduler(Choice):
     """The name of a scheduler. An unknown name that is not similar to a known one is accepted with a warning, because
     the kernel may have a module for it."""
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> str:
         """Read the name. A misspelt name is refused, because keepalived would use wlc instead."""
-        word = one(words, f"one of {', '.join(self.choices)}")
+        word = first_word(words, f"one of {', '.join(self.choices)}")
         if word in self.choices:
             return check_extra(words, 1, word)
         from ..suggest import nearest  # noqa: PLC0415 - only a mistake needs it

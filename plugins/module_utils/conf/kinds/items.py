@@ -14,7 +14,7 @@ from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import quoted
 from .lines import name, read_address_port, read_numbers, write_address_port, write_numbers
 from .options import Option, read_options, write_options
-from .scalars import FOREVER, Kind, Seconds, address, check_extra, integer, one
+from .scalars import FOREVER, Kind, Seconds, address, check_extra, first_word, integer
 from .values import GroupMember, Linkbeat, Track, UnicastPeer, UpDownDelay, VirtualAddress
 
 _ANY = ("default", "any", "all", "default6")
@@ -33,10 +33,10 @@ class NameList(Kind):
     names = True
     shape = "{ NAME... }"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> tuple[str, ...]:
         return tuple(words)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: tuple[str, ...]) -> str:
         if not all(value):
             raise ValueError("a name is empty")
         return "\n".join(quoted(word) for word in value)
@@ -46,9 +46,9 @@ def _length(where: str, length: str) -> int:
     try:
         return integer(length, 0, 128 if ":" in where else 32)
     except InvalidValue:
-        most = 128 if ":" in where else 32
+        max_length = 128 if ":" in where else 32
         raise InvalidValue(
-            f"/{length} is no prefix length", _as_length(length, most), code="bad-prefix", word=0
+            f"/{length} is no prefix length", _as_length(length, max_length), code="bad-prefix", word=0
         ) from None
 
 
@@ -62,10 +62,10 @@ def _mask_length(mask: str) -> int | None:
     return None
 
 
-def _as_length(mask: str, most: int) -> str:
+def _as_length(mask: str, max_length: int) -> str:
     """A help text: the prefix length for this netmask, or the range of prefix lengths."""
-    length = _mask_length(mask) if most == 32 else None
-    return f"0 to {most}" if length is None else f"write /{length} for the netmask {mask}"
+    length = _mask_length(mask) if max_length == 32 else None
+    return f"0 to {max_length}" if length is None else f"write /{length} for the netmask {mask}"
 
 
 def _as_prefix(where: str, mask: str) -> str:
@@ -74,7 +74,7 @@ def _as_prefix(where: str, mask: str) -> str:
     return f"the length of the prefix follows the address: {where}/{'LENGTH' if length is None else length}"
 
 
-def read_network(word: str) -> tuple[str, Any]:
+def read_network(word: str) -> tuple[str, int | None]:
     """(address, prefix length or None) of `address[/length]`. Raises InvalidValue."""
     where, slash, length = word.partition("/")
     if where not in _ANY:
@@ -100,13 +100,13 @@ class AddressLines(Lines):
             Option("mngtmpaddr", "mngtmpaddr", flag=True),
             Option("noprefixroute", "noprefixroute", flag=True),
             Option("autojoin", "autojoin", flag=True),
-            Option("preferred_lft", "preferred_lft", read=_lifetime, write=_written_lifetime),
+            Option("preferred_lft", "preferred_lft", read=_lifetime, write=_format_lifetime),
             Option("no_track", "no_track", flag=True),
             last,
         )
         self.table = {word: option for option in self.options for word in option.words}
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> VirtualAddress:
         try:
             where, length = read_network(words[0])
         except InvalidValue as bad:
@@ -135,18 +135,18 @@ class AddressLines(Lines):
         if scope is not None and scope not in _SCOPES and not scope.isdigit():
             parts["scope"] = None
             value = VirtualAddress(where, length, **parts)
-            message, known = (
+            message, help_text = (
                 f"'{scope}' is no scope: keepalived ignores it",
                 f"one of {', '.join(_SCOPES)}, or a number",
             )
-            raise SuspectValue(value, message, known, code="unknown-value", word=words.index("scope") + 1)
+            raise SuspectValue(value, message, help_text, code="unknown-value", word=words.index("scope") + 1)
         value = VirtualAddress(where, length, **parts)
         if ":" in where and (value.label or value.scope):
-            what = "label" if value.label else "scope"
-            raise SuspectValue(value, f"{what} is ignored for IPv6", code="useless-option", word=words.index(what))
+            option = "label" if value.label else "scope"
+            raise SuspectValue(value, f"{option} is ignored for IPv6", code="useless-option", word=words.index(option))
         return value
 
-    def write(self, value: Any) -> str:
+    def write(self, value: VirtualAddress) -> str:
         where = value.address
         if where not in _ANY and not _valid(where):
             raise ValueError(f"{value.address!r} is no address")
@@ -174,7 +174,7 @@ def _lifetime(word: str) -> int:
     return FOREVER if word == "forever" else integer(word, 0, FOREVER)
 
 
-def _written_lifetime(value: int) -> str:
+def _format_lifetime(value: int) -> str:
     return "forever" if value == FOREVER else str(value)
 
 
@@ -184,7 +184,7 @@ class PeerLines(Lines):
     value_class = UnicastPeer
     _ttl = {"min_ttl": (0, 255), "max_ttl": (0, 255)}  # noqa: RUF012
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> UnicastPeer:
         try:
             where = address(words[0])
         except InvalidValue as bad:
@@ -197,7 +197,7 @@ class PeerLines(Lines):
             bad.instead = list(words[:1])
             raise
 
-    def write(self, value: Any) -> str:
+    def write(self, value: UnicastPeer) -> str:
         return " ".join([address(value.address), *write_numbers(value, ("min_ttl", "max_ttl"))])
 
 
@@ -206,11 +206,11 @@ class TrackLines(Lines):
 
     value_class = Track
 
-    def __init__(self, what: str) -> None:
-        self.what = what
-        self.most = 254 if what in ("file", "process") else 253
+    def __init__(self, tracked_kind: str) -> None:
+        self.tracked_kind = tracked_kind
+        self.max_weight = 254 if tracked_kind in ("file", "process") else 253
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> Track:
         if len(words) == 1:
             return Track(words[0])
         if words[1] != "weight":
@@ -231,21 +231,21 @@ class TrackLines(Lines):
                     f"'{words[3]}' is not known here", "reverse or noreverse", code="unknown-option", word=3
                 )
             reverse = words[3] == "reverse"
-        if abs(weight) > self.most:
-            near = self.most if weight > 0 else -self.most
-            message = f"the weight of a tracked {self.what} is at most {self.most}"
+        if abs(weight) > self.max_weight:
+            near = self.max_weight if weight > 0 else -self.max_weight
+            message = f"the weight of a tracked {self.tracked_kind} is at most {self.max_weight}"
             raise SuspectValue(Track(words[0], near, reverse), message, f"{near} is used", code="out-of-range", word=2)
         return Track(words[0], weight, reverse)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Track) -> str:
         if value.weight is None:
             if value.reverse is not None:
                 raise ValueError("reverse needs a weight")
             return quoted(value.name)
-        if abs(value.weight) > self.most:
-            raise ValueError(f"{value.weight!r} is not from {-self.most} to {self.most}")
-        turned = {None: "", True: " reverse", False: " noreverse"}[value.reverse]
-        return f"{quoted(value.name)} weight {value.weight}{turned}"
+        if abs(value.weight) > self.max_weight:
+            raise ValueError(f"{value.weight!r} is not from {-self.max_weight} to {self.max_weight}")
+        suffix = {None: "", True: " reverse", False: " noreverse"}[value.reverse]
+        return f"{quoted(value.name)} weight {value.weight}{suffix}"
 
 
 class LinkbeatLines(Lines):
@@ -253,7 +253,7 @@ class LinkbeatLines(Lines):
 
     value_class = Linkbeat
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> Linkbeat:
         if len(words) > 1 and words[1] not in ("MII", "ETHTOOL", "IOCTL"):
             raise InvalidValue(
                 f"'{words[1]}' is not known here", "one of MII, ETHTOOL, IOCTL", code="unknown-value", word=1
@@ -261,7 +261,7 @@ class LinkbeatLines(Lines):
         value = Linkbeat(_name(words[0]), *words[1:2])
         return check_extra(words, 2, value)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Linkbeat) -> str:
         return quoted(value.interface) if value.type is None else f"{quoted(value.interface)} {value.type}"
 
 
@@ -279,7 +279,7 @@ class DelayLines(Lines):
     value_class = UpDownDelay
     _seconds = Seconds(0, 255)
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> UpDownDelay:
         interface = _name(words[0])
         if len(words) < 2:
             raise InvalidValue("needs the delay in seconds", code="missing-value", word=0)
@@ -292,7 +292,7 @@ class DelayLines(Lines):
                 raise
         return check_extra(words, 3, UpDownDelay(interface, *delays))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: UpDownDelay) -> str:
         delays = [value.down] if value.up is None else [value.down, value.up]
         return " ".join([quoted(value.interface), *map(self._seconds.write, delays)])
 
@@ -305,7 +305,7 @@ class MemberLines(Lines):
 
     value_class = GroupMember
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> GroupMember:
         if words[0] == "fwmark":
             return self._mark(words)
         first, dash, end = words[0].partition("-")
@@ -321,9 +321,9 @@ class MemberLines(Lines):
             raise
         return check_extra(words, 2, GroupMember(where, length, end or None, port))
 
-    def _mark(self, words: Sequence[str]) -> Any:
+    def _mark(self, words: Sequence[str]) -> GroupMember:
         try:
-            mark = integer(one(words[1:], "a firewall mark"), 0, 0xFFFFFFFF)
+            mark = integer(first_word(words[1:], "a firewall mark"), 0, 0xFFFFFFFF)
         except InvalidValue as bad:
             bad.word = min(1, len(words) - 1)
             raise

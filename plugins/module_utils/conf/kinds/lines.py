@@ -10,14 +10,13 @@ Long because it contains all these kinds, with a few lines for each.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import command, quoted, split_command, split_script
-from .scalars import Kind, address, check_extra, integer, one
+from .scalars import Kind, address, check_extra, first_word, integer
 from .values import AddressPort, Fifo, Forwarding, GarpExtraIf, HostPort, Script, TrackWeight, UserGroup
 
-INTERFACE = 15
+MAX_INTERFACE_LENGTH = 15
 _STATES = ("master", "backup", "fault", "stop", "notify", "up", "down", "start")
 
 
@@ -33,7 +32,7 @@ class ScriptLine(Kind):
     def __init__(self, *, owner: bool = True, bare: bool = False) -> None:
         self.owner, self.bare = owner, bare
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> Script:
         """words: one string, the text after the keyword."""
         text = words[0]
         try:
@@ -41,7 +40,7 @@ class ScriptLine(Kind):
             cut = text.split() if plain else split_script(text)
             if not cut and self.bare:
                 return Script(())
-            argv = split_command(one(cut, "a command"))
+            argv = split_command(first_word(cut, "a command"))
         except ValueError as wrong:
             raise InvalidValue(f"{wrong}", code="open-quote") from None
         if not argv:
@@ -65,7 +64,7 @@ class ScriptLine(Kind):
             )
         return owned if len(cut) <= 3 else check_extra(cut, 3, owned)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Script) -> str:
         if self.bare and not value.argv:
             return ""
         if (value.user is not None and not self.owner) or (value.group is not None and value.user is None):
@@ -80,10 +79,10 @@ class UserLine(Kind):
     shape = "USER [GROUP]"
     value_class = UserGroup
 
-    def read(self, words: Sequence[str]) -> Any:
-        return check_extra(words, 2, UserGroup(one(words, "a user"), *words[1:2]))
+    def read(self, words: Sequence[str]) -> UserGroup:
+        return check_extra(words, 2, UserGroup(first_word(words, "a user"), *words[1:2]))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: UserGroup) -> str:
         return _joined(value.user, value.group)
 
 
@@ -94,10 +93,10 @@ class FifoLine(Kind):
     shape = "PATH [USER [GROUP]]"
     value_class = Fifo
 
-    def read(self, words: Sequence[str]) -> Any:
-        return check_extra(words, 3, Fifo(one(words, "a path"), *words[1:3]))
+    def read(self, words: Sequence[str]) -> Fifo:
+        return check_extra(words, 3, Fifo(first_word(words, "a path"), *words[1:3]))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Fifo) -> str:
         if value.group is not None and value.user is None:
             raise ValueError(f"{value!r}: a group needs a user")
         return _joined(value.path, value.user, value.group)
@@ -109,8 +108,8 @@ class HostPortLine(Kind):
     shape = "HOST [PORT]"
     value_class = HostPort
 
-    def read(self, words: Sequence[str]) -> Any:
-        where = one(words, "a host name or address")
+    def read(self, words: Sequence[str]) -> HostPort:
+        where = first_word(words, "a host name or address")
         host, colon, port = where.partition(":")
         if colon and port.isdigit():
             raise InvalidValue(
@@ -123,7 +122,7 @@ class HostPortLine(Kind):
             _port(port)
         return check_extra(words, 2, HostPort(where, *words[1:2]))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: HostPort) -> str:
         if value.host.count(":") == 1:
             raise ValueError(f"{value.host!r} is no host")
         if value.port is not None:
@@ -134,10 +133,10 @@ class HostPortLine(Kind):
         return _joined(value.host, value.port)
 
 
-def _port(word: str, least: int = 1) -> int:
+def _port(word: str, minimum: int = 1) -> int:
     """The second word of a line as a port. Raises InvalidValue."""
     try:
-        return integer(word, least, 65535)
+        return integer(word, minimum, 65535)
     except InvalidValue as bad:
         bad.word = 2
         raise
@@ -149,10 +148,10 @@ class AddressPortLine(Kind):
     shape = "ADDRESS [PORT]"
     value_class = AddressPort
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> AddressPort:
         return check_extra(words, 2, AddressPort(*read_address_port(words)))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: AddressPort) -> str:
         return write_address_port(value.address, value.port)
 
 
@@ -161,11 +160,11 @@ class AddressesLine(Kind):
 
     shape = "ADDRESS..."
 
-    def read(self, words: Sequence[str]) -> Any:
-        one(words, "an address")
+    def read(self, words: Sequence[str]) -> tuple[str, ...]:
+        first_word(words, "an address")
         return tuple(address(word) for word in words)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: tuple[str, ...]) -> str:
         if not value:
             raise ValueError("no address")
         return " ".join(write_address_port(each, None) for each in value)
@@ -173,7 +172,7 @@ class AddressesLine(Kind):
 
 def read_address_port(words: Sequence[str]) -> tuple[str, int | None]:
     """(address, port) from one or two words. The port is None if it is missing or 0. Raises InvalidValue."""
-    where = address(one(words, "an address"), with_port=True)
+    where = address(first_word(words, "an address"), with_port=True)
     if len(words) < 2:
         return where, None
     return where, _port(words[1], 0) or None
@@ -214,13 +213,13 @@ def write_numbers(value: object, names: tuple[str, ...]) -> list[str]:
     return [f"{name} {getattr(value, name)}" for name in names if getattr(value, name) is not None]
 
 
-def name(word: str, what: str, longest: int) -> str:
+def name(word: str, description: str, longest: int) -> str:
     """A name that is not too long. Raises InvalidValue."""
     if not word:
-        raise InvalidValue(f"{what} is empty", code="empty-value")
+        raise InvalidValue(f"{description} is empty", code="empty-value")
     if len(word) > longest:
         raise InvalidValue(
-            f"'{word}' is longer than {longest} characters", f"{what} has at most {longest}", code="too-long"
+            f"'{word}' is longer than {longest} characters", f"{description} has at most {longest}", code="too-long"
         )
     return word
 
@@ -234,8 +233,8 @@ class GarpExtraLine(Kind):
     def __init__(self, low: int) -> None:
         self.low = low
 
-    def read(self, words: Sequence[str]) -> Any:
-        one(words, "a number of seconds")
+    def read(self, words: Sequence[str]) -> GarpExtraIf:
+        first_word(words, "a number of seconds")
         every, seconds = False, None
         for at, word in enumerate(words):
             if word == "all":
@@ -250,7 +249,7 @@ class GarpExtraLine(Kind):
             raise InvalidValue("needs a number of seconds", code="missing-value", word=0)
         return GarpExtraIf(seconds, every)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: GarpExtraIf) -> str:
         return f"all {value.interval}" if value.all else str(value.interval)
 
 
@@ -263,18 +262,18 @@ class ForwardingLine(Kind):
     _types = ("ipip", "gue", "gre")
     _checksums = ("nocsum", "csum", "remcsum")
 
-    def read(self, words: Sequence[str]) -> Any:
-        method = one(words, "one of NAT, DR, TUN")
+    def read(self, words: Sequence[str]) -> Forwarding:
+        method = first_word(words, "one of NAT, DR, TUN")
         if method not in self._methods:
-            meant = method.upper()
-            help_text = f"write {meant}" if meant in self._methods else "one of NAT, DR, TUN"
+            upper_case = method.upper()
+            help_text = f"write {upper_case}" if upper_case in self._methods else "one of NAT, DR, TUN"
             message = f"'{method}' is no forwarding method: keepalived would use NAT"
             raise InvalidValue(message, help_text, code="unknown-forwarding")
         if len(words) == 1:
             return Forwarding(method)
         return self._tunnel(method, words)
 
-    def _tunnel(self, method: str, words: Sequence[str]) -> Any:
+    def _tunnel(self, method: str, words: Sequence[str]) -> Forwarding:
         kind, port, checksum, at = None, None, None, 1
         while at < len(words):
             word = words[at]
@@ -292,8 +291,8 @@ class ForwardingLine(Kind):
             elif word in self._checksums:
                 checksum, at = word, at + 1
             else:
-                known = "one of type, port, nocsum, csum, remcsum"
-                raise InvalidValue(f"'{word}' is no tunnel option", known, code="unknown-option", word=at + 1)
+                help_text = "one of type, port, nocsum, csum, remcsum"
+                raise InvalidValue(f"'{word}' is no tunnel option", help_text, code="unknown-option", word=at + 1)
         if (kind == "gue") != (port is not None):
             raise InvalidValue("a gue tunnel needs a port, others have none", code="tunnel-port", word=1)
         if (kind in (None, "ipip") and checksum in ("csum", "remcsum")) or (kind == "gre" and checksum == "remcsum"):
@@ -305,7 +304,7 @@ class ForwardingLine(Kind):
             )
         return value
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Forwarding) -> str:
         parts = [value.method]
         if value.tunnel_type is not None:
             parts += ["type", value.tunnel_type]
@@ -321,19 +320,19 @@ class WeightLine(Kind):
 
     value_class = TrackWeight
 
-    def __init__(self, most: int) -> None:
-        self.most = most
-        self.shape = f"{-most}..{most} [reverse]"
+    def __init__(self, maximum: int) -> None:
+        self.maximum = maximum
+        self.shape = f"{-maximum}..{maximum} [reverse]"
 
-    def read(self, words: Sequence[str]) -> Any:
-        weight = integer(one(words, "a weight"), -self.most, self.most)
+    def read(self, words: Sequence[str]) -> TrackWeight:
+        weight = integer(first_word(words, "a weight"), -self.maximum, self.maximum)
         if len(words) > 1 and words[1] not in ("reverse", "noreverse"):
             raise InvalidValue(f"'{words[1]}' is not known here", "reverse, or nothing", code="unknown-option", word=2)
         return check_extra(words, 2, TrackWeight(weight, words[1:2] == ["reverse"]))
 
-    def write(self, value: Any) -> str:
-        if not -self.most <= value.weight <= self.most:
-            raise ValueError(f"{value.weight!r} is not from {-self.most} to {self.most}")
+    def write(self, value: TrackWeight) -> str:
+        if not -self.maximum <= value.weight <= self.maximum:
+            raise ValueError(f"{value.weight!r} is not from {-self.maximum} to {self.maximum}")
         return f"{value.weight} reverse" if value.reverse else str(value.weight)
 
 

@@ -83,8 +83,8 @@ def unknown_option(word: str, table: Iterable[str], at: int) -> InvalidValue:
     def help_text() -> str:
         from ..suggest import nearest  # noqa: PLC0415 - only a mistake needs it
 
-        meant = nearest(word, tuple(table))
-        return f"did you mean '{meant}'?" if meant else f"one of {', '.join(table)}"
+        suggestion = nearest(word, tuple(table))
+        return f"did you mean '{suggestion}'?" if suggestion else f"one of {', '.join(table)}"
 
     return InvalidValue(f"'{word}' is not known here", help_text, code="unknown-option", word=at)
 

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from ..findings import NOTE, InvalidValue, SuspectValue
@@ -77,7 +77,7 @@ def _enabled(value: bool) -> str:
     return "enabled" if value else "disabled"
 
 
-def _metric(option_word: str, read: Any = u32) -> Option:
+def _metric(option_word: str, read: Callable[[str], int | str] = u32) -> Option:
     def checked(word: str) -> str:
         read(word)
         return word
@@ -155,7 +155,7 @@ class RouteLines(Lines):
         self.options = _ROUTE_OPTIONS + tracking(use)
         self.table = table_of(self.options)
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> Route:
         parts: dict[str, Any] = {}
         old: SuspectValue | None = None
         at = 0
@@ -218,7 +218,7 @@ class RouteLines(Lines):
             raise unknown_option(word, (*self.table, "encap", "nexthop", *_PLACINGS), at)
         return at + 1
 
-    def write(self, value: Any) -> str:
+    def write(self, value: Route) -> str:
         if not value.to:
             raise ValueError("a route needs a destination")
         parts = [word for word in (value.family, value.type) if word is not None]
@@ -229,11 +229,11 @@ class RouteLines(Lines):
                 parts += [option.word, "lock", quoted(item.value)] if item.lock else [option.word, quoted(item.value)]
             elif not option.lockable:
                 parts += write_options(value, (option,))
-        parts += _written_encap(value.encap)
+        parts += _format_encap(value.encap)
         if value.placing is not None:
             parts.append(value.placing)
         for hop in value.nexthops:
-            parts += ["nexthop", *write_options(hop, _HOP_OPTIONS), *_written_encap(hop.encap)]
+            parts += ["nexthop", *write_options(hop, _HOP_OPTIONS), *_format_encap(hop.encap)]
         return " ".join(parts)
 
 
@@ -241,9 +241,11 @@ _TO = Option("to", "to", read=network)
 
 
 def _legacy(word: str, better: str, at: int) -> SuspectValue:
-    odd = SuspectValue(None, f"'{word}' is an old word for {better}", f"write {better}", code="legacy-value", word=at)
-    odd.level = NOTE
-    return odd
+    suspect = SuspectValue(
+        None, f"'{word}' is an old word for {better}", f"write {better}", code="legacy-value", word=at
+    )
+    suspect.level = NOTE
+    return suspect
 
 
 def _read_encap(words: Sequence[str], at: int) -> tuple[Encap, int]:
@@ -263,7 +265,7 @@ def _read_encap(words: Sequence[str], at: int) -> tuple[Encap, int]:
     return Encap(kind, **parts), at
 
 
-def _written_encap(encap: Encap | None) -> list[str]:
+def _format_encap(encap: Encap | None) -> list[str]:
     if encap is None:
         return []
     if encap.labels is not None:

@@ -15,7 +15,7 @@ import re
 from collections.abc import Sequence
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address
-from typing import Any
+from typing import Any, TypeVar
 
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import quoted
@@ -25,6 +25,7 @@ _DECIMAL = re.compile(r"\+?(?:[0-9]+\.?[0-9]*|\.[0-9]+)\Z")
 _IPV4 = re.compile(r"(?:(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(?:\.(?!\Z)|\Z)){4}\Z")
 _TRUE = ("true", "on", "yes")
 _FALSE = ("false", "off", "no")
+_T = TypeVar("_T")
 FOREVER = 4294967295
 
 
@@ -49,29 +50,29 @@ class Kind:
         """The value from the words after the keyword. Raises InvalidValue."""
         raise NotImplementedError
 
-    def write(self, value: object) -> str:
+    def write(self, value: Any) -> str:
         """The text of a value after the keyword, '' if there is none. Raises ValueError."""
         raise NotImplementedError
 
 
-def one(words: Sequence[str], what: str) -> str:
+def first_word(words: Sequence[str], description: str) -> str:
     """The first word after the keyword. Raises InvalidValue if there is none."""
     if not words:
-        raise InvalidValue(f"needs {what}", code="missing-value", word=0)
+        raise InvalidValue(f"needs {description}", code="missing-value", word=0)
     return words[0]
 
 
-def check_extra(words: Sequence[str], most: int, value: object) -> Any:
+def check_extra(words: Sequence[str], max_words: int, value: _T) -> _T:
     """The value, or a SuspectValue if there are further words, which keepalived ignores."""
-    if len(words) > most:
+    if len(words) > max_words:
         raise SuspectValue(
             value,
-            f"'{words[most]}' is ignored",
+            f"'{words[max_words]}' is ignored",
             "take it away, or put all in quotes if it belongs to the text"
             if isinstance(value, str)
             else "take it away",
             code="extra-words",
-            word=most + 1,
+            word=max_words + 1,
         )
     return value
 
@@ -80,9 +81,9 @@ def check_extra(words: Sequence[str], most: int, value: object) -> Any:
 def integer(word: str, low: int, high: int) -> int:
     """A decimal number in a range. Raises InvalidValue."""
     if not _INTEGER.match(word) or len(word) > 21:
-        wanted = f"a number from {low} to {high}"
+        expected = f"a number from {low} to {high}"
         raise InvalidValue(
-            f"'{word}' is not a whole number", lambda: _number_instead(word, wanted, (low, high)), code="not-a-number"
+            f"'{word}' is not a whole number", lambda: _number_help(word, expected, (low, high)), code="not-a-number"
         )
     number = int(word)
     if not low <= number <= high:
@@ -90,13 +91,13 @@ def integer(word: str, low: int, high: int) -> int:
     return number
 
 
-def _number_instead(word: str, wanted: str, limits: tuple[float, float], scale: float = 0) -> str:
+def _number_help(word: str, expected: str, limits: tuple[float, float], scale: float = 0) -> str:
     from ..suggest import instead_of_number  # noqa: PLC0415 - only a mistake needs it
 
-    return instead_of_number(word, wanted, scale, limits)
+    return instead_of_number(word, expected, scale, limits)
 
 
-def _address_instead(word: str, with_port: bool) -> str:
+def _address_help(word: str, with_port: bool) -> str:
     from ..suggest import instead_of_address  # noqa: PLC0415 - only a mistake needs it
 
     return instead_of_address(word, with_port=with_port)
@@ -116,7 +117,7 @@ def address(word: str, family: int = 0, *, with_port: bool = False) -> str:
         else:
             return word
     kind = {4: "an IPv4", 6: "an IPv6"}.get(family, "an IP")
-    raise InvalidValue(f"'{word}' is not {kind} address", lambda: _address_instead(word, with_port), code="bad-address")
+    raise InvalidValue(f"'{word}' is not {kind} address", lambda: _address_help(word, with_port), code="bad-address")
 
 
 def is_ipv6(word: str) -> bool:
@@ -127,7 +128,7 @@ def is_ipv6(word: str) -> bool:
 class Flag(Kind):
     """A keyword without a value. It is true if the keyword is present."""
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> bool:
         return check_extra(words, 0, True)
 
     def write(self, value: object) -> str:
@@ -141,7 +142,7 @@ class OnOff(Kind):
 
     shape = "[true|false]"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> bool:
         if not words:
             return True
         if words[0] in _TRUE or words[0] in _FALSE:
@@ -161,12 +162,12 @@ class Int(Kind):
         self.low, self.high, self.bare = low, high, bare
         self.shape = f"{low}..{high}"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> int:
         if not words and self.bare is not None:
             return self.bare
-        return check_extra(words, 1, integer(one(words, "a number"), self.low, self.high))
+        return check_extra(words, 1, integer(first_word(words, "a number"), self.low, self.high))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: int) -> str:
         if value == self.bare and not self.low <= value <= self.high:
             return ""
         if not self.low <= value <= self.high:
@@ -183,21 +184,21 @@ class Seconds(Kind):
         self.low, self.high, self.zero_is_default = low, high, zero_is_default
         self.shape = f"{plain_number(low)}..{plain_number(high)} s"
 
-    def read(self, words: Sequence[str]) -> Any:
-        word = one(words, "a number of seconds")
+    def read(self, words: Sequence[str]) -> float:
+        word = first_word(words, "a number of seconds")
         if not _DECIMAL.match(word) or len(word) > 30:
-            scale, wanted, limits = self.scale, self.shape, (self.low, self.high)
+            scale, expected, limits = self.scale, self.shape, (self.low, self.high)
             raise InvalidValue(
-                f"'{word}' is not a duration", lambda: _number_instead(word, wanted, limits, scale), code="not-a-number"
+                f"'{word}' is not a duration", lambda: _number_help(word, expected, limits, scale), code="not-a-number"
             )
         number = round(float(word) / self.scale, 6)
         if self.zero_is_default and not number:
             # The file that distributions install contains this 0. keepalived refuses it, and its default is no delay.
-            odd = SuspectValue(
+            suspect = SuspectValue(
                 None, "keepalived does not take 0", "take the line away: none is the default", code="zero-ignored"
             )
-            odd.level = "note"
-            raise odd
+            suspect.level = "note"
+            raise suspect
         if not self.low <= number <= self.high:
             raise InvalidValue(f"{word} is out of range", f"{self.shape}", code="out-of-range")
         if len(word.partition(".")[2]) > 6:
@@ -206,7 +207,7 @@ class Seconds(Kind):
             )
         return check_extra(words, 1, number)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: float) -> str:
         if not self.low <= value <= self.high:
             raise ValueError(f"{value!r} is not from {self.low} to {self.high}")
         return plain_number(value * self.scale)
@@ -235,15 +236,15 @@ class Word(Kind):
     def __init__(self, longest: int = 0) -> None:
         self.longest = longest
 
-    def read(self, words: Sequence[str]) -> Any:
-        word = one(words, "a value")
+    def read(self, words: Sequence[str]) -> str:
+        word = first_word(words, "a value")
         if not word:
             raise SuspectValue(None, "the value is empty", "take the line away", code="empty-value")
         if self.longest and len(word) > self.longest:
             raise InvalidValue(f"'{word}' is longer than {self.longest} characters", code="too-long")
         return check_extra(words, 1, word)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: str) -> str:
         if not value or (self.longest and len(value) > self.longest):
             raise ValueError(f"{value!r} is empty or too long")
         return quoted(value)
@@ -254,10 +255,10 @@ class OptionalWord(Word):
 
     shape = "[WORD]"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> str:
         return super().read(words) if words else ""
 
-    def write(self, value: object) -> str:
+    def write(self, value: str) -> str:
         return super().write(value) if value else ""
 
 
@@ -266,22 +267,22 @@ class Words(Kind):
 
     shape = "WORD..."
 
-    def __init__(self, least: int, most: int, longest: int = 0) -> None:
-        self.least, self.most, self.longest = least, most, longest
+    def __init__(self, min_count: int, max_count: int, longest: int = 0) -> None:
+        self.min_count, self.max_count, self.longest = min_count, max_count, longest
 
-    def read(self, words: Sequence[str]) -> Any:
-        if len(words) < self.least:
-            one((), "a value")
-        for number, word in enumerate(words[: self.most]):
+    def read(self, words: Sequence[str]) -> tuple[str, ...]:
+        if len(words) < self.min_count:
+            first_word((), "a value")
+        for number, word in enumerate(words[: self.max_count]):
             if self.longest and len(word) > self.longest:
                 raise InvalidValue(
                     f"'{word}' is longer than {self.longest} characters", code="too-long", word=number + 1
                 )
-        return check_extra(words, self.most, tuple(words[: self.most]))
+        return check_extra(words, self.max_count, tuple(words[: self.max_count]))
 
-    def write(self, value: Any) -> str:
-        if not self.least <= len(value) <= self.most:
-            raise ValueError(f"{value!r}: from {self.least} to {self.most} words")
+    def write(self, value: tuple[str, ...]) -> str:
+        if not self.min_count <= len(value) <= self.max_count:
+            raise ValueError(f"{value!r}: from {self.min_count} to {self.max_count} words")
         return " ".join(quoted(word) for word in value)
 
 
@@ -290,22 +291,22 @@ class Numbers(Kind):
 
     shape = "NUMBER..."
 
-    def __init__(self, low: int, high: int, least: int = 1, most: int = 1024) -> None:
-        self.low, self.high, self.least, self.most = low, high, least, most
+    def __init__(self, low: int, high: int, min_count: int = 1, max_count: int = 1024) -> None:
+        self.low, self.high, self.min_count, self.max_count = low, high, min_count, max_count
 
-    def read(self, words: Sequence[str]) -> Any:
-        if len(words) < self.least:
-            one((), "a number" if self.least == 1 else f"{self.least} numbers")
+    def read(self, words: Sequence[str]) -> tuple[int, ...]:
+        if len(words) < self.min_count:
+            first_word((), "a number" if self.min_count == 1 else f"{self.min_count} numbers")
         numbers = []
-        for position, word in enumerate(words[: self.most]):
+        for position, word in enumerate(words[: self.max_count]):
             try:
                 numbers.append(integer(word, self.low, self.high))
             except InvalidValue as bad:
                 bad.word = position + 1
                 raise
-        return check_extra(words, self.most, tuple(numbers))
+        return check_extra(words, self.max_count, tuple(numbers))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: tuple[int, ...]) -> str:
         return " ".join(str(number) for number in value)
 
 
@@ -325,20 +326,24 @@ class Choice(Kind):
         self.other = dict(other)
         self.shape = f"[{'|'.join(choices)}]" if bare is not None else "|".join(choices)
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> str:
         if not words and self.bare is not None:
             return self.bare
-        word = one(words, f"one of {', '.join(self.choices)}")
+        word = first_word(words, f"one of {', '.join(self.choices)}")
         if word in self.choices:
             return check_extra(words, 1, word)
         if self.fold and word.upper() in self.choices:
             return check_extra(words, 1, word.upper())
         if word in self.other:
-            meant = self.other[word]
-            odd = SuspectValue(meant, f"'{word}' is an old word for {meant}", f"write {meant}", code="legacy-value")
-            odd.level = "note"
-            raise odd
-        raise InvalidValue(f"'{word}' is not known here", lambda: _instead(word, self.choices), code="unknown-value")
+            suggestion = self.other[word]
+            suspect = SuspectValue(
+                suggestion, f"'{word}' is an old word for {suggestion}", f"write {suggestion}", code="legacy-value"
+            )
+            suspect.level = "note"
+            raise suspect
+        raise InvalidValue(
+            f"'{word}' is not known here", lambda: _choice_help(word, self.choices), code="unknown-value"
+        )
 
     def write(self, value: object) -> str:
         if value == self.bare:
@@ -348,14 +353,14 @@ class Choice(Kind):
         return str(value)
 
 
-def _instead(word: str, choices: tuple[str, ...]) -> str:
+def _choice_help(word: str, choices: tuple[str, ...]) -> str:
     from ..suggest import nearest  # noqa: PLC0415 - only a mistake needs it
 
-    meant = nearest(word, choices)
-    if meant and len(word) < 3 and meant.lower() != word.lower():  # half of such a word is no resemblance
-        meant = None
-    known = f"one of {', '.join(choices)}"
-    return f"did you mean '{meant}'? ({known})" if meant else known
+    suggestion = nearest(word, choices)
+    if suggestion and len(word) < 3 and suggestion.lower() != word.lower():  # half of such a word is no resemblance
+        suggestion = None
+    help_text = f"one of {', '.join(choices)}"
+    return f"did you mean '{suggestion}'? ({help_text})" if suggestion else help_text
 
 
 class Address(Kind):
@@ -366,13 +371,13 @@ class Address(Kind):
     def __init__(self, family: int = 0, *, multicast: bool = False) -> None:
         self.family, self.multicast = family, multicast
 
-    def read(self, words: Sequence[str]) -> Any:
-        word = address(one(words, "an address"), self.family)
+    def read(self, words: Sequence[str]) -> str:
+        word = address(first_word(words, "an address"), self.family)
         if self.multicast and not _is_multicast(word):
             raise InvalidValue(f"{word} is not a multicast address", code="not-multicast")
         return check_extra(words, 1, word)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: str) -> str:
         try:
             return address(value, self.family)
         except InvalidValue as bad:
@@ -388,14 +393,14 @@ class GranularityLine(Kind):
 
     shape = "NETMASK|1..128"
 
-    def read(self, words: Sequence[str]) -> Any:
-        word = one(words, "a netmask or a prefix length")
+    def read(self, words: Sequence[str]) -> str:
+        word = first_word(words, "a netmask or a prefix length")
         if "." not in word:
             integer(word, 1, 128)
             return check_extra(words, 1, word)
         return check_extra(words, 1, address(word, 4))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: str) -> str:
         return str(self.read((value,)))
 
 
@@ -408,10 +413,10 @@ class HexBytes(Kind):
         self.bare = bare
         self.digits = "0123456789abcdefx" if wild else "0123456789abcdef"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> str:
         if not words and self.bare:
             return ""
-        pieces = one(words, "hexadecimal digits").lower().split()
+        pieces = first_word(words, "hexadecimal digits").lower().split()
         values = []
         for piece in pieces:
             for char in piece:
@@ -423,7 +428,7 @@ class HexBytes(Kind):
             raise InvalidValue("the value is empty", code="empty-value")
         return check_extra(words, 1, "".join(values))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: str) -> str:
         if not value and self.bare:
             return ""
         if len(value) % 2 or not value or any(char not in self.digits for char in value):
@@ -436,8 +441,8 @@ class StatusCodes(Kind):
 
     shape = "CODE[-CODE]..."
 
-    def read(self, words: Sequence[str]) -> Any:
-        one(words, "a status code")
+    def read(self, words: Sequence[str]) -> tuple[tuple[int, int], ...]:
+        first_word(words, "a status code")
         ranges = []
         for number, word in enumerate(words):
             low, dash, high = word.partition("-")
@@ -445,15 +450,15 @@ class StatusCodes(Kind):
                 first = integer(low, 100, 599)
                 last = integer(high, 100, 599) if dash else first
             except InvalidValue:
-                listed = re.fullmatch(r"(?:[1-5]\d\d(?:-[1-5]\d\d)?(?:,|\Z))+", word)
-                help_text = f"write {word.replace(',', ' ').strip()}" if listed else "100 to 599, 200-299"
+                comma_list = re.fullmatch(r"(?:[1-5]\d\d(?:-[1-5]\d\d)?(?:,|\Z))+", word)
+                help_text = f"write {word.replace(',', ' ').strip()}" if comma_list else "100 to 599, 200-299"
                 raise InvalidValue(f"'{word}' is no status code or range of them", help_text, word=number + 1) from None
             if first > last:
                 raise InvalidValue(f"the range {word} is backwards", f"{last}-{first}", word=number + 1)
             ranges.append((first, last))
         return tuple(ranges)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: tuple[tuple[int, int], ...]) -> str:
         return " ".join(str(low) if low == high else f"{low}-{high}" for low, high in value)
 
 
@@ -462,7 +467,7 @@ class InitFileLine(Kind):
 
     shape = "[NUMBER] [overwrite]"
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> tuple[str, ...]:
         for number, word in enumerate(words[:2]):
             if word != "overwrite":
                 try:
@@ -472,5 +477,5 @@ class InitFileLine(Kind):
                     raise
         return check_extra(words, 2, tuple(words[:2]))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: tuple[str, ...]) -> str:
         return " ".join(value)

@@ -18,7 +18,7 @@ from typing import Any
 
 from ..findings import InvalidValue
 from ..syntax.words import quoted
-from .scalars import Kind, address, check_extra, integer, one
+from .scalars import Kind, address, check_extra, first_word, integer
 from .values import HmacKey, UseIpvlan, UseVmac
 
 _INTERFACE = 15
@@ -30,7 +30,7 @@ class VmacLine(Kind):
     shape = "[[name] INTERFACE] [MAC] [netlink_notify_msg] [group GROUP]"
     value_class = UseVmac
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> UseVmac:
         parts: dict[str, Any] = {}
         at = 0
         while at < len(words):
@@ -53,7 +53,7 @@ class VmacLine(Kind):
             at += 1
         return UseVmac(**parts)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: UseVmac) -> str:
         parts = _named(value.name, ("netlink_notify_msg", "name", "group"))
         if value.mac is not None:
             parts.append(value.mac)
@@ -94,7 +94,7 @@ class IpvlanLine(Kind):
     shape = "[[name] INTERFACE] [ADDRESS] [bridge|private|vepa] [group GROUP]"
     value_class = UseIpvlan
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> UseIpvlan:
         parts: dict[str, Any] = {}
         at = 0
         while at < len(words):
@@ -117,7 +117,7 @@ class IpvlanLine(Kind):
             at += 1
         return UseIpvlan(**parts)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: UseIpvlan) -> str:
         parts = _named(value.name, ("bridge", "private", "vepa", "name", "group"))
         parts += [word for word in (value.address, value.mode) if word is not None]
         if value.group is not None:
@@ -144,7 +144,7 @@ class HmacKeyLine(Kind):
     value_class = HmacKey
     before_secret = 1
 
-    def read(self, words: Sequence[str]) -> Any:
+    def read(self, words: Sequence[str]) -> HmacKey:
         if len(words) < 2:
             raise InvalidValue("needs an id and a value", code="missing-value", word=0)
         number, value = integer(words[0], 1, 255), words[1]
@@ -154,7 +154,7 @@ class HmacKeyLine(Kind):
             raise InvalidValue(message, "32 to 64 bytes, as hex: digits or characters", code="key-length", word=2)
         return check_extra(words, 2, HmacKey(number, value))
 
-    def write(self, value: Any) -> str:
+    def write(self, value: HmacKey) -> str:
         length = _key_length(value.value)
         if length is not None and not 32 <= length <= 64:
             raise ValueError(f"the key has {length} bytes, not 32 to 64")
@@ -166,15 +166,15 @@ class PeerKeyLine(Kind):
 
     shape = "hex:DIGITS|file:PATH|CHARACTERS"
 
-    def read(self, words: Sequence[str]) -> Any:
-        value = one(words, "a key")
+    def read(self, words: Sequence[str]) -> str:
+        value = first_word(words, "a key")
         length = _key_length(value)
         if length is not None and not 32 <= length <= 64:
             message = f"the key has {length} bytes"
             raise InvalidValue(message, "32 to 64 bytes, as hex: digits or characters", code="key-length")
         return check_extra(words, 1, value)
 
-    def write(self, value: Any) -> str:
+    def write(self, value: str) -> str:
         length = _key_length(value)
         if length is not None and not 32 <= length <= 64:
             raise ValueError(f"the key has {length} bytes, not 32 to 64")

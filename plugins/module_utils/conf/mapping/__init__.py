@@ -23,7 +23,7 @@ from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Keyword, head_names
 from ..kinds.items import MemberLines
 from ..model.spec import spec
-from ..syntax.tree import LONGEST_LINE
+from ..syntax.tree import MAX_LINE_LENGTH
 from ..writer import write
 from .blocks import MappingReader, PathFinding
 from .origins import Origins, origins
@@ -32,7 +32,7 @@ from .values import key_of, plain
 MASK = "********"
 _DOCUMENT = Block(model.Document)
 _MEMBERS = MemberLines()
-_AROUND = 64
+_LINE_OVERHEAD = 64
 """The largest size in bytes of the rest of a line: blanks, prefix and keyword."""
 
 __all__ = [
@@ -48,7 +48,7 @@ __all__ = [
 ]
 
 
-def from_mapping(mapping: Any, path: str = "") -> tuple[model.Document | None, tuple[PathFinding, ...]]:
+def from_mapping(mapping: object, path: str = "") -> tuple[model.Document | None, tuple[PathFinding, ...]]:
     """The document, or None if there are errors, and all findings. path: a prefix for the paths in findings.
 
     The document can always be written as a file, because all its values are possible in keepalived.conf.
@@ -66,7 +66,7 @@ class Described(NamedTuple):
     findings: tuple[PathFinding, ...]
 
 
-def described(mapping: Any, path: str = "") -> Described:
+def described(mapping: object, path: str = "") -> Described:
     """Like from_mapping, but also returns the text of the file, and the place in the mapping for each of its lines."""
     reader = MappingReader()
     document = reader.block(_DOCUMENT, {} if mapping is None else mapping, path)
@@ -75,7 +75,7 @@ def described(mapping: Any, path: str = "") -> Described:
     try:
         text = write(document)
     except ValueError:  # a line is too long: find out which
-        reader = MappingReader(LONGEST_LINE - _AROUND)
+        reader = MappingReader(MAX_LINE_LENGTH - _LINE_OVERHEAD)
         reader.block(_DOCUMENT, mapping, path)
         return Described(None, Origins({}), tuple(reader.findings))
     return Described(text, origins(document, text, reader), tuple(reader.findings))
@@ -105,9 +105,9 @@ def from_json(text: str) -> tuple[model.Document | None, tuple[PathFinding, ...]
 
 def _block(block: Any, mask: bool) -> dict[str, Any]:
     mapping: dict[str, Any] = {}
-    made: type = type(block)
-    of = spec(made)
-    for name in head_names(made):
+    block_class: type = type(block)
+    of = spec(block_class)
+    for name in head_names(block_class):
         value = getattr(block, name)
         if name == "members":
             mapping[name] = [plain(member, _MEMBERS) for member in value]
@@ -126,10 +126,10 @@ def _value(keyword: Keyword, value: Any, mask: bool) -> Any:
     if isinstance(keyword.kind, Block):
         return [_block(one, mask) for one in value] if keyword.many else _block(value, mask)
     if keyword.many or keyword.kind.listed:
-        found = [plain(one, keyword.kind) for one in value]
-        return [_masked(one) for one in found] if mask and keyword.secret else found
-    found = plain(value, keyword.kind)
-    return _masked(found) if mask and keyword.secret else found
+        items = [plain(one, keyword.kind) for one in value]
+        return [_masked(one) for one in items] if mask and keyword.secret else items
+    items = plain(value, keyword.kind)
+    return _masked(items) if mask and keyword.secret else items
 
 
 def _masked(value: Any) -> Any:

@@ -50,19 +50,19 @@ class _Keys:
 
     def __init__(self, block: type) -> None:
         self.heads = {key_of(name): name for name in head_names(block)}
-        self.known: dict[str, tuple[Keyword, Entry | None, bool]] = {}
+        self.by_name: dict[str, tuple[Keyword, Entry | None, bool]] = {}
         of = spec(block)
         by_attribute = {keyword.attribute: keyword for keyword in of.keywords}
         for word, entry in of.words.items():
             keyword = by_attribute[entry.attribute]
-            found = (keyword, entry if isinstance(keyword.kind, Checks) else None, word in keyword.legacy)
-            self.known[word] = found
-            self.known[word.replace("-", "_")] = found
+            key_entry = (keyword, entry if isinstance(keyword.kind, Checks) else None, word in keyword.legacy)
+            self.by_name[word] = key_entry
+            self.by_name[word.replace("-", "_")] = key_entry
         for keyword in of.keywords:
-            self.known[key_of(keyword.attribute)] = (keyword, None, False)
+            self.by_name[key_of(keyword.attribute)] = (keyword, None, False)
         flags = [keyword.word for keyword in of.keywords if isinstance(keyword.kind, Flag)]
         self.opposites = {word: other for word in flags for other in (f"no{word}", f"no_{word}") if other in flags}
-        self.shown = (*self.heads, *(key_of(keyword.attribute) for keyword in of.keywords))
+        self.display_names = (*self.heads, *(key_of(keyword.attribute) for keyword in of.keywords))
 
 
 @cache
@@ -80,7 +80,7 @@ class MappingReader:
         keys. Without them, an object that is in the mapping many times is read once, and its value is shared.
         """
         self.longest, self.origins = longest, origins
-        self._known: dict[tuple[int, int], tuple[Any, Any]] = {}  # by the ids of keyword and item: item and value
+        self._values: dict[tuple[int, int], tuple[Any, Any]] = {}  # by the ids of keyword and item: item and value
         self.findings: list[PathFinding] = []
         self.paths: dict[int, str] = {}
         self.keys: dict[int, dict[str, str]] = {}
@@ -91,37 +91,37 @@ class MappingReader:
         if "address" in kind.head and isinstance(item, str):
             item = {"address": item}
         if block is None or not isinstance(item, dict):
-            help_text = "a mapping of keywords" + (f", such as {_keys(block).shown[0]}" if block else "")
-            self._bad(InvalidValue(f"{shape_of(item)} does not belong here", help_text), path)
+            help_text = "a mapping of keywords" + (f", such as {_keys(block).display_names[0]}" if block else "")
+            self._report_invalid(InvalidValue(f"{shape_of(item)} does not belong here", help_text), path)
             return None
         keys = _keys(block)
         heads: dict[str, Any] = {}
         values: dict[str, Any] = {}
-        said: dict[str, str] = {}
+        keys_used: dict[str, str] = {}
         for key, part in item.items():
             name = str(key)
             if name in keys.heads:
                 heads[keys.heads[name]] = part
-            elif name in keys.known:
-                self._keyword(keys.known[name], name, part, join(path, name), values, said)
+            elif name in keys.by_name:
+                self._keyword(keys.by_name[name], name, part, join(path, name), values, keys_used)
             else:
                 self._unknown(name, block, join(path, name))
         for word, opposite in keys.opposites.items():
-            if word in item and opposite not in item and habits.switch(keys.known[word][0].kind, item[word]) is False:
-                self._bad(habits.false_default(word, opposite), join(path, word))
+            if word in item and opposite not in item and habits.switch(keys.by_name[word][0].kind, item[word]) is False:
+                self._report_invalid(habits.false_default(word, opposite), join(path, word))
         head = self._head(kind, habits.with_port_apart(heads), path)
         for keyword in spec(block).required:
-            if keyword.attribute not in said:
-                self._bad(
+            if keyword.attribute not in keys_used:
+                self._report_invalid(
                     InvalidValue("it is missing", keyword.help, code="missing-keyword"),
                     join(path, key_of(keyword.attribute)),
                 )
         if head is None:
             return None
-        made = block(**{**head, **values})
+        value = block(**{**head, **values})
         if self.origins:
-            self.paths[id(made)], self.keys[id(made)] = path, said
-        return made
+            self.paths[id(value)], self.keys[id(value)] = path, keys_used
+        return value
 
     def _head(self, kind: Block, heads: dict[str, Any], path: str) -> dict[str, Any] | None:
         """The attributes of the first line of the block."""
@@ -129,31 +129,33 @@ class MappingReader:
             with suppress(InvalidValue):
                 return dict(kind.read([text_of(heads.get("address")), text_of(heads["port"])]))
         names = head_names(kind.block) if kind.block else ()
-        found: dict[str, Any] = {}
+        attributes: dict[str, Any] = {}
         if "members" in names:
-            found["members"] = self._items(_MEMBERS, heads.pop("members", None) or (), join(path, "members"))
+            attributes["members"] = self._items(_MEMBERS, heads.pop("members", None) or (), join(path, "members"))
         empty = [name for name, item in heads.items() if item is None]
         heads = {name: item for name, item in heads.items() if item is not None}
         order: tuple[str, ...] = ("group", "fwmark", "name", "address")
         first = next((name for name in order if name in heads), None)
         if not names or names == ("members",):
-            return found
+            return attributes
         if first is None:
-            wanted = [name for name in names if name not in ("port", "members")]
-            help_text = f"write {' or '.join(wanted)}"
-            self._bad(InvalidValue("it is missing", help_text, code="missing-keyword"), join(path, wanted[0]))
+            required = [name for name in names if name not in ("port", "members")]
+            help_text = f"write {' or '.join(required)}"
+            self._report_invalid(
+                InvalidValue("it is missing", help_text, code="missing-keyword"), join(path, required[0])
+            )
             return None
         for name in empty:
-            self._bad(habits.empty_value(None), join(path, name))
+            self._report_invalid(habits.empty_value(None), join(path, name))
         if first in ("group", "name") and habits.is_number(heads[first]):
-            self._bad(habits.number_for_text(), join(path, first))
+            self._report_invalid(habits.number_for_text(), join(path, first))
         if first == "address" and habits.split_endpoint(str(heads[first]))[1] is not None:
             bad = InvalidValue("the address has another port", "keep one of them", code="duplicate-keyword")
-            self._bad(bad, join(path, "port"))
+            self._report_invalid(bad, join(path, "port"))
             return None
         for extra in set(heads) & {"group", "fwmark", "address"} - {first}:
             bad = InvalidValue(f"there is {first} already", "one of address, fwmark, group", code="duplicate-keyword")
-            self._bad(bad, join(path, extra))
+            self._report_invalid(bad, join(path, extra))
         words: list[str] = [first] if first in ("group", "fwmark") else []
         fault = first
         try:
@@ -163,42 +165,44 @@ class MappingReader:
                 words.append(text_of(heads["port"]))
             if first in ("group", "name"):
                 self._fits(_writable(words[-1]))
-            return {**found, **kind.read(words)}
+            return {**attributes, **kind.read(words)}
         except InvalidValue as bad:
-            self._bad(bad, join(path, fault if bad.word == 2 or len(words) < 2 else first))
+            self._report_invalid(bad, join(path, fault if bad.word == 2 or len(words) < 2 else first))
             return None
 
     def _keyword(
         self,
-        known: tuple[Keyword, Entry | None, bool],
+        key_entry: tuple[Keyword, Entry | None, bool],
         name: str,
         item: Any,
         path: str,
         values: dict[str, Any],
-        said: dict[str, str],
+        keys_used: dict[str, str],
     ) -> None:
-        keyword, check, legacy = known
+        keyword, check, legacy = key_entry
         attribute = keyword.attribute
         if check is not None:
-            made = self._check(check, item, path)
-            values[attribute] = (*values.get(attribute, ()), *made)
-            said[attribute] = name
+            checks = self._check(check, item, path)
+            values[attribute] = (*values.get(attribute, ()), *checks)
+            keys_used[attribute] = name
             return
         if item is None and not keyword.required:
-            self._bad(habits.empty_value(keyword.kind, guard=keyword.guard), path)
+            self._report_invalid(habits.empty_value(keyword.kind, guard=keyword.guard), path)
         if item is None or (habits.switch(keyword.kind, item) is False and not isinstance(keyword.kind, OnOff)):
             return
-        if attribute in said and not isinstance(keyword.kind, Checks):
-            again = InvalidValue(f"there is {said[attribute]} already", "keep one of them", code="duplicate-keyword")
-            self._bad(again, path)
+        if attribute in keys_used and not isinstance(keyword.kind, Checks):
+            duplicate = InvalidValue(
+                f"there is {keys_used[attribute]} already", "keep one of them", code="duplicate-keyword"
+            )
+            self._report_invalid(duplicate, path)
             return
         if legacy:
             note = InvalidValue(
                 f"'{name}' is an old word for {keyword.word}", f"write {keyword.word}", code="legacy-keyword"
             )
             note.level = NOTE
-            self._bad(note, path)
-        said[attribute] = name
+            self._report_invalid(note, path)
+        keys_used[attribute] = name
         value = self._value_once(keyword, item, path)
         if isinstance(keyword.kind, Checks):
             values[attribute] = (*values.get(attribute, ()), *value)
@@ -208,13 +212,13 @@ class MappingReader:
     def _value_once(self, keyword: Keyword, item: Any, path: str) -> Any:
         """Like `value`. An item with a finding is read each time, so that the finding names each path."""
         key, before = (id(keyword), id(item)), len(self.findings)
-        if key in self._known:
-            return self._known[key][1]
+        if key in self._values:
+            return self._values[key][1]
         value = self.value(keyword, item, path)
         if keyword.secret:
             self.findings[before:] = [_without(item, finding) for finding in self.findings[before:]]
         if not self.origins and len(self.findings) == before:
-            self._known[key] = item, value
+            self._values[key] = item, value
         return value
 
     def value(self, keyword: Keyword, item: Any, path: str) -> Any:
@@ -226,21 +230,21 @@ class MappingReader:
             if any(finding.level == ERROR for finding in self.findings[before:]):
                 misleading.level = ERROR
             del self.findings[before:]
-            self._bad(misleading, path)
+            self._report_invalid(misleading, path)
         return value
 
     def _read(self, keyword: Keyword, item: Any, path: str) -> Any:
         kind = keyword.kind
         if isinstance(kind, Checks):
-            found: list[Any] = []
+            items: list[Any] = []
             for number, one in enumerate(self._list(item, path)):
-                found += self._named_check(one, f"{path}[{number}]")
-            return found
+                items += self._named_check(one, f"{path}[{number}]")
+            return items
         if isinstance(kind, Block):
             if not keyword.many:
                 return self.block(kind, item, path)
             if kind.block and habits.is_by_name(kind.block, item):
-                self._bad(habits.by_name(kind.block, item), path)
+                self._report_invalid(habits.by_name(kind.block, item), path)
                 return ()
             blocks = [self.block(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
             return tuple(one for one in blocks if one is not None)
@@ -260,13 +264,13 @@ class MappingReader:
                 self._fits(kind.write(value))
             return value
         except SuspectValue as odd:
-            self._bad(odd, path, convert_value_help(kind, item, odd))
+            self._report_invalid(odd, path, convert_value_help(kind, item, odd))
             return odd.value
         except InvalidPart as bad:
-            self._bad(bad.bad, path + bad.part)
+            self._report_invalid(bad.bad, path + bad.part)
             return getattr(bad.bad, "value", None)
         except InvalidValue as bad:
-            self._bad(bad, path, convert_value_help(kind, item, bad))
+            self._report_invalid(bad, path, convert_value_help(kind, item, bad))
             return None
 
     def _report_habits(self, kind: Any, item: Any, path: str) -> None:
@@ -274,13 +278,13 @@ class MappingReader:
         if isinstance(item, dict):
             for key, part in item.items():
                 if part is None:
-                    self._bad(habits.empty_value(None), join(path, str(key)))
+                    self._report_invalid(habits.empty_value(None), join(path, str(key)))
                 elif key in _TEXT_PARTS and habits.is_number(part):
-                    self._bad(habits.number_for_text(), join(path, str(key)))
+                    self._report_invalid(habits.number_for_text(), join(path, str(key)))
         elif habits.has_number_for_text(kind, item):
-            self._bad(habits.number_for_text(), path)
+            self._report_invalid(habits.number_for_text(), path)
         elif habits.is_blank(item) and habits.stands_alone(kind) and not isinstance(kind, _MAY_BE_EMPTY):
-            self._bad(habits.blank_switch(), path)
+            self._report_invalid(habits.blank_switch(), path)
 
     def _fits(self, text: str) -> None:
         """Raises InvalidValue if the value would make its line too long."""
@@ -295,14 +299,14 @@ class MappingReader:
         if isinstance(item, str):
             item = {item: None}
         if not isinstance(item, dict) or len(item) != 1:
-            self._bad(
+            self._report_invalid(
                 InvalidValue(f"{shape_of(item)} does not belong here", "a mapping with one key, as TCP_CHECK"), path
             )
             return []
         ((name, inner),) = item.items()
         words = _checks()
         if str(name) not in words:
-            self._bad(unknown_key(str(name), words), join(path, str(name)))
+            self._report_invalid(unknown_key(str(name), words), join(path, str(name)))
             return []
         return self._check(words[str(name)], inner, join(path, str(name)))
 
@@ -312,35 +316,35 @@ class MappingReader:
         if switch is False:
             return []
         if item == []:
-            self._bad(habits.empty_checks(), path)
+            self._report_invalid(habits.empty_checks(), path)
         if isinstance(item, list):
-            made = [self.block(entry.kind, one or {}, f"{path}[{number}]") for number, one in enumerate(item)]
+            checks = [self.block(entry.kind, one or {}, f"{path}[{number}]") for number, one in enumerate(item)]
         else:
-            made = [self.block(entry.kind, {} if item is None or switch else item, path)]
-        return [one for one in made if one is not None]
+            checks = [self.block(entry.kind, {} if item is None or switch else item, path)]
+        return [one for one in checks if one is not None]
 
     def _list(self, item: Any, path: str) -> list[Any]:
         if item != {}:
             return habits.as_list(item)
-        self._bad(InvalidValue(f"{shape_of(item)} does not belong here", "a list"), path)
+        self._report_invalid(InvalidValue(f"{shape_of(item)} does not belong here", "a list"), path)
         return []
 
     def _unknown(self, name: str, block: type, path: str) -> None:
         if name in GONE:
-            gone = InvalidValue(f"keepalived ignores '{name}'", GONE[name], code="gone-keyword")
-            gone.level = WARNING
-            self._bad(gone, path)
+            dropped = InvalidValue(f"keepalived ignores '{name}'", GONE[name], code="gone-keyword")
+            dropped.level = WARNING
+            self._report_invalid(dropped, path)
             return
         if name in homes():
             title = home(name, block).replace(" of the file", "")
             bad = InvalidValue(f"'{name}' does not belong here", f"it stands {title}", code="misplaced-keyword")
-            self._bad(bad, path)
+            self._report_invalid(bad, path)
             return
-        bad = unknown_key(name, _keys(block).shown)
+        bad = unknown_key(name, _keys(block).display_names)
         help_text = bad.help if bad.help.startswith("did") else ""
-        self._bad(InvalidValue(bad.message, help_text, code="unknown-keyword"), path)
+        self._report_invalid(InvalidValue(bad.message, help_text, code="unknown-keyword"), path)
 
-    def _bad(self, bad: InvalidValue, path: str, help_text: str = "") -> None:
+    def _report_invalid(self, bad: InvalidValue, path: str, help_text: str = "") -> None:
         self.findings.append(PathFinding(bad.level, bad.code, bad.message, help_text or bad.help, path))
 
     @property
@@ -367,10 +371,10 @@ def _without(secret: Any, finding: PathFinding) -> PathFinding:
     """The finding with the secret masked. The description of the mistake stays."""
     from ..masking import MASK, without  # noqa: PLC0415 - only a mistake needs it
 
-    message, known = finding.message, _texts(secret)
-    for text in known:
+    message, secrets = finding.message, _texts(secret)
+    for text in secrets:
         message = message.replace(repr(text), f"'{MASK}'").replace(f"'{text}'", f"'{MASK}'")
-    return replace(finding, message=without(message, known))
+    return replace(finding, message=without(message, secrets))
 
 
 def _texts(item: Any) -> list[str]:

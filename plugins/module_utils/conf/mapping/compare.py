@@ -25,8 +25,8 @@ class Difference(NamedTuple):
     """One value that differs. before and after are None for a missing keyword. Secrets are masked."""
 
     steps: tuple[str | int, ...]
-    before: Any
-    after: Any
+    before: object
+    after: object
 
     @property
     def path(self) -> str:
@@ -38,16 +38,16 @@ class Difference(NamedTuple):
 
     def render(self) -> str:
         """The difference in one line."""
-        return f"{self.path}: {_shown(self.before)} becomes {_shown(self.after)}"
+        return f"{self.path}: {_format_value(self.before)} becomes {_format_value(self.after)}"
 
 
 def meaning(document: Document, *, mask: bool = False) -> dict[str, Any]:
     """The document as a mapping, in which each virtual router has its effective state and priority."""
-    found = to_mapping(document, mask=mask)
-    found.setdefault("global_defs", {})
-    for router, instance in zip(found.get("vrrp_instances", ()), document.vrrp_instances):
+    mapping = to_mapping(document, mask=mask)
+    mapping.setdefault("global_defs", {})
+    for router, instance in zip(mapping.get("vrrp_instances", ()), document.vrrp_instances):
         router.update(state=effective.state(instance), priority=effective.priority(instance))
-    return found
+    return mapping
 
 
 def differences(before: Document, after: Document, ignore: Collection[str] = ()) -> list[Difference]:
@@ -78,5 +78,5 @@ def _value_at(value: Any, steps: tuple[str | int, ...]) -> Any:
     return value
 
 
-def _shown(value: Any) -> str:
+def _format_value(value: object) -> str:
     return "nothing" if value is None else value if isinstance(value, str) else json.dumps(value)[:200]

@@ -65,15 +65,15 @@ class _Selection:
             return {key: part for key, part in values.items() if part is not _LEFT_OUT}
         if not isinstance(item, (list, tuple)):
             return item
-        kept: list[Any] = []
+        remaining: list[Any] = []
         for number, part in enumerate(item):
-            old, new = f"{path}[{number}]", f"{new_path}[{len(kept)}]"
+            old, new = f"{path}[{number}]", f"{new_path}[{len(remaining)}]"
             selected = self.value(part, old, new)
             if selected is not _LEFT_OUT:
-                kept.append(selected)
+                remaining.append(selected)
                 if old != new:
                     self.places.setdefault(new, old)
-        return kept
+        return remaining
 
     def _own(self, item: dict[str, Any], path: str, new_path: str) -> Any:
         values, path = item[BY_DIRECTOR], join(path, BY_DIRECTOR)
@@ -95,8 +95,8 @@ class _Selection:
 
     def _report_unknown(self, names: list[str], path: str) -> None:
         """A mistyped name would give its director the value of the others."""
-        known = {OTHERS, *self.directors, *(name.partition(".")[0] for name in self.directors)}
-        for name in (name for name in names if name not in known):
+        valid_names = {OTHERS, *self.directors, *(name.partition(".")[0] for name in self.directors)}
+        for name in (name for name in names if name not in valid_names):
             message = f"{name} is no director of this cluster, so its value is not used"
             help_text = f"one of {', '.join(self.directors)}"
             self.findings.append(PathFinding(WARNING, "unknown-director", message, help_text, join(path, name)))

@@ -75,10 +75,12 @@ def is_blank(item: object) -> bool:
 
 def empty_value(kind: scalars.Kind | None, *, guard: bool = False) -> InvalidValue:
     """The finding for a key without a value. It is an error if the keyword protects something."""
-    wanted = "true or false" if kind is not None and stands_alone(kind) else "its value"
-    found = InvalidValue("it has no value, so it is left out", f"write {wanted}, or remove the key", code="empty-value")
-    found.level = ERROR if guard else WARNING
-    return found
+    expected = "true or false" if kind is not None and stands_alone(kind) else "its value"
+    warning = InvalidValue(
+        "it has no value, so it is left out", f"write {expected}, or remove the key", code="empty-value"
+    )
+    warning.level = ERROR if guard else WARNING
+    return warning
 
 
 def blank_switch() -> InvalidValue:
@@ -122,9 +124,9 @@ def _is_valid(kind: scalars.Kind, word: str) -> bool:
 
 
 def _warning(message: str, help_text: str, code: str = "misleading-value") -> InvalidValue:
-    found = InvalidValue(message, help_text, code=code)
-    found.level = WARNING
-    return found
+    warning = InvalidValue(message, help_text, code=code)
+    warning.level = WARNING
+    return warning
 
 
 def is_number(item: object) -> bool:
@@ -146,8 +148,8 @@ def number_for_text() -> InvalidValue:
 
 def split_endpoint(text: str) -> tuple[str, str | None]:
     """(host, port or None) of HOST, HOST:PORT, [IPV6]:PORT or HOST PORT. Any other text is returned as the host."""
-    found = _ENDPOINT.fullmatch(text.strip())
-    return (found[1] or found[2] or found[4], found[3] or found[5]) if found else (text, None)
+    match = _ENDPOINT.fullmatch(text.strip())
+    return (match[1] or match[2] or match[4], match[3] or match[5]) if match else (text, None)
 
 
 def with_port_apart(block: dict[str, Any]) -> dict[str, Any]:
@@ -174,12 +176,12 @@ def is_by_name(block: type, item: object) -> bool:
 
 def by_name(block: type, item: dict[Any, Any]) -> InvalidValue:
     """The error for such a mapping."""
-    shown = []
+    examples = []
     for name in map(str, list(item)[:2]):
         key = _key_for_name(head_names(block), name)
-        shown.append(f"{{{key}: {json.dumps(name)}, ...}}" if key else "{...}")
-    more = ", ..." if len(item) > len(shown) else ""
-    return InvalidValue("a list belongs here, not a mapping by name", f"write [{', '.join(shown)}{more}]")
+        examples.append(f"{{{key}: {json.dumps(name)}, ...}}" if key else "{...}")
+    more = ", ..." if len(item) > len(examples) else ""
+    return InvalidValue("a list belongs here, not a mapping by name", f"write [{', '.join(examples)}{more}]")
 
 
 def _key_for_name(heads: tuple[str, ...], name: str) -> str:

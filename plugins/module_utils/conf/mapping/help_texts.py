@@ -42,14 +42,14 @@ def convert_rule_help(text: str) -> str:
     return _BLOCK.sub(r" [\1]", _KEYWORD.sub(_as_key, text)).replace(_PREFIX, "")
 
 
-def _as_key(found: re.Match[str]) -> str:
-    word, items, following = found.groups()
+def _as_key(match: re.Match[str]) -> str:
+    word, items, following = match.groups()
     kinds, key = _kinds().get(word, ()), word.replace("-", "_")
     if not kinds:
         return word
     if items or (following and any(_is_value(kind, following) for kind in kinds)):
         return f"{key}:"
-    proposed = _BEFORE_SWITCH.search(found.string, 0, found.start())
+    proposed = _BEFORE_SWITCH.search(match.string, 0, match.start())
     return f"{key}: true" if proposed and all(map(habits.stands_alone, kinds)) else key
 
 
@@ -60,11 +60,11 @@ def _is_value(kind: scalars.Kind, word: str) -> bool:
 @cache
 def _kinds() -> dict[str, list[scalars.Kind]]:
     """The kinds that each keyword has, in all blocks."""
-    found: dict[str, list[scalars.Kind]] = {}
+    kinds: dict[str, list[scalars.Kind]] = {}
     for block in set(_blocks(model.Document)):
         for keyword in spec(block).keywords:
-            found.setdefault(keyword.word, []).append(keyword.kind)
-    return found
+            kinds.setdefault(keyword.word, []).append(keyword.kind)
+    return kinds
 
 
 def _blocks(block: type) -> Iterator[type]:
@@ -79,20 +79,20 @@ def convert_value_help(kind: scalars.Kind, item: object, bad: InvalidValue) -> s
     text = bad.help
     for of_file, of_description in _OF_FILES.items():
         text = text.replace(of_file, of_description)
-    found = _WORD_PROPOSAL.fullmatch(text)
-    mended = _correct_item(kind, item, bad, found[1] or found[3]) if found and isinstance(item, str) else None
-    if found is None or mended is None:
+    match = _WORD_PROPOSAL.fullmatch(text)
+    corrected = _correct_item(kind, item, bad, match[1] or match[3]) if match and isinstance(item, str) else None
+    if match is None or corrected is None:
         return text
     try:
-        value_of(kind, mended)
+        value_of(kind, corrected)
     except InvalidPart:
         return text
     except InvalidValue as again:
         if again.level == ERROR:
-            return f"{mended} would be wrong too: {again.message}"
-    if found[3]:
-        return text.replace(f"'{found[3]}'", f"'{mended}'", 1)
-    return f"write {mended if _PLAIN.fullmatch(mended) else json.dumps(mended)}{found[2] or ''}"
+            return f"{corrected} would be wrong too: {again.message}"
+    if match[3]:
+        return text.replace(f"'{match[3]}'", f"'{corrected}'", 1)
+    return f"write {corrected if _PLAIN.fullmatch(corrected) else json.dumps(corrected)}{match[2] or ''}"
 
 
 def _correct_item(kind: scalars.Kind, item: str, bad: InvalidValue, proposal: str) -> str | None:

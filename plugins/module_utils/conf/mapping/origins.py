@@ -65,9 +65,9 @@ class Origins(NamedTuple):
         return PathFinding(finding.level, finding.code, self._with_paths(finding.message), help_text, path)
 
     def _with_paths(self, text: str) -> str:
-        return _LINE.sub(lambda found: self._named(int(found.group(1))) or found.group(), text)
+        return _LINE.sub(lambda match: self._path_of_line(int(match.group(1))) or match.group(), text)
 
-    def _named(self, line: int) -> str:
+    def _path_of_line(self, line: int) -> str:
         return self.lines[line].path if line in self.lines else ""
 
 
@@ -95,8 +95,8 @@ class _Walk:
             number = counts.get(attribute, 0)
             counts[attribute] = number + 1
             key = keys.get(attribute, key_of(attribute))
-            here = f"{path}.{key}" if path else key
-            self._keyword(entry, node, value, here, number)
+            key_path = f"{path}.{key}" if path else key
+            self._keyword(entry, node, value, key_path, number)
 
     def _keyword(self, entry: Entry, node: Node, value: Any, path: str, number: int) -> None:
         items: list[Node] = node[2] or []
@@ -127,7 +127,7 @@ def _heads(block: Any, text: str, path: str) -> tuple[str, ...]:
     """The paths of the words on the first line of a block. Its keyword has the path of the block."""
     of: type = type(block)
     names = [name for name in head_names(of) if name != "members"]
-    given = split(text)[1:]
-    if given and given[0] in ("fwmark", "group") and len(names) > 1:
-        return (path, f"{path}.{given[0]}", f"{path}.{given[0]}")
+    head_words = split(text)[1:]
+    if head_words and head_words[0] in ("fwmark", "group") and len(names) > 1:
+        return (path, f"{path}.{head_words[0]}", f"{path}.{head_words[0]}")
     return (path, *(f"{path}.{key_of(name)}" for name in (names if len(names) == 1 else ("address", "port"))))

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import json
 import math
+from collections.abc import Iterable
 from dataclasses import MISSING
 from functools import cache
 from typing import Any, get_type_hints
@@ -54,7 +55,7 @@ class InvalidPart(Exception):  # noqa: N818 - it is raised for the finding it be
 def value_of(kind: scalars.Kind, item: Any) -> Any:
     """The value of an item. None means that the keyword is not set. Raises InvalidValue, SuspectValue and
     InvalidPart."""
-    made = getattr(kind, "value_class", None)
+    value_class = getattr(kind, "value_class", None)
     switch = habits.switch(kind, item)
     if switch is not None:
         if not switch:
@@ -63,11 +64,11 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
     if isinstance(kind, scalars.Flag) and not habits.is_blank(item):
         raise InvalidValue(f"{shape_of(item)} is neither true nor false", "true or false", code="not-a-truth-value")
     if isinstance(item, dict):
-        if made is None:
+        if value_class is None:
             each = "values for each director stand under by_director"
-            raise InvalidValue("a mapping does not belong here", "; ".join(filter(None, [_wanted(kind), each])))
-        return _of_parts(kind, made, item)
-    if isinstance(item, made or ()):
+            raise InvalidValue("a mapping does not belong here", "; ".join(filter(None, [_shape_help(kind), each])))
+        return _of_parts(kind, value_class, item)
+    if isinstance(item, value_class or ()):
         return item
     if isinstance(kind, ScriptLine):
         return _writable(kind, _script(kind, item))
@@ -78,23 +79,23 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
     words = _words(kind, item)
     try:
         if kind.listed and not words:
-            raise InvalidValue("the line is empty", _wanted(kind), code="empty-value")
+            raise InvalidValue("the line is empty", _shape_help(kind), code="empty-value")
         return _writable(kind, kind.read(words))
-    except SuspectValue as odd:
-        if odd.value is not None:
-            _writable(kind, odd.value)
+    except SuspectValue as suspect:
+        if suspect.value is not None:
+            _writable(kind, suspect.value)
         raise
 
 
 def plain(value: Any, kind: scalars.Kind) -> Any:
     """A value for YAML: a number, a truth value, a string, a list, or a mapping of its parts."""
     if isinstance(value, Declared):
-        found = {}
+        parts = {}
         for name, field in value.__dataclass_fields__.items():
             item = getattr(value, name)
             if item is not None and item != field.default:
-                found[key_of(name)] = plain(item, kind)
-        return found
+                parts[key_of(name)] = plain(item, kind)
+        return parts
     if isinstance(kind, scalars.StatusCodes):
         return [low if low == high else f"{low}-{high}" for low, high in value]
     if isinstance(kind, scalars.Seconds):
@@ -109,26 +110,26 @@ def key_of(attribute: str) -> str:
     return attribute.rstrip("_")
 
 
-def unknown_key(key: str, known: Any) -> InvalidValue:
+def unknown_key(key: str, valid_keys: Iterable[str]) -> InvalidValue:
     """The error for an unknown key."""
-    meant = nearest(key, tuple(known))
-    help_text = f"did you mean '{meant}'?" if meant else f"one of {', '.join(known)}"
+    suggestion = nearest(key, tuple(valid_keys))
+    help_text = f"did you mean '{suggestion}'?" if suggestion else f"one of {', '.join(valid_keys)}"
     return InvalidValue(f"there is no '{key}' here", help_text, code="unknown-option")
 
 
-def _wanted(kind: scalars.Kind) -> str:
+def _shape_help(kind: scalars.Kind) -> str:
     return f"the form is {kind.shape}" if kind.shape and not kind.shape.startswith("{") else ""
 
 
 def _words(kind: scalars.Kind, item: Any) -> list[str]:
     """The words that the file would have after the keyword."""
     if isinstance(item, bool):
-        wanted = "write a number" if isinstance(kind, (scalars.Int, scalars.Seconds)) else _wanted(kind)
+        help_text = "write a number" if isinstance(kind, (scalars.Int, scalars.Seconds)) else _shape_help(kind)
         quotes = "put the word in quotes, if a word is meant" if isinstance(kind, scalars.Word) else ""
-        raise InvalidValue("a truth value does not belong here", quotes or wanted)
+        raise InvalidValue("a truth value does not belong here", quotes or help_text)
     if isinstance(item, (list, tuple)):
         if not (kind.names or isinstance(kind, _SEVERAL)):
-            raise InvalidValue("a list does not belong here", _wanted(kind))
+            raise InvalidValue("a list does not belong here", _shape_help(kind))
         return [_range(one) if isinstance(kind, scalars.StatusCodes) else text_of(one) for one in item]
     text = text_of(item)
     if isinstance(kind, habits.WITH_PORT) and text.strip():
@@ -146,8 +147,8 @@ def text_of(item: Any) -> str:
     if isinstance(item, str):
         return str(item)
     if isinstance(item, float):
-        shown = repr(item)
-        return scalars.plain_number(item) if "e" in shown and math.isfinite(item) else shown
+        text = repr(item)
+        return scalars.plain_number(item) if "e" in text and math.isfinite(item) else text
     if isinstance(item, int) and not isinstance(item, bool):
         return str(item)
     if isinstance(item, bool):
@@ -185,9 +186,9 @@ def _owned_script(kind: ScriptLine, text: str, argv: list[str]) -> Any:
     """A script whose second word is its user, as in the file. YAML removes quotes, so the help proposes a list."""
     help_text = f"write {json.dumps(argv)}; for a user: {{argv: [COMMAND], user: NAME}}"
     try:
-        script = kind.read([text])
-    except SuspectValue as odd:
-        script = odd.value
+        script: Any = kind.read([text])
+    except SuspectValue as suspect:
+        script = suspect.value
     except InvalidValue as bad:
         raise InvalidValue(bad.message, help_text, code=bad.code) from None
     if script.user in (None, "root") and len(argv) <= 3:
@@ -212,66 +213,66 @@ def _writable(kind: scalars.Kind, value: Any) -> Any:
     return value
 
 
-def _of_parts(kind: scalars.Kind, made: type, item: dict[Any, Any]) -> Any:
+def _of_parts(kind: scalars.Kind, value_class: type, item: dict[Any, Any]) -> Any:
     """A value from a mapping of its parts. It is written as text and parsed again, so that it gets the same checks."""
-    if made is model.VirtualAddress and "prefixlen" not in item and "/" in str(item.get("address")):
+    if value_class is model.VirtualAddress and "prefixlen" not in item and "/" in str(item.get("address")):
         # address and prefix length can be one word, as in the file
         address, _slash, length = str(item["address"]).partition("/")
         item = {**item, "address": address, "prefixlen": length}
-    if made in (model.AddressPort, model.GroupMember):
+    if value_class in (model.AddressPort, model.GroupMember):
         item = habits.with_port_apart(item)
-    value, sure = _made(made, item)
+    value, sure = _build_value(value_class, item)
     try:
-        again, odd = _again(kind, value)
+        reparsed, suspect = _round_trip(kind, value)
     except InvalidValue as bad:
-        raise InvalidPart(_culprit(kind, made, item), bad) from None
-    changed = next((name for name in sure if getattr(again, name) != getattr(value, name)), None)
+        raise InvalidPart(_find_faulty_part(kind, value_class, item), bad) from None
+    changed = next((name for name in sure if getattr(reparsed, name) != getattr(value, name)), None)
     if changed is not None:
-        shown = getattr(value, changed)
-        raise InvalidPart(f".{key_of(changed)}", InvalidValue(f"{shown!r} cannot stand here", _wanted(kind)))
-    if odd is not None:
-        raise InvalidPart(_culprit(kind, made, item, odd.code), odd)
-    return again
+        original = getattr(value, changed)
+        raise InvalidPart(f".{key_of(changed)}", InvalidValue(f"{original!r} cannot stand here", _shape_help(kind)))
+    if suspect is not None:
+        raise InvalidPart(_find_faulty_part(kind, value_class, item, suspect.code), suspect)
+    return reparsed
 
 
-def _again(kind: scalars.Kind, value: Any) -> tuple[Any, Any]:
+def _round_trip(kind: scalars.Kind, value: Any) -> tuple[Any, Any]:
     """(the value after writing and parsing it, its SuspectValue or None). Raises InvalidValue."""
     try:
         text = kind.write(value)
         words = [text] if kind.raw else split(text)
         if kind.listed and not words:
-            raise InvalidValue("the line is empty", _wanted(kind), code="empty-value")
+            raise InvalidValue("the line is empty", _shape_help(kind), code="empty-value")
         return kind.read(words), None
-    except SuspectValue as odd:
-        return odd.value, odd
+    except SuspectValue as suspect:
+        return suspect.value, suspect
     except (ValueError, TypeError, AttributeError, KeyError) as wrong:
-        raise InvalidValue(str(wrong), _wanted(kind)) from None
+        raise InvalidValue(str(wrong), _shape_help(kind)) from None
 
 
-def _culprit(kind: scalars.Kind, made: type, item: dict[Any, Any], code: str = "") -> str:
+def _find_faulty_part(kind: scalars.Kind, value_class: type, item: dict[Any, Any], code: str = "") -> str:
     """The part that causes the mistake, because the value is right without it. '' if there is no such part."""
     for key in item:
         rest = {other: part for other, part in item.items() if other != key}
         try:
-            odd = _again(kind, _made(made, rest)[0])[1]
+            suspect = _round_trip(kind, _build_value(value_class, rest)[0])[1]
         except (InvalidValue, InvalidPart):
             continue
-        if odd is None or odd.code != code:
+        if suspect is None or suspect.code != code:
             return f".{key}"
-    fields = made.__dataclass_fields__  # type: ignore[attr-defined]
+    fields = value_class.__dataclass_fields__  # type: ignore[attr-defined]
     needed = [key for key in item if key in fields and fields[key].default is MISSING]
     return f".{needed[0]}" if len(needed) == 1 and not code else ""
 
 
 @cache
-def _hints(made: type) -> dict[str, Any]:
-    return get_type_hints(made)
+def _hints(value_class: type) -> dict[str, Any]:
+    return get_type_hints(value_class)
 
 
-def _made(made: type, item: dict[Any, Any]) -> tuple[Any, list[str]]:
+def _build_value(value_class: type, item: dict[Any, Any]) -> tuple[Any, list[str]]:
     """The value from a mapping of its parts, and the names of the parts that have the declared type."""
-    fields: dict[str, Any] = {key_of(name): field for name, field in made.__dataclass_fields__.items()}  # type: ignore[attr-defined]
-    given: dict[str, Any] = {}
+    fields: dict[str, Any] = {key_of(name): field for name, field in value_class.__dataclass_fields__.items()}  # type: ignore[attr-defined]
+    arguments: dict[str, Any] = {}
     sure: list[str] = []
     for key, part in item.items():
         field = fields.get(str(key))
@@ -280,7 +281,7 @@ def _made(made: type, item: dict[Any, Any]) -> tuple[Any, list[str]]:
         if part is None:
             continue
         try:
-            given[field.name] = _part(_hints(made)[field.name], part)
+            arguments[field.name] = _part(_hints(value_class)[field.name], part)
         except InvalidPart as bad:
             raise InvalidPart(f".{key}{bad.part}", bad.bad) from None
         except InvalidValue as bad:
@@ -288,21 +289,21 @@ def _made(made: type, item: dict[Any, Any]) -> tuple[Any, list[str]]:
         if not (isinstance(part, str) and "int" in str(field.type)):
             sure.append(field.name)
     for key, field in fields.items():
-        if field.name not in given and field.default is MISSING and field.default_factory is MISSING:
+        if field.name not in arguments and field.default is MISSING and field.default_factory is MISSING:
             raise InvalidPart(f".{key}", InvalidValue("it is missing", code="missing-value"))
-    return made(**given), sure
+    return value_class(**arguments), sure
 
 
 def _part(hint: Any, part: Any) -> Any:
     """One part, converted to its declared type."""
-    wanted = [one for one in getattr(hint, "__args__", ()) if one is not _NONE] or [hint]
-    first = wanted[0]
+    types = [one for one in getattr(hint, "__args__", ()) if one is not _NONE] or [hint]
+    first = types[0]
     if getattr(hint, "__origin__", None) is tuple:
         items = part if isinstance(part, (list, tuple)) else [part]
         return tuple(_part(first, one) for one in items)
     if isinstance(first, type) and issubclass(first, Declared):
         if isinstance(part, dict):
-            return _made(first, part)[0]
+            return _build_value(first, part)[0]
         if first is model.Metric:
             return model.Metric(text_of(part))
         raise InvalidValue(f"{shape_of(part)} does not belong here", "a mapping")
@@ -327,7 +328,7 @@ def _number(part: str, decimal: bool) -> Any:
 
 
 def _truth(part: Any) -> bool:
-    found = habits.truth(part)
-    if found is None:
+    truth = habits.truth(part)
+    if truth is None:
         raise InvalidValue(f"{part!r} is neither true nor false", "true or false", code="not-a-truth-value")
-    return found
+    return truth

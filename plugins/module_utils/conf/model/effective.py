@@ -5,7 +5,7 @@
 """Computes the effective values of a configuration, with keepalived's defaults and inheritance.
 
 These are pure functions of the model. Instances inherit from global_defs. A check inherits from its real server, and
-that from its virtual server. Mistakes are not reported here but in conf/rules_*.py: an invalid combination gives the
+that from its virtual server. Mistakes are not reported here but in conf/rules/: an invalid combination gives the
 values that keepalived would use.
 """
 
@@ -123,13 +123,13 @@ def garp(document: model.Document, instance: model.VrrpInstance) -> Garp:
     """The schedule of gratuitous ARPs: the settings of the instance, else vrrp_garp_*, else 5 at once and 5 after 5
     s."""
     glob = global_defs(document)
-    least = bool(glob.vrrp_min_garp)
-    delay = _first(instance.garp_master_delay, glob.vrrp_garp_master_delay, otherwise=0 if least else 5)
-    repeat = _first(instance.garp_master_repeat, glob.vrrp_garp_master_repeat, otherwise=1 if least else 5)
+    min_garp = bool(glob.vrrp_min_garp)
+    delay = _first(instance.garp_master_delay, glob.vrrp_garp_master_delay, otherwise=0 if min_garp else 5)
+    repeat = _first(instance.garp_master_repeat, glob.vrrp_garp_master_repeat, otherwise=1 if min_garp else 5)
     refresh = _first(instance.garp_master_refresh, glob.vrrp_garp_master_refresh, otherwise=0)
     refresh_repeat = _first(instance.garp_master_refresh_repeat, glob.vrrp_garp_master_refresh_repeat, otherwise=1)
-    global_delay = _first(glob.vrrp_garp_master_delay, otherwise=0 if least else 5)
-    global_repeat = _first(glob.vrrp_garp_master_repeat, otherwise=1 if least else 5)
+    global_delay = _first(glob.vrrp_garp_master_delay, otherwise=0 if min_garp else 5)
+    global_repeat = _first(glob.vrrp_garp_master_repeat, otherwise=1 if min_garp else 5)
     lower_delay = _first(instance.garp_lower_prio_delay, glob.vrrp_garp_lower_prio_delay, otherwise=global_delay)
     lower_repeat = _first(instance.garp_lower_prio_repeat, glob.vrrp_garp_lower_prio_repeat, otherwise=global_repeat)
     if strict(document, instance):
@@ -288,8 +288,8 @@ def quorum(virtual_server: model.VirtualServer) -> tuple[int, int]:
     """(quorum, hysteresis). The quorum is at most the sum of the weights, and the hysteresis is smaller than the
     quorum."""
     total = sum(weight(virtual_server, item) for item in virtual_server.real_servers)
-    least = min(virtual_server.quorum or 1, total)
-    return least, max(0, min(virtual_server.hysteresis or 0, least - 1))
+    threshold = min(virtual_server.quorum or 1, total)
+    return threshold, max(0, min(virtual_server.hysteresis or 0, threshold - 1))
 
 
 def agent_interval(virtual_server: model.VirtualServer) -> float:
@@ -362,8 +362,8 @@ def check_target(
 
 def tls_expiry(check: object) -> int:
     """The number of days before a verified certificate expires from which a warning is logged."""
-    given: int | None = getattr(check, "tls_expiry", None)
-    return 14 if given is None else given
+    configured: int | None = getattr(check, "tls_expiry", None)
+    return 14 if configured is None else configured
 
 
 def misc_timeout(virtual_server: model.VirtualServer, check: model.MiscCheck) -> float:

@@ -13,7 +13,7 @@ from ..kinds.fields import declared, key
 from ..kinds.scalars import Choice, Flag, Int, OnOff, Word
 from .check import NetworkCheck
 
-_LONGEST = 253
+_MAX_NAME_LENGTH = 253
 
 
 @declared
@@ -35,7 +35,7 @@ class TlsCheck(StreamCheck):
     """What those have that may be inside TLS."""
 
     tls: bool | None = key(Flag(), "TLS from the first byte")
-    tls_name: str | None = key(Word(_LONGEST), "server name to send, which must be in the certificate")
+    tls_name: str | None = key(Word(_MAX_NAME_LENGTH), "server name to send, which must be in the certificate")
     tls_verify: bool | None = key(
         OnOff(), "the certificate must be trusted, and valid for tls_name or else the address"
     )
@@ -61,8 +61,8 @@ class FtpCheck(TlsCheck):
 
     keyword: ClassVar[str] = "FTP_CHECK"
 
-    login: str | None = key(Word(_LONGEST), "user", default="anonymous")
-    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user", default="anonymous")
+    passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
     request: str | None = key(Word(), "file that must be there")
 
 
@@ -72,8 +72,8 @@ class ImapCheck(TlsCheck):
 
     keyword: ClassVar[str] = "IMAP_CHECK"
 
-    login: str | None = key(Word(_LONGEST), "user (default: no login)")
-    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user (default: no login)")
+    passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
 
 
 @declared
@@ -82,8 +82,8 @@ class PopCheck(TlsCheck):
 
     keyword: ClassVar[str] = "POP_CHECK"
 
-    login: str | None = key(Word(_LONGEST), "user (default: no login)")
-    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user (default: no login)")
+    passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
 
 
 @declared
@@ -104,16 +104,16 @@ class NntpCheck(TlsCheck):
 
     keyword: ClassVar[str] = "NNTP_CHECK"
 
-    request: str | None = key(Word(_LONGEST), "newsgroup that must exist")
+    request: str | None = key(Word(_MAX_NAME_LENGTH), "newsgroup that must exist")
 
 
 @declared
 class SqlCheck(StreamCheck):
     """What the checkers of databases have."""
 
-    login: str | None = key(Word(_LONGEST), "user (default: no login)")
-    passwd: str | None = key(Word(_LONGEST), "password", secret=True)
-    database: str | None = key(Word(_LONGEST), "database to use")
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user (default: no login)")
+    passwd: str | None = key(Word(_MAX_NAME_LENGTH), "password", secret=True)
+    database: str | None = key(Word(_MAX_NAME_LENGTH), "database to use")
     request: str | None = key(Word(), "query that must return at least one row")
 
 
@@ -137,9 +137,9 @@ class RadiusCheck(OwnCheck):
 
     keyword: ClassVar[str] = "RADIUS_CHECK"
 
-    login: str | None = key(Word(_LONGEST), "user", required=True)
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user", required=True)
     passwd: str | None = key(Word(128), "password", required=True, secret=True)
-    secret: str | None = key(Word(_LONGEST), "secret shared with the server", required=True, secret=True)
+    secret: str | None = key(Word(_MAX_NAME_LENGTH), "secret shared with the server", required=True, secret=True)
 
 
 @declared
@@ -151,7 +151,7 @@ class SipCheck(TlsCheck):
     transport: str | None = key(
         Choice(("UDP", "TCP"), fold=True), "transport protocol (default: the virtual server's; TCP with tls)"
     )
-    login: str | None = key(Word(_LONGEST), "user in the request (default: the server itself)")
+    login: str | None = key(Word(_MAX_NAME_LENGTH), "user in the request (default: the server itself)")
 
 
 OWN_CHECKS = (

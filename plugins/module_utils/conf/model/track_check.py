@@ -52,10 +52,10 @@ def as_servers(block: VrrpTrackCheck) -> tuple[VirtualServer, RealServer]:
 def virtual_servers(document: Document, words: tuple[str, ...]) -> list[VirtualServer]:
     """The virtual servers with real servers whose first line has these words."""
     try:
-        wanted = (words[0] if words[0] in ("fwmark", "group") else str(ip_address(words[0])), *words[1:])
+        head = (words[0] if words[0] in ("fwmark", "group") else str(ip_address(words[0])), *words[1:])
     except ValueError:
         return []
-    return [each for each in document.virtual_servers if each.real_servers and head_words(each) == wanted]
+    return [each for each in document.virtual_servers if each.real_servers and head_words(each) == head]
 
 
 def head_words(server: VirtualServer) -> tuple[str, ...]:

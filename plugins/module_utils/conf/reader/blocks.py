@@ -2,11 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tree to model: every block by the words its spec declares, one finding a mistake.
+"""Converts the tree to the model, with one finding for each mistake.
 
-Lines that repeat (the same check under thousands of real servers) are read once: a line without a finding is
-remembered with its value. Dataclasses are filled without their __init__, since the declared defaults are class
-attributes and only what the file says needs storing.
+Repeated lines, such as the same check under thousands of real servers, are parsed once and cached. Dataclasses are
+filled without their __init__, because their defaults are class attributes.
 """
 
 from __future__ import annotations
@@ -32,19 +31,19 @@ Known = dict[Spec, dict[str, _Hit]]
 class Reader:
     """Reads the nodes of one text. written: id of a block's value -> (its node, its spec), for findings about it.
 
-    known: lines read before, by the words of their block; they may come from another text. whole: blocks have all that
-    belongs to them, so that what they lack is missing.
+    line_cache: lines read before, by the words of their block; they may come from another text. is_complete: blocks
+    have all that belongs to them, so that what they lack is missing.
     """
 
-    def __init__(self, places: Positions, known: Known | None = None, *, whole: bool = True) -> None:
-        self.places, self.whole = places, whole
+    def __init__(self, places: Positions, line_cache: Known | None = None, *, is_complete: bool = True) -> None:
+        self.places, self.is_complete = places, is_complete
         self.written: dict[int, tuple[Node, Spec]] = {}
         # all blocks made, also those that are in no document: while they are there, no other has the id of one
         self.kept: list[Any] = []
         self.broken = self.extra_brace = False
         # (a block's nodes, an attribute) -> the line it is set in first, for those that are set again
         self._first: dict[tuple[int, str], int] = {}
-        self._known: Known = {} if known is None else known
+        self._line_cache: Known = {} if line_cache is None else line_cache
         # whether the nodes being read are those of a block that keepalived does not see
         self._unseen = False
         self._in_comment = False
@@ -52,10 +51,10 @@ class Reader:
 
     def document(self, nodes: list[Node]) -> model.Document:
         """The whole file."""
-        whole = spec(model.Document)
-        values = self.block(whole, nodes)
+        document_spec = spec(model.Document)
+        values = self.block(document_spec, nodes)
         document: model.Document = build(model.Document, values)
-        self.written[id(document)] = (("", 1, nodes), whole)
+        self.written[id(document)] = (("", 1, nodes), document_spec)
         return document
 
     def block(self, of: Spec, nodes: list[Node]) -> dict[str, Any]:
@@ -65,15 +64,15 @@ class Reader:
         return values
 
     def _block(self, of: Spec, nodes: list[Node], values: dict[str, Any]) -> None:
-        known = self._known.get(of)
-        if known is None:
-            known = self._known[of] = {}
+        line_cache = self._line_cache.get(of)
+        if line_cache is None:
+            line_cache = self._line_cache[of] = {}
         for node in nodes:
             text, _place, children = node
             if children is not None:
                 self._nested(of, node, children, values)
                 continue
-            hit = known.get(text) or self._line(of, node, known)
+            hit = line_cache.get(text) or self._line(of, node, line_cache)
             if hit is None:
                 continue
             attribute, value, entry = hit
@@ -87,7 +86,7 @@ class Reader:
             if attribute in values:
                 values[attribute] = tuple(values[attribute])
 
-    def _line(self, of: Spec, node: Node, known: dict[str, _Hit]) -> _Hit | None:
+    def _line(self, of: Spec, node: Node, line_cache: dict[str, _Hit]) -> _Hit | None:
         """The attribute and value of one line; None when it says nothing that can be used."""
         text = node[0]
         words = split(text)
@@ -101,7 +100,7 @@ class Reader:
         kind = entry.kind
         clean = entry.legacy is None and not entry.agent
         if entry.agent:
-            self._seen(node, words[0])
+            self._report_visible_agent_word(node, words[0])
         if entry.legacy is not None:
             self._find(
                 NOTE,
@@ -113,20 +112,20 @@ class Reader:
             )
         try:
             value = kind.read([text[len(words[0]) :].strip()] if kind.raw else words[1:])
-        except SuspectValue as odd:
-            clean, value = False, odd.value
-            self._bad(on_its_own_line(odd, words, of), node, words[0], entry)
+        except SuspectValue as suspect:
+            clean, value = False, suspect.value
+            self._report_invalid(on_its_own_line(suspect, words, of), node, words[0], entry)
         except InvalidValue as bad:
-            self._bad(bad, node, words[0], entry)
+            self._report_invalid(bad, node, words[0], entry)
             clean, value = False, None if kind.raw else recovered_value(kind, words[1:], bad, 1)
         if value is None:
             return None
         hit = (entry.attribute, value, entry)
         if clean and text.isascii():
-            known[text] = hit
+            line_cache[text] = hit
         elif clean:
             never = kind.raw and any(quote in text for quote in "\u201c\u201d\u201e\u2018\u2019")
-            self._odd(TOLERATED if never else WARNING, node, text)
+            self._report_odd_character(TOLERATED if never else WARNING, node, text)
         return hit
 
     def _nested(self, of: Spec, node: Node, children: list[Node], values: dict[str, Any]) -> None:
@@ -154,7 +153,7 @@ class Reader:
             )
         before = self._unseen
         if entry.agent:
-            self._seen(node, words[0])
+            self._report_visible_agent_word(node, words[0])
         if not before and node[1] in self.places.agent:
             self._unseen_lines(children)
         self._unseen = before or entry.agent or node[1] in self.places.agent
@@ -173,8 +172,8 @@ class Reader:
             self._subblock(entry, node, words, values)
         self._unseen = before
 
-    def _seen(self, node: Node, word: str) -> None:
-        """A word of the agent's own stands where keepalived does not see it."""
+    def _report_visible_agent_word(self, node: Node, word: str) -> None:
+        """Report a keyword of the agent that lacks the prefix by which keepalived skips it."""
         if not self._unseen and node[1] not in self.places.agent:
             lines = "each line of the block" if node[2] is not None else "the line"
             message = f"'{word}' is lvs-agent's own word: keepalived would not know it"
@@ -192,20 +191,20 @@ class Reader:
         return True
 
     def _subblock(self, entry: Entry, node: Node, words: list[str], values: dict[str, Any]) -> None:
-        built = self.subblock(entry, node, words)
-        if built is None:
+        value = self.subblock(entry, node, words)
+        if value is None:
             return
         attribute = entry.attribute
         if entry.many:
-            values.setdefault(attribute, []).append(built)
+            values.setdefault(attribute, []).append(value)
         elif attribute in values:
             self._find(WARNING, "duplicate-block", f"a second {words[0]} block", node, 0, "make one block of them")
-            merged = {**vars(values[attribute]), **vars(built)}
+            merged = {**vars(values[attribute]), **vars(value)}
             self.kept.append(values[attribute])
-            values[attribute] = build(type(built), merged)
-            self.written[id(values[attribute])] = self.written[id(built)]
+            values[attribute] = build(type(value), merged)
+            self.written[id(values[attribute])] = self.written[id(value)]
         else:
-            values[attribute] = built
+            values[attribute] = value
 
     def subblock(self, entry: Entry, node: Node, words: list[str]) -> Any:
         """The value of one block of keywords (or of members); None when its opening line is wrong."""
@@ -217,20 +216,20 @@ class Reader:
             return None
         self._body(entry, node, head)
         inner = spec(kind.block)
-        built = build(kind.block, head)
-        self.kept.append(built)
-        self.written[id(built)] = (node, inner)
-        if not (inner.required and self.whole):
-            return built
-        lacking = [keyword for keyword in inner.required if head.get(keyword.attribute) is None]
-        for keyword in lacking:
+        value = build(kind.block, head)
+        self.kept.append(value)
+        self.written[id(value)] = (node, inner)
+        if not (inner.required and self.is_complete):
+            return value
+        missing = [keyword for keyword in inner.required if head.get(keyword.attribute) is None]
+        for keyword in missing:
             if keyword.attribute not in head and not self.broken and not mentions_keyword(inner, node, keyword):
                 title = " ".join(words)
                 help_text = f"write {keyword.word} {keyword.kind.shape}".rstrip() + f": {keyword.help}"
                 self._find(
                     self._level(node, entry), "missing-keyword", f"{title} needs {keyword.word}", node, 0, help_text
                 )
-        return None if lacking else built
+        return None if missing else value
 
     def _body(self, entry: Entry, node: Node, values: dict[str, Any]) -> None:
         children = node[2] or []
@@ -243,10 +242,10 @@ class Reader:
 
     def _bare_names(self, entry: Entry, children: list[Node], values: dict[str, Any]) -> list[Node]:
         """The lines of a sync group without the names that stand in it as they did long ago, which are one mistake."""
-        known = spec(entry.kind.block).words
-        bare = [one for one in children if one[2] is None and one[0].isidentifier() and one[0] not in known]
+        entries = spec(entry.kind.block).words
+        bare = [one for one in children if one[2] is None and one[0].isidentifier() and one[0] not in entries]
         grouped = any(one[0] == "group" for one in children)
-        if grouped or len(bare) != len([one for one in children if one[2] is None and split(one[0])[0] not in known]):
+        if grouped or len(bare) != len([one for one in children if one[2] is None and split(one[0])[0] not in entries]):
             return children
         if bare and not self.broken:
             names = " ".join(one[0] for one in bare)
@@ -258,11 +257,11 @@ class Reader:
     def _head(self, entry: Entry, node: Node, words: list[str]) -> dict[str, Any] | None:
         try:
             return dict(entry.kind.read(words[1:]))
-        except SuspectValue as odd:
-            self._bad(odd, node, words[0], entry)
-            return dict(odd.value)  # type: ignore[call-overload, no-any-return]
+        except SuspectValue as suspect:
+            self._report_invalid(suspect, node, words[0], entry)
+            return dict(suspect.value)  # type: ignore[call-overload, no-any-return]
         except InvalidValue as bad:
-            self._bad(bad, node, words[0], entry)
+            self._report_invalid(bad, node, words[0], entry)
             return recovered_value(entry.kind, words[1:], bad, 1)  # type: ignore[no-any-return]
 
     def _items(self, entry: Entry, kind: Any, children: list[Node]) -> list[Any]:
@@ -273,11 +272,11 @@ class Reader:
                 continue
             try:
                 items.append(kind.read(split(node[0])))
-            except SuspectValue as odd:
-                items.append(odd.value)
-                self._bad(odd, node, "", entry)
+            except SuspectValue as suspect:
+                items.append(suspect.value)
+                self._report_invalid(suspect, node, "", entry)
             except InvalidValue as bad:
-                self._bad(bad, node, "", entry)
+                self._report_invalid(bad, node, "", entry)
                 value = recovered_value(kind, split(node[0]), bad, 0)
                 if value is not None:
                     items.append(value)
@@ -300,21 +299,21 @@ class Reader:
             other = next(one for one in nodes if one[2] is None and sets(of, one[0], attribute, mistyped=False))
             earlier = self._first[id(nodes), attribute] = self.places.line(other[1])[1]
         if entry.first:
-            what = "the first counts"
+            effect = "the first counts"
         else:
-            values[attribute], what = value, "the last counts"
+            values[attribute], effect = value, "the last counts"
         help_text = f"it is set in line {earlier} already"
-        self._find(WARNING, "duplicate-keyword", f"'{entry.word}' is set twice: {what}", node, 0, help_text)
+        self._find(WARNING, "duplicate-keyword", f"'{entry.word}' is set twice: {effect}", node, 0, help_text)
 
     def _without_brace(self, of: Spec, node: Node, words: list[str]) -> None:
         """A word that opens a block, without the block."""
         if self.broken:
             return
-        shown = f"write '{node[0].rstrip('([ ')} {{' and close it with '}}'"
+        help_text = f"write '{node[0].rstrip('([ ')} {{' and close it with '}}'"
         lines = of.words[words[0]].mode in (LISTED, NAMES) and len(words) > 1 and words[1] not in ("(", "[")
         if lines:
-            shown = f"write {words[0]} {{ {' '.join(words[1:])} }}"
-        self._find(ERROR, "missing-brace", f"'{words[0]}' needs a block in braces", node, 0, shown)
+            help_text = f"write {words[0]} {{ {' '.join(words[1:])} }}"
+        self._find(ERROR, "missing-brace", f"'{words[0]}' needs a block in braces", node, 0, help_text)
         # where all is on the line nothing else went wrong
         self.broken = not (lines and self.balanced)
 
@@ -335,35 +334,34 @@ class Reader:
             level = self._unknown_level(of, node, None)
             self._find(level, "misplaced-keyword", f"'{word}' does not belong here", node, 0, help_text)
             return
-        if not word.isascii() and self._odd(self._unknown_level(of, node, None), node, node[0]):
+        if not word.isascii() and self._report_odd_character(self._unknown_level(of, node, None), node, node[0]):
             return
         if self._foreign_comment(node[0]):
             return
         from ..suggest import instead_of_keyword, nearest  # noqa: PLC0415 - only a mistake needs it
 
         plain = word.partition("=")[0].rstrip(":;,")
-        meant = plain if plain in of.words else nearest(plain, (*of.words, "include"))
-        if meant in of.words:
-            meant = of.words[meant].legacy or meant
-        help_text = f"did you mean '{meant}'?" if meant else instead_of_keyword(word)
-        if meant == plain != word:
-            help_text = f"write {meant}, without '{word[len(plain)]}'"
-        level = self._unknown_level(of, node, of.words.get(plain if plain in of.words else meant or ""))
+        suggestion = plain if plain in of.words else nearest(plain, (*of.words, "include"))
+        if suggestion in of.words:
+            suggestion = of.words[suggestion].legacy or suggestion
+        help_text = f"did you mean '{suggestion}'?" if suggestion else instead_of_keyword(word)
+        if suggestion == plain != word:
+            help_text = f"write {suggestion}, without '{word[len(plain)]}'"
+        level = self._unknown_level(of, node, of.words.get(plain if plain in of.words else suggestion or ""))
         self._find(level, "unknown-keyword", f"keepalived knows no '{word}'", node, 0, help_text)
 
     def _level(self, node: Node, entry: Entry | None) -> str:
-        """How bad a mistake is: keepalived leaves out what it does not understand and serves the rest, and so does the
-        agent, unless it guards something or is lvs-agent's own."""
+        """The level of a mistake: tolerated as in keepalived, unless the keyword is a guard or the agent's own."""
         own = self._unseen or node[1] in self.places.agent
         return ERROR if own or (entry is not None and (entry.guard or entry.agent)) else TOLERATED
 
-    def _unknown_level(self, of: Spec, node: Node, meant: Entry | None) -> str:
-        """As _level, of a word that does not belong where it stands. meant: the keyword that it may be.
+    def _unknown_level(self, of: Spec, node: Node, suggestion: Entry | None) -> str:
+        """As _level, of a word that does not belong where it stands. suggestion: the keyword that it may be.
 
         Of an unknown block inside another keepalived takes the closing brace for that of the block around it.
         """
         inside = node[2] is not None and of.block is not model.Document
-        return ERROR if inside else self._level(node, meant)
+        return ERROR if inside else self._level(node, suggestion)
 
     def _foreign_comment(self, text: str) -> bool:
         """Whether a line goes on with a comment in the manner of C, of which the first line had its finding."""
@@ -372,19 +370,21 @@ class Reader:
             self._in_comment = "*/" not in text
         return inside
 
-    def _odd(self, level: str, node: Node, text: str) -> bool:
-        """Say that a character looks like another one; whether there is one."""
+    def _report_odd_character(self, level: str, node: Node, text: str) -> bool:
+        """Report a character that looks like another one; return whether there is one."""
         from ..suggest import odd_character  # noqa: PLC0415 - only few lines are not ASCII
 
-        odd = odd_character(text)
-        if odd is not None:
-            word = len(split(text[: odd.at + 1])) - 1
-            self._find(level, "odd-character", f"there is {odd.what} in this line", node, max(0, word), odd.help)
-        return odd is not None
+        suspect = odd_character(text)
+        if suspect is not None:
+            word = len(split(text[: suspect.at + 1])) - 1
+            self._find(
+                level, "odd-character", f"there is {suspect.name} in this line", node, max(0, word), suspect.help
+            )
+        return suspect is not None
 
-    def _bad(self, bad: InvalidValue, node: Node, keyword: str, entry: Entry) -> None:
+    def _report_invalid(self, bad: InvalidValue, node: Node, keyword: str, entry: Entry) -> None:
         level = self._level(node, entry) if bad.level == ERROR else bad.level
-        if self.places.silent(node[1]) or (not node[0].isascii() and self._odd(level, node, node[0])):
+        if self.places.silent(node[1]) or (not node[0].isascii() and self._report_odd_character(level, node, node[0])):
             return
         message = f"{keyword}: {bad.message}" if keyword else bad.message
         self._find(level, bad.code, message, node, bad.word, bad.help)
@@ -395,6 +395,6 @@ class Reader:
 
 def build(block: type, values: dict[str, Any]) -> Any:
     """A frozen dataclass with these attributes. The others are the class's own defaults."""
-    built: object = object.__new__(block)
-    built.__dict__.update(values)
-    return built
+    value: object = object.__new__(block)
+    value.__dict__.update(values)
+    return value

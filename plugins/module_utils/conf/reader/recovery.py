@@ -18,17 +18,19 @@ if TYPE_CHECKING:
     from ..kinds.scalars import Kind
     from ..syntax.tree import Node
 
-_MOST = 100
+_MAX_COMPARED_WORDS = 100
 
 
-def on_its_own_line(odd: SuspectValue, words: list[str], of: Spec) -> SuspectValue:
+def on_its_own_line(original: SuspectValue, words: list[str], of: Spec) -> SuspectValue:
     """A finding about a keyword that is ignored because it is on the line of another one. If the block requires that
     keyword, the finding is an error."""
-    other = of.words.get(words[odd.word]) if odd.code == "extra-words" and odd.word < len(words) else None
+    other = (
+        of.words.get(words[original.word]) if original.code == "extra-words" and original.word < len(words) else None
+    )
     if other is None or other.mode != LINE:
-        return odd
-    help_text = f"write {' '.join(words[odd.word :])} in a line of its own"
-    suspect = SuspectValue(odd.value, odd.message, help_text, code=odd.code, word=odd.word)
+        return original
+    help_text = f"write {' '.join(words[original.word :])} in a line of its own"
+    suspect = SuspectValue(original.value, original.message, help_text, code=original.code, word=original.word)
     needed = other.attribute == "interface" or any(other.attribute == one.attribute for one in of.required)
     suspect.level = ERROR if needed else WARNING
     return suspect
@@ -47,7 +49,7 @@ def mentions_keyword(of: Spec, node: Node, keyword: Any) -> bool:
 
 def any_line_sets(of: Spec, nodes: Iterable[Node], attribute: str) -> bool:
     """Whether one of these lines sets the keyword. Only the first unknown words are compared with it."""
-    left = _MOST
+    left = _MAX_COMPARED_WORDS
     for node in nodes:
         if node[0] and split(node[0])[0] not in of.words:
             left -= 1
@@ -77,7 +79,7 @@ def recovered_value(kind: Kind, words: Sequence[str], bad: InvalidValue, first: 
     keepalived ignores unknown options, uses the last of two equal options, and ignores an invalid prefix length. first:
     the position of the first word, in the same numbering as bad.word.
     """
-    for _time in range(_MOST):
+    for _time in range(_MAX_COMPARED_WORDS):
         at = bad.word - first
         where, slash, _length = words[at].partition("/") if 0 <= at < len(words) else ("", "", "")
         if bad.instead:
@@ -88,8 +90,8 @@ def recovered_value(kind: Kind, words: Sequence[str], bad: InvalidValue, first: 
             return None
         try:
             return kind.read(words)
-        except SuspectValue as odd:
-            return odd.value
+        except SuspectValue as suspect:
+            return suspect.value
         except InvalidValue as again:
             bad = again
     return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Applies the rules in rules_*.py, which find mistakes that concern more than one word.
+"""Applies the rules of this package, which find mistakes that concern more than one word.
 
 A rule is a function of a RuleContext. It reports an error if keepalived would drop a protection, do something else than
 intended, or crash. It reports a warning if the setting works but is probably not intended, or if keepalived ignores it.

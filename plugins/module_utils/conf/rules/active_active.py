@@ -25,9 +25,9 @@ def shared_addresses_can_be_served(context: RuleContext) -> None:
             message = "the directors divide the clients over the link between them, and this file has none"
             help_text = "in global_defs: @lvs_agent peer ADDRESS for each other director, and @lvs_agent peer_key KEY"
             context.error("shared-without-link", message, instance, "active_active", help_text=help_text)
-        why = _obstacle(instance)
-        if why:
-            context.error("shared-obstacle", f"active_active does not work with {why}", instance, "active_active")
+        reason = _obstacle(instance)
+        if reason:
+            context.error("shared-obstacle", f"active_active does not work with {reason}", instance, "active_active")
         if glob.lvs_sync_daemon is None and context.document.virtual_servers:
             message = "without lvs_sync_daemon, connections break when their clients move to another director"
             help_text = f"in global_defs: lvs_sync_daemon {instance.interface or 'eth0'} {instance.name}"
@@ -44,7 +44,7 @@ def _obstacle(instance: model.VrrpInstance) -> str:
         ("an instance without an interface", instance.interface is None),
         ("an instance without addresses", not every),
     )
-    return next((why for why, applies in reasons if applies), "")
+    return next((reason for reason, applies in reasons if applies), "")
 
 
 def shared_addresses_have_no_nat(context: RuleContext) -> None:

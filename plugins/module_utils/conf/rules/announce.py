@@ -17,7 +17,7 @@ from .lvs import name
 if TYPE_CHECKING:
     from .context import RuleContext
 
-ALIKE = ("mh", "sh")
+HASH_SCHEDULERS = ("mh", "sh")
 """The schedulers that choose the real server by the client's address and port alone."""
 
 
@@ -26,7 +26,7 @@ def directors_choose_alike(context: RuleContext) -> None:
     if effective.global_defs(context.document).announce_table is None:
         return
     for server in context.document.virtual_servers:
-        if server.lvs_sched not in ALIKE:
+        if server.lvs_sched not in HASH_SCHEDULERS:
             message = f"{name(server)}: connections that a router moves to another director end with this scheduler"
             help_text = "lvs_sched mh with mh-port, so that every director chooses the same real server"
             context.warning("announced-scheduler", message, server, "lvs_sched", help_text=help_text)

@@ -55,8 +55,8 @@ def _no_data_path(server: model.VirtualServer, real: model.RealServer, check: mo
     if isinstance(check, model.PingCheck):
         return "a ping is not forwarded: data_path is for services"
     if not target or not port:
-        lacking = "connect_port" if target else "connect_ip"
-        return f"this virtual server has no one address and port to connect to: data_path needs {lacking}"
+        missing = "connect_port" if target else "connect_ip"
+        return f"this virtual server has no one address and port to connect to: data_path needs {missing}"
     if (":" in target) != (":" in real.address) and check.bindto is None:
         return f"the way to {target} is through {real.address}: data_path needs bindto, an address of ours"
     return ""
@@ -85,7 +85,7 @@ def sources_fit(context: RuleContext, server: model.VirtualServer, real: model.R
                     context.error("family-mismatch", message, one, "bindto")
 
 
-def expressions_are_some(context: RuleContext, _server: model.VirtualServer, real: model.RealServer) -> None:
+def expressions_are_valid(context: RuleContext, _server: model.VirtualServer, real: model.RealServer) -> None:
     """Regular expressions for bodies and answers must be valid in PCRE2. This is checked if PCRE2 is installed."""
     for check in real.checks:
         for block in (check, *getattr(check, "urls", ())):
@@ -214,8 +214,8 @@ def handshakes_have_an_end(context: RuleContext, server: model.VirtualServer, re
             _interrupts(context, "connects without a login between them", check, "connects")
 
 
-def _interrupts(context: RuleContext, what: str, check: model.Check, word: str = "") -> None:
-    message = f"{what}: max_connect_errors of them, and MySQL or MariaDB turns this director away"
+def _interrupts(context: RuleContext, subject: str, check: model.Check, word: str = "") -> None:
+    message = f"{subject}: max_connect_errors of them, and MySQL or MariaDB turns this director away"
     context.warning("interrupted-handshake", message, check, word, help_text="@lvs_agent MYSQL_CHECK, with a login")
 
 
@@ -225,7 +225,7 @@ REAL_RULES = (
     checks_have_a_port,
     sources_fit,
     data_paths_lead_somewhere,
-    expressions_are_some,
+    expressions_are_valid,
     own_words_have_a_use,
     http_expects_something_possible,
     udp_replies_are_possible,

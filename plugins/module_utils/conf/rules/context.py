@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from ..syntax.positions import Positions
     from ..syntax.tree import Node
 
-_MOST = 1000
-Left = tuple[int, str, Optional[int]]
+_MAX_FINDINGS = 1000
+LeftOut = tuple[int, str, Optional[int]]
 _NAMED = (model.FileCheck, model.BfdCheck)
 
 
@@ -43,23 +43,23 @@ class Part(NamedTuple):
 class RuleContext:
     """A document with the positions of its blocks and information about the target machine. `findings` has the results.
 
-    written: returns the parts of a block by its id(); those of id(document) are the top level of the file. exists:
-    whether a file exists on the target machine (None: not known, for example on a controller). seen: whether the rules
-    for real servers were already applied to the virtual server with this id().
+    parts_of: returns the parts of a block by its id(); those of id(document) are the top level of the file. exists:
+    whether a file exists on the target machine (None: not known, for example on a controller). is_checked: whether the
+    rules for real servers were already applied to the virtual server with this id().
     """
 
     def __init__(
         self,
         document: Document,
-        written: Callable[[int], Sequence[Part]],
+        parts_of: Callable[[int], Sequence[Part]],
         exists: Callable[[str], bool] | None = None,
-        seen: Callable[[int], bool] | None = None,
+        is_checked: Callable[[int], bool] | None = None,
     ) -> None:
         self.document, self.exists = document, exists
         self.findings: list[Finding] = []
         # the parts that are not used: the id of a block, and for a part of it an attribute and the index of an item
-        self.left_out: set[Left] = set()
-        self._written, self._seen = written, seen
+        self.left_out: set[LeftOut] = set()
+        self._parts_of, self._is_checked = parts_of, is_checked
         self._named: list[Any] | None = None
 
     def error(self, code: str, message: str, block: Declared, attribute: str = "", **at: Any) -> None:
@@ -110,12 +110,12 @@ class RuleContext:
         item: int | None = None,
         word: int | None = None,
     ) -> None:
-        if len(self.findings) >= _MOST:
+        if len(self.findings) >= _MAX_FINDINGS:
             return
         part, node, number = self._node(block, attribute, item)
         at = number if word is None else word
         finding = part.places.finding(level, code, message, node[1], text=node[0], word=at, help_text=help_text)
-        self.findings.append(moved(finding, part.lines))
+        self.findings.append(shift_finding(finding, part.lines))
 
     def line(self, block: Declared, attribute: str = "") -> int:
         """The line number of a keyword of a block."""
@@ -124,12 +124,12 @@ class RuleContext:
 
     def place(self, block: Declared) -> int:
         """A number that increases in the order of the file. It shows whether one block comes before another."""
-        part = self._written(id(block))[0]
+        part = self._parts_of(id(block))[0]
         return part.places.order(part.node[1]) + part.lines
 
-    def is_seen(self, server: VirtualServer) -> bool:
+    def is_checked(self, server: VirtualServer) -> bool:
         """Whether the rules for the real servers of this virtual server were already applied."""
-        return self._seen is not None and self._seen(id(server))
+        return self._is_checked is not None and self._is_checked(id(server))
 
     def named_checks(self) -> list[Any]:
         """The checks of all real servers that refer to another block by its name."""
@@ -143,9 +143,9 @@ class RuleContext:
 
         filled: an empty block counts as missing.
         """
-        for part in self._written(id(block)):
-            written = (child for child in part.node[2] or () if child[2] != [] or not filled)
-            if any_line_sets(part.of, written, attribute):
+        for part in self._parts_of(id(block)):
+            children = (child for child in part.node[2] or () if child[2] != [] or not filled)
+            if any_line_sets(part.of, children, attribute):
                 return False
         return True
 
@@ -153,7 +153,7 @@ class RuleContext:
         """Whether the document lacks a top-level block of this kind because its first line has a mistake."""
         nodes = (
             child
-            for part in self._written(id(self.document))
+            for part in self._parts_of(id(self.document))
             for child in part.node[2] or ()
             if child[0] and (entry := part.of.words.get(split(child[0])[0])) and entry.attribute == attribute
         )
@@ -161,11 +161,11 @@ class RuleContext:
 
     def empty(self, block: Declared) -> bool:
         """Whether there is nothing between the braces of a block."""
-        return not any(part.node[2] for part in self._written(id(block)))
+        return not any(part.node[2] for part in self._parts_of(id(block)))
 
     def _node(self, block: Declared, attribute: str, item: int | None) -> tuple[Part, Node, int]:
         """The part and node of a keyword or of one item in its list, and the word that a finding should point to."""
-        parts = self._written(id(block))
+        parts = self._parts_of(id(block))
         if not attribute:
             node = parts[0].node
             return parts[0], node, min(1, len(split(node[0])) - 1)
@@ -188,7 +188,7 @@ class RuleContext:
         return result[0], result[1], min(1, len(split(result[1][0])) - 1)
 
 
-def moved(finding: Finding, lines: int) -> Finding:
+def shift_finding(finding: Finding, lines: int) -> Finding:
     """The finding with its line number increased, because its text starts that many lines further down in the file."""
     return replace(finding, line=finding.line + lines) if lines else finding
 

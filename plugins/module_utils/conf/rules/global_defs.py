@@ -7,12 +7,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import effective
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 _SCRIPT_WORDS = (
@@ -37,10 +38,12 @@ def mail_has_a_server(context: RuleContext) -> None:
         context.error("mail-password-in-clear", message, glob, "smtp_auth_pass", help_text="@lvs_agent smtp_starttls")
     if glob.notification_email:
         return
-    wanted: list[tuple[Any, str]] = [(glob, word) for word in ("smtp_alert", "smtp_alert_vrrp", "smtp_alert_checker")]
-    wanted += [(block, "smtp_alert") for block in context.document.vrrp_instances]
-    wanted += [(block, "smtp_alert") for block in context.document.vrrp_sync_groups]
-    for block, word in wanted:
+    alert_settings: list[tuple[Declared, str]] = [
+        (glob, word) for word in ("smtp_alert", "smtp_alert_vrrp", "smtp_alert_checker")
+    ]
+    alert_settings += [(block, "smtp_alert") for block in context.document.vrrp_instances]
+    alert_settings += [(block, "smtp_alert") for block in context.document.vrrp_sync_groups]
+    for block, word in alert_settings:
         if getattr(block, word):
             message = f"{word} is on, but notification_email names nobody"
             context.warning("mail-to-nobody", message, block, word, help_text="notification_email { you@example.org }")
@@ -64,7 +67,7 @@ def peers_have_a_key(context: RuleContext) -> None:
         )
 
 
-def scripts(document: model.Document) -> Iterator[tuple[Any, str, model.Script | None]]:
+def scripts(document: model.Document) -> Iterator[tuple[Declared, str, model.Script | None]]:
     """(block, attribute, script) of every script in a file."""
     glob = document.global_defs
     if glob is not None:
@@ -92,7 +95,7 @@ def scripts(document: model.Document) -> Iterator[tuple[Any, str, model.Script |
                     yield check, "misc_path", check.misc_path
 
 
-def scripts_are_there(context: RuleContext) -> None:
+def scripts_exist(context: RuleContext) -> None:
     """Report scripts that do not exist on the target machine, if that is known."""
     if context.exists is None:
         return
@@ -136,9 +139,9 @@ def script_times_fit(context: RuleContext) -> None:
 def processes_have_room(context: RuleContext) -> None:
     """quorum_max must not be smaller than quorum."""
     for process in context.document.vrrp_track_processes:
-        least = process.quorum or 1
-        if process.quorum_max is not None and process.quorum is not None and process.quorum_max < least:
-            message = f"quorum_max {process.quorum_max} is below quorum {least}: it is never up"
+        minimum = process.quorum or 1
+        if process.quorum_max is not None and process.quorum is not None and process.quorum_max < minimum:
+            message = f"quorum_max {process.quorum_max} is below quorum {minimum}: it is never up"
             context.error("quorum-range", message, process, "quorum_max")
 
 
@@ -146,24 +149,27 @@ def sessions_fit(context: RuleContext) -> None:
     """Both addresses of a BFD session must be of the same family, and each neighbour can have only one session."""
     seen: dict[str, model.BfdInstance] = {}
     for session in context.document.bfd_instances:
-        near, far = session.source_ip, session.neighbor_ip
-        if near and far and (":" in near) != (":" in far):
-            context.error("family-mismatch", f"{near} and {far} are of two families", session, "source_ip")
-        if far and far in seen:
-            line = context.line(seen[far])
-            message = f"{far} has a session already"
+        source, neighbour = session.source_ip, session.neighbor_ip
+        if source and neighbour and (":" in source) != (":" in neighbour):
+            context.error("family-mismatch", f"{source} and {neighbour} are of two families", session, "source_ip")
+        if neighbour and neighbour in seen:
+            line = context.line(seen[neighbour])
+            message = f"{neighbour} has a session already"
             help_text = f"it is in line {line}"
             context.tolerated("duplicate-neighbor", message, session, "neighbor_ip", help_text=help_text, whole=True)
             _leave_out_session(context, session.name)
-        elif far:
-            seen[far] = session
+        elif neighbour:
+            seen[neighbour] = session
         if session.vrrp and session.checker:
             context.warning("contradiction", "vrrp and checker: each means `only for`", session, "checker", word=0)
 
 
 def _leave_out_session(context: RuleContext, name: str) -> None:
     """If a BFD session is left out, also leave out the references to it, like keepalived."""
-    blocks: tuple[Any, ...] = (*context.document.vrrp_instances, *context.document.vrrp_sync_groups)
+    blocks: tuple[model.VrrpInstance | model.VrrpSyncGroup, ...] = (
+        *context.document.vrrp_instances,
+        *context.document.vrrp_sync_groups,
+    )
     for block in blocks:
         for position, line in enumerate(block.track_bfd):
             if line.name == name:
@@ -195,7 +201,7 @@ def reload_words_fit(context: RuleContext) -> None:
 RULES = (
     mail_has_a_server,
     peers_have_a_key,
-    scripts_are_there,
+    scripts_exist,
     scripts_are_guarded,
     weights_mean_something,
     script_times_fit,

@@ -7,9 +7,10 @@ path."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING
 
+from ..kinds.fields import Declared
 from ..model import effective
 from .global_defs import scripts
 
@@ -19,27 +20,27 @@ if TYPE_CHECKING:
     from .context import RuleContext
 
 
-def interfaces_are_here(context: RuleContext) -> None:
+def interfaces_exist(context: RuleContext) -> None:
     """Report each missing interface once."""
-    has: Any = getattr(context.exists, "has_interface", None)
-    if has is None or effective.global_defs(context.document).dynamic_interfaces:
+    has_interface: Callable[[str], bool | None] | None = getattr(context.exists, "has_interface", None)
+    if has_interface is None or effective.global_defs(context.document).dynamic_interfaces:
         return
     reported: set[str] = set()
     for instance in context.document.vrrp_instances:
         for name, attribute, position in _interfaces(instance):
-            if name not in reported and has(name) is False:
+            if name not in reported and has_interface(name) is False:
                 reported.add(name)
                 message = f"this host has no interface {name}: the instance waits for it in FAULT"
                 help_text = "`ip link` lists them; dynamic_interfaces says that it comes later"
                 context.warning("no-such-interface", message, instance, attribute, help_text=help_text, item=position)
     for block, name, attribute, position in _settings(context.document):
-        if name not in reported and has(name) is False:
+        if name not in reported and has_interface(name) is False:
             reported.add(name)
             message = f"this host has no interface {name}: keepalived ignores its settings"
             context.warning("no-such-interface", message, block, attribute, item=position)
 
 
-def _interfaces(instance: model.VrrpInstance) -> Iterator[tuple[str, str, Any]]:
+def _interfaces(instance: model.VrrpInstance) -> Iterator[tuple[str, str, int | None]]:
     if instance.interface:
         yield instance.interface, "interface", None
     if instance.vrf:
@@ -52,7 +53,7 @@ def _interfaces(instance: model.VrrpInstance) -> Iterator[tuple[str, str, Any]]:
                 yield item.dev, attribute, position
 
 
-def _settings(document: model.Document) -> Iterator[tuple[Any, str, str, int | None]]:
+def _settings(document: model.Document) -> Iterator[tuple[Declared, str, str, int | None]]:
     """(block, interface, attribute, position) of the interfaces that have settings of their own."""
     for attribute in ("interface_up_down_delays", "linkbeat_interfaces"):
         for position, line in enumerate(getattr(document, attribute)):
@@ -64,10 +65,10 @@ def _settings(document: model.Document) -> Iterator[tuple[Any, str, str, int | N
             yield group, name, "interfaces", position
 
 
-def sources_are_here(context: RuleContext) -> None:
+def sources_exist(context: RuleContext) -> None:
     """Report missing source addresses of adverts and checks."""
-    has: Any = getattr(context.exists, "has_address", None)
-    if has is None:
+    has_address: Callable[[str], bool | None] | None = getattr(context.exists, "has_address", None)
+    if has_address is None:
         return
     document = context.document
     virtual = {
@@ -81,7 +82,7 @@ def sources_are_here(context: RuleContext) -> None:
     reported: set[str] = set()
     for block, word in (*words, *((check, "bindto") for check in checks)):
         where = getattr(block, word, None)
-        if where and where not in virtual and where not in reported and has(where) is False:
+        if where and where not in virtual and where not in reported and has_address(where) is False:
             reported.add(where)
             context.warning(
                 "no-such-address", f"this host has no address {where}: nothing can come from it", block, word
@@ -90,15 +91,15 @@ def sources_are_here(context: RuleContext) -> None:
 
 def scripts_stand_at_their_real_path(context: RuleContext) -> None:
     """From 2.3.0 on, keepalived does not run a script of root if its path contains a symbolic link."""
-    linked: Any = getattr(context.exists, "behind_link", None)
-    if linked is None or effective.global_defs(context.document).use_symlink_paths is not None:
+    behind_link: Callable[[str], str | None] | None = getattr(context.exists, "behind_link", None)
+    if behind_link is None or effective.global_defs(context.document).use_symlink_paths is not None:
         return
     for block, word, script in scripts(context.document):
-        real = linked(script.argv[0]) if script is not None and script.argv else None
+        real = behind_link(script.argv[0]) if script is not None and script.argv else None
         if script is not None and real:
             message = f"{script.argv[0]} is below a link: keepalived from 2.3.0 on does not run it"
             context.warning("script-below-link", message, block, word, help_text=f"write {real}")
             return
 
 
-RULES = (interfaces_are_here, sources_are_here, scripts_stand_at_their_real_path)
+RULES = (interfaces_exist, sources_exist, scripts_stand_at_their_real_path)

@@ -4,13 +4,13 @@
 
 """Rules for virtual_server and real_server: protocol, forwarding, ports, quorum and schedulers.
 
-The rules for health checks are in rules_checks.py.
+The rules for health checks are in checks.py.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import effective
@@ -18,6 +18,7 @@ from .checks import REAL_RULES as CHECK_RULES
 from .context import first_of_name
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 _TCP_CHECKS = (
@@ -68,14 +69,14 @@ def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
 
 def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> None:
     """keepalived removes a virtual server without real servers, and the second of two equal real servers."""
-    if not server.real_servers and _tried_servers(context, server):
+    if not server.real_servers and _has_invalid_servers(context, server):
         context.leave_out(server)
     elif not server.real_servers:
         message = f"virtual_server {name(server)} has no real servers: keepalived removes it"
         context.tolerated("no-real-servers", message, server)
     seen: dict[object, model.RealServer] = {}
     if len({real.address for real in server.real_servers}) == len(server.real_servers):
-        return _weighed(context, server)
+        return _check_weights(context, server)
     for real in server.real_servers:
         identity = (real.address, effective.real_server_port(server, real))
         if identity in seen:
@@ -83,10 +84,10 @@ def servers_have_servers(context: RuleContext, server: model.VirtualServer) -> N
             help_text = f"line {context.line(seen[identity])}; keepalived removes the second"
             context.warning("duplicate-server", message, real, help_text=help_text)
         seen.setdefault(identity, real)
-    return _weighed(context, server)
+    return _check_weights(context, server)
 
 
-def _weighed(context: RuleContext, server: model.VirtualServer) -> None:
+def _check_weights(context: RuleContext, server: model.VirtualServer) -> None:
     if server.weight == 0:
         context.warning("useless-option", "keepalived takes no weight 0 here: it is 1", server, "weight")
     if server.real_servers and all(effective.weight(server, real) == 0 for real in server.real_servers):
@@ -99,7 +100,7 @@ def _weighed(context: RuleContext, server: model.VirtualServer) -> None:
         )
 
 
-def _tried_servers(context: RuleContext, server: model.VirtualServer) -> bool:
+def _has_invalid_servers(context: RuleContext, server: model.VirtualServer) -> bool:
     """Whether there is a real server with a mistake in its first line, which has its own finding."""
     return not context.lacks(server, "real_servers", filled=False)
 
@@ -151,7 +152,7 @@ def ports_of_groups_can_be_reached(context: RuleContext) -> None:
     for server in context.document.virtual_servers:
         if server.group not in ports:
             continue
-        targets: list[tuple[Any, str, Any, str]] = [
+        targets: list[tuple[int | None, str, Declared, str]] = [
             (real.port, effective.forwarding(server, real).method, real, "") for real in server.real_servers
         ]
         if server.sorry_server is not None:
@@ -187,9 +188,9 @@ def families_match(context: RuleContext, server: model.VirtualServer) -> None:
         context.tolerated("family-mismatch", message, server, "sorry_server")
     granularity = server.persistence_granularity
     if granularity is not None and ("." in granularity) == version6:
-        wanted = "a prefix length" if version6 else "a netmask"
-        message = f"{granularity} is not {wanted}"
-        context.tolerated("family-mismatch", message, server, "persistence_granularity", help_text=f"write {wanted}")
+        expected = "a prefix length" if version6 else "a netmask"
+        message = f"{granularity} is not {expected}"
+        context.tolerated("family-mismatch", message, server, "persistence_granularity", help_text=f"write {expected}")
     if server.address is not None and server.ip_family == ("inet" if version6 else "inet6"):
         message = f"ip_family {server.ip_family} contradicts the address"
         context.tolerated("family-mismatch", message, server, "ip_family")
@@ -275,11 +276,11 @@ def scheduler_words_fit(context: RuleContext, server: model.VirtualServer) -> No
     for owner, word in _FLAGS:
         if not getattr(server, word):
             continue
-        shown = word.replace("_", "-")
+        keyword = word.replace("_", "-")
         if sched != owner:
-            context.warning("useless-option", f"{shown} is for scheduler {owner}, not {sched}", server, word, word=0)
+            context.warning("useless-option", f"{keyword} is for scheduler {owner}, not {sched}", server, word, word=0)
         elif context.line(server, word) < context.line(server, "lvs_sched"):
-            message = f"{shown} stands before lvs_sched: keepalived ignores it"
+            message = f"{keyword} stands before lvs_sched: keepalived ignores it"
             context.warning("wrong-order", message, server, word, help_text="move it behind lvs_sched", word=0)
     if server.ops and server.fwmark is None and server.protocol in ("TCP", "SCTP"):
         context.warning("useless-option", "one packet scheduling is for UDP: it is ignored", server, "ops", word=0)
@@ -317,20 +318,18 @@ REAL_RULES = (
 """Whether these find something depends only on the virtual server and on `settings()` of the real server."""
 
 
-def real_servers_are_sound(
-    context: RuleContext, server: model.VirtualServer, reals: Iterable[model.RealServer]
-) -> None:
+def check_real_servers(context: RuleContext, server: model.VirtualServer, reals: Iterable[model.RealServer]) -> None:
     """Apply all rules for single real servers."""
-    sound = None
+    valid_settings = None
     for real in reals:
         servers_are_not_the_service(context, server, real)
         settings = real.settings()
-        if settings != sound:
+        if settings != valid_settings:
             before = len(context.findings), len(context.left_out)
             for rule in REAL_RULES:
                 rule(context, server, real)
             if (len(context.findings), len(context.left_out)) == before:
-                sound = settings
+                valid_settings = settings
 
 
 # rules for a single virtual server; their results depend only on that virtual server
@@ -345,14 +344,14 @@ SERVER_RULES = (
 )
 
 
-def servers_are_sound(context: RuleContext) -> None:
+def check_virtual_servers(context: RuleContext) -> None:
     """Apply all rules for single virtual servers and for their real servers."""
     for server in context.document.virtual_servers:
-        if context.is_seen(server):
+        if context.is_checked(server):
             continue
         for rule in SERVER_RULES:
             rule(context, server)
-        real_servers_are_sound(context, server, server.real_servers)
+        check_real_servers(context, server, server.real_servers)
 
 
 def addresses_are_no_sources(context: RuleContext) -> None:
@@ -376,4 +375,4 @@ def addresses_are_no_sources(context: RuleContext) -> None:
                     )
 
 
-RULES = (services_are_distinct, servers_are_sound, ports_of_groups_can_be_reached, addresses_are_no_sources)
+RULES = (services_are_distinct, check_virtual_servers, ports_of_groups_can_be_reached, addresses_are_no_sources)

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 DEFAULT_USER = "keepalived_script"
 """The user for scripts without a user if script_user is not set. If this user does not exist, they run as root."""
-_BEGINNING = 256  # the number of bytes of a script that are read
+_HEAD_SIZE = 256  # the number of bytes of a script that are read
 
 
 class Refusal(NamedTuple):
@@ -92,8 +92,8 @@ def insecure(path: str) -> str | None:
 
     Symbolic links are followed, and the directories that contain the links are checked too.
     """
-    for whole in dict.fromkeys((os.path.abspath(path), os.path.realpath(path))):
-        parts = whole.split("/")
+    for absolute in dict.fromkeys((os.path.abspath(path), os.path.realpath(path))):
+        parts = absolute.split("/")
         for end in range(1, len(parts) + 1):
             element = "/".join(parts[:end]) or "/"
             try:
@@ -141,15 +141,15 @@ def _user(name: str, group: str | None) -> _User:
 
 def _on_path(program: str, user: _User) -> str | Refusal:
     """The path of a command without a slash, for this user."""
-    there = ""
+    unusable_path = ""
     for folder in (os.environ.get("PATH") or os.confstr("CS_PATH") or "").split(":"):
         path = os.path.join("/", folder, program)
         if os.path.isfile(path):
             if _may_run(path, user):
                 return path
-            there = there or path
-    if there:
-        return Refusal(f"user {user.name} may not run {there}")
+            unusable_path = unusable_path or path
+    if unusable_path:
+        return Refusal(f"user {user.name} may not run {unusable_path}")
     return Refusal(f"{program} is not on PATH", missing=True)
 
 
@@ -201,7 +201,7 @@ def _no_program(path: str) -> Refusal | None:
     """Why the kernel cannot start the file: it is a text without a #! line, or its #! line names a missing program."""
     try:
         with open(path, "rb") as file:
-            beginning = file.read(_BEGINNING)
+            beginning = file.read(_HEAD_SIZE)
     except OSError:
         return None
     if beginning[:2] == b"#!":

@@ -7,9 +7,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from .. import model
+from ..kinds.fields import Declared
 from ..suggest import nearest
 
 if TYPE_CHECKING:
@@ -43,7 +44,7 @@ _TRACKED = (
 def names_are_defined_once(context: RuleContext) -> None:
     """A second block with the same name has no effect."""
     for attribute, keyword in _NAMED:
-        seen: dict[str, Any] = {}
+        seen: dict[str, Declared] = {}
         for block in getattr(context.document, attribute):
             if block.name in seen:
                 help_text = f"the first is in line {context.line(seen[block.name])}"
@@ -55,22 +56,28 @@ def names_are_defined_once(context: RuleContext) -> None:
 
 
 def unknown(
-    context: RuleContext, what: str, name: str, known: Sequence[str], block: Declared, attribute: str, item: int | None
+    context: RuleContext,
+    kind: str,
+    name: str,
+    defined: Sequence[str],
+    block: Declared,
+    attribute: str,
+    item: int | None,
 ) -> None:
     """Report an unknown name, unless a block of this kind could not be parsed, which has its own finding."""
-    if context.dropped(next(home for home, keyword in _NAMED if keyword == what)):
+    if context.dropped(next(home for home, keyword in _NAMED if keyword == kind)):
         context.leave_out(block, attribute, item)
         return
-    meant = nearest(name, known)
-    if meant:
-        help_text = f"did you mean '{meant}'?"
+    suggestion = nearest(name, defined)
+    if suggestion:
+        help_text = f"did you mean '{suggestion}'?"
     else:
-        help_text = f"there is {', '.join(known[:5])}" if known else f"there is no {what} in this file"
-    report = context.error if what == "vrrp_track_check" else context.tolerated  # keepalived never sees that line
-    report("unknown-name", f"there is no {what} '{name}'", block, attribute, help_text=help_text, item=item)
+        help_text = f"there is {', '.join(defined[:5])}" if defined else f"there is no {kind} in this file"
+    report = context.error if kind == "vrrp_track_check" else context.tolerated  # keepalived never sees that line
+    report("unknown-name", f"there is no {kind} '{name}'", block, attribute, help_text=help_text, item=item)
 
 
-def tracked_things_are_defined(context: RuleContext) -> None:
+def tracked_objects_are_defined(context: RuleContext) -> None:
     """Instances and sync groups can only track objects that are defined before them, because keepalived reads the file
     once."""
     document = context.document
@@ -87,7 +94,7 @@ def tracked_things_are_defined(context: RuleContext) -> None:
                     context.tolerated("defined-later", message, block, attribute, help_text=help_text, item=position)
 
 
-def things_are_tracked_once(context: RuleContext) -> None:
+def objects_are_tracked_once(context: RuleContext) -> None:
     """If an object is in a list twice, the second line is ignored."""
     document = context.document
     for block in (*document.vrrp_instances, *document.vrrp_sync_groups):
@@ -122,25 +129,25 @@ def groups_track_what_their_members_do_not(context: RuleContext) -> None:
 def groups_have_their_instances(context: RuleContext) -> None:
     """The members of sync groups and track groups must exist, and an instance can be in only one sync group."""
     document = context.document
-    known = [instance.name for instance in document.vrrp_instances]
-    taken: dict[str, str] = {}
+    defined = [instance.name for instance in document.vrrp_instances]
+    group_by_instance: dict[str, str] = {}
     groups: tuple[model.VrrpSyncGroup | model.TrackGroup, ...] = document.vrrp_sync_groups + document.track_groups
     for group in groups:
         sync = isinstance(group, model.VrrpSyncGroup)
-        mine: set[str] = set()
+        members: set[str] = set()
         for position, name in enumerate(group.group or ()):
-            if name not in known:
-                unknown(context, "vrrp_instance", name, known, group, "group", position)
-            elif name in mine:
+            if name not in defined:
+                unknown(context, "vrrp_instance", name, defined, group, "group", position)
+            elif name in members:
                 message = f"{name} is in the group already"
                 context.warning("duplicate-member", message, group, "group", item=position)
-            elif sync and name in taken:
-                message = f"{name} is in sync group {taken[name]} already"
+            elif sync and name in group_by_instance:
+                message = f"{name} is in sync group {group_by_instance[name]} already"
                 help_text = "an instance is in one sync group only"
                 context.tolerated("two-groups", message, group, "group", help_text=help_text, item=position)
-            mine.add(name)
+            members.add(name)
             if sync:
-                taken.setdefault(name, group.name)
+                group_by_instance.setdefault(name, group.name)
 
 
 def groups_have_two_members(context: RuleContext) -> None:
@@ -185,8 +192,8 @@ def servers_have_their_groups(context: RuleContext) -> None:
         if context.dropped("virtual_server_groups"):
             context.leave_out(server)
         else:
-            meant = nearest(server.group, groups)
-            help_text = f"did you mean '{meant}'?" if meant else "there is none of that name in this file"
+            suggestion = nearest(server.group, groups)
+            help_text = f"did you mean '{suggestion}'?" if suggestion else "there is none of that name in this file"
             message = f"there is no virtual_server_group '{server.group}'"
             context.tolerated("unknown-name", message, server, help_text=help_text, word=2)
     for check in context.named_checks():
@@ -199,11 +206,11 @@ def servers_have_their_groups(context: RuleContext) -> None:
 def static_groups_exist(context: RuleContext) -> None:
     """The track_group of static addresses, routes and rules must exist."""
     document = context.document
-    known = [group.name for group in document.track_groups]
+    defined = [group.name for group in document.track_groups]
     for attribute in ("static_ipaddress", "static_routes", "static_rules"):
         for position, item in enumerate(getattr(document, attribute)):
-            if item.track_group is not None and item.track_group not in known:
-                unknown(context, "track_group", item.track_group, known, document, attribute, position)
+            if item.track_group is not None and item.track_group not in defined:
+                unknown(context, "track_group", item.track_group, defined, document, attribute, position)
 
 
 def sync_daemon_has_its_instance(context: RuleContext) -> None:
@@ -211,19 +218,21 @@ def sync_daemon_has_its_instance(context: RuleContext) -> None:
     glob = context.document.global_defs
     if glob is None or glob.lvs_sync_daemon is None or glob.lvs_sync_daemon.instance is None:
         return
-    known = [instance.name for instance in context.document.vrrp_instances]
+    defined = [instance.name for instance in context.document.vrrp_instances]
     name = glob.lvs_sync_daemon.instance
-    if name not in known:
-        meant = nearest(name, known)
-        help_text = f"did you mean '{meant}'?" if meant else "without it the daemon runs as both master and backup"
+    if name not in defined:
+        suggestion = nearest(name, defined)
+        help_text = (
+            f"did you mean '{suggestion}'?" if suggestion else "without it the daemon runs as both master and backup"
+        )
         message = f"there is no vrrp_instance '{name}'"
         context.tolerated("unknown-name", message, glob, "lvs_sync_daemon", help_text=help_text)
 
 
 RULES = (
     names_are_defined_once,
-    tracked_things_are_defined,
-    things_are_tracked_once,
+    tracked_objects_are_defined,
+    objects_are_tracked_once,
     groups_track_what_their_members_do_not,
     groups_have_their_instances,
     groups_have_two_members,

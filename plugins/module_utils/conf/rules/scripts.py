@@ -29,25 +29,25 @@ def scripts_run_here(context: RuleContext) -> None:
     reported: set[Refusal] = set()
     for block, word, script in scripts(context.document):
         if script is None or not script.argv or (script.argv[0].startswith("/") and not context.exists(script.argv[0])):
-            continue  # scripts_are_there reports missing files
+            continue  # scripts_exist reports missing files
         refusal = context.exists.runs(script, owner(glob, block), secure=bool(glob.enable_script_security))
         if not isinstance(refusal, Refusal) or refusal in reported:
             continue
         reported.add(refusal)
         code = "missing-script" if refusal.missing else "unusable-script"
         context.warning(code, f"{script.argv[0]} is not run: {refusal.reason}", block, word)
-    lacks = context.exists.lacks(glob.script_user)
-    if lacks and lacks not in {one.reason for one in reported}:
-        message = f"script_user: {lacks}: no script runs that names no other"
+    missing = context.exists.lacks(glob.script_user)
+    if missing and missing not in {one.reason for one in reported}:
+        message = f"script_user: {missing}: no script runs that names no other"
         context.warning("unusable-script", message, glob, "script_user")
 
 
 def scripts_need_no_shell(context: RuleContext) -> None:
     """A script is started without a shell, so a pipe or a redirection is an argument, and what follows does not run."""
     for block, word, script in scripts(context.document):
-        found = next(filter(_SHELL_OPERATOR.fullmatch, script.argv[1:]), None) if script else None
-        if script and found:
-            message = f"no shell runs this command: '{found}' and what follows are arguments of {script.argv[0]}"
+        operator = next(filter(_SHELL_OPERATOR.fullmatch, script.argv[1:]), None) if script else None
+        if script and operator:
+            message = f"no shell runs this command: '{operator}' and what follows are arguments of {script.argv[0]}"
             help_text = "put the commands into a script, or pass them as one argument to /bin/sh -c"
             context.warning("script-without-shell", message, block, word, help_text=help_text)
 

@@ -22,7 +22,7 @@ _OTHER_KEYWORD = {model.MiscCheck: "track_script", model.FileCheck: "track_file"
 _REPLACED = {"retry": "fall", "delay_before_retry": "interval", "delay_loop": "interval", "alpha": "init_fail"}
 _CHECK_RULES = (
     checks.sources_fit,
-    checks.expressions_are_some,
+    checks.expressions_are_valid,
     checks.own_words_have_a_use,
     checks.http_expects_something_possible,
     checks.udp_replies_are_possible,
@@ -44,9 +44,9 @@ def conditions_are_usable(context: RuleContext) -> None:
                 "bad-track-check", f"'{block.unit}' is not the name of a unit", block, "unit", help_text=help_text
             )
         if block.quorum_of is not None and not track_check.virtual_servers(context.document, block.quorum_of):
-            known = [" ".join(track_check.head_words(each)) for each in context.document.virtual_servers[:5]]
+            server_names = [" ".join(track_check.head_words(each)) for each in context.document.virtual_servers[:5]]
             message = f"there is no virtual_server {' '.join(block.quorum_of)} with real servers"
-            help_text = f"there is {', '.join(known)}" if known else "this file has no virtual_server"
+            help_text = f"there is {', '.join(server_names)}" if server_names else "this file has no virtual_server"
             context.error("bad-track-check", message, block, "quorum_of", help_text=help_text)
         for check in block.checks:
             _check_fits(context, check)

@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import effective
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 _HASHING = ("sh", "mh")
@@ -58,18 +59,18 @@ def own_interface_is_tracked_anyway(context: RuleContext) -> None:
     for instance in context.document.vrrp_instances:
         for position, track in enumerate(instance.track_interface):
             if track.name == instance.interface:
-                why = (
+                reason = (
                     "with dont_track_primary it is not tracked"
                     if instance.dont_track_primary
                     else "it is tracked anyway"
                 )
-                message = f"{track.name} is the instance's own interface and is ignored here: {why}"
+                message = f"{track.name} is the instance's own interface and is ignored here: {reason}"
                 context.warning("duplicate-track", message, instance, "track_interface", item=position, word=0)
 
 
 def routes_can_be_watched(context: RuleContext) -> None:
     """keepalived watches only routes with an interface of their own, not that of a nexthop, and with its protocol."""
-    blocks: list[tuple[Any, str]] = [(instance, "virtual_routes") for instance in context.document.vrrp_instances]
+    blocks: list[tuple[Declared, str]] = [(instance, "virtual_routes") for instance in context.document.vrrp_instances]
     for block, attribute in (*blocks, (context.document, "static_routes")):
         for position, route in enumerate(getattr(block, attribute)):
             if route.no_track:
@@ -79,8 +80,8 @@ def routes_can_be_watched(context: RuleContext) -> None:
                 help_text = "write no_track, or no protocol"
                 context.warning("useless-option", message, block, attribute, help_text=help_text, item=position)
             if not route.dev and route.type not in ("blackhole", "unreachable", "prohibit", "throw"):
-                why = "has nexthops" if route.nexthops else "names no interface"
-                message = f"the route to {route.to} {why}: keepalived does not watch it"
+                reason = "has nexthops" if route.nexthops else "names no interface"
+                message = f"the route to {route.to} {reason}: keepalived does not watch it"
                 help_text = f"write {'' if route.nexthops else 'dev INTERFACE, or '}no_track if that is meant"
                 context.warning("unwatched-route", message, block, attribute, help_text=help_text, item=position)
 
@@ -98,7 +99,7 @@ def pace_of_an_interface_is_set_once(context: RuleContext) -> None:
                     seen.add(name)
 
 
-def addresses_of_mail_are_some(context: RuleContext) -> None:
+def mail_has_recipients(context: RuleContext) -> None:
     """notification_email must not be empty."""
     glob = context.document.global_defs
     if glob is not None and glob.notification_email == ():
@@ -135,14 +136,14 @@ def _refused(context: RuleContext, server: model.VirtualServer) -> None:
 def agents_move_weights_that_can_move(context: RuleContext) -> None:
     """A load agent must not change the weights of a hash scheduler, and it cannot reduce a weight of 1."""
     for server in context.document.virtual_servers:
-        asked = [real for real in server.real_servers if real.agent_check or server.agent_check]
-        block = server if server.agent_check or not asked else asked[0]
-        if not asked:
+        with_agent = [real for real in server.real_servers if real.agent_check or server.agent_check]
+        block = server if server.agent_check or not with_agent else with_agent[0]
+        if not with_agent:
             continue
         if server.lvs_sched in (*_HASHING, "dh"):
             message = f"under {server.lvs_sched} each change of a weight moves clients to other servers"
             context.error("agent-hash", message, block, "agent_check", help_text="lvs_sched wlc, or no agent_check")
-        elif any(0 < effective.weight(server, real) < _FINE_WEIGHT for real in asked):
+        elif any(0 < effective.weight(server, real) < _FINE_WEIGHT for real in with_agent):
             message = f"a weight below {_FINE_WEIGHT} moves by large steps or not at all"
             help_text = "give all real servers of this virtual server weights of 100 or so"
             context.warning("agent-weight", message, block, "agent_check", help_text=help_text)
@@ -150,8 +151,8 @@ def agents_move_weights_that_can_move(context: RuleContext) -> None:
 
 def clients_of_udp_can_leave(context: RuleContext) -> None:
     """A UDP client that keeps its port continues to use a removed server, unless a sysctl prevents that."""
-    ask: Any = getattr(context.exists, "setting", None)
-    if ask is None or ask("net/ipv4/vs/expire_nodest_conn") != "0":
+    read_sysctl: Callable[[str], str | None] | None = getattr(context.exists, "setting", None)
+    if read_sysctl is None or read_sysctl("net/ipv4/vs/expire_nodest_conn") != "0":
         return
     for server in context.document.virtual_servers:
         if effective.protocol(server) == "UDP" and not server.ops and len(server.real_servers) > 1:
@@ -166,7 +167,7 @@ RULES = (
     own_interface_is_tracked_anyway,
     routes_can_be_watched,
     pace_of_an_interface_is_set_once,
-    addresses_of_mail_are_some,
+    mail_has_recipients,
     hashed_clients_find_a_server,
     agents_move_weights_that_can_move,
     clients_of_udp_can_leave,

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..model import effective
 from .context import first_of_name
@@ -16,6 +16,7 @@ from .weights import RULES as WEIGHT_RULES
 
 if TYPE_CHECKING:
     from .. import model
+    from ..kinds.fields import Declared
     from .context import RuleContext
 
 
@@ -70,7 +71,7 @@ def unicast_routers_are_distinct(context: RuleContext) -> None:
                 break
 
 
-def priorities_are_meant(context: RuleContext) -> None:
+def priorities_are_explicit(context: RuleContext) -> None:
     """With state MASTER and no priority, the priority is 255, which is only for the owner of the addresses."""
     for instance in context.document.vrrp_instances:
         if instance.state == "MASTER" and instance.priority is None and context.lacks(instance, "priority"):
@@ -89,15 +90,15 @@ def preemption_is_consistent(context: RuleContext) -> None:
     for instance in context.document.vrrp_instances:
         master = effective.state(instance) == "MASTER"
         if instance.nopreempt and (master or effective.priority(instance) == 255):
-            why = "state MASTER" if master and effective.priority(instance) != 255 else "priority 255"
-            message = f"nopreempt does not work with {why}: it is ignored"
+            reason = "state MASTER" if master and effective.priority(instance) != 255 else "priority 255"
+            message = f"nopreempt does not work with {reason}: it is ignored"
             context.warning("nopreempt-master", message, instance, "nopreempt", help_text="write state BACKUP", word=0)
         if instance.nopreempt and instance.preempt:
             context.warning("contradiction", "preempt and nopreempt: the last counts", instance, "preempt", word=0)
         if instance.preempt_delay:
-            why = "state MASTER" if master else "nopreempt" if instance.nopreempt else ""
-            if why:
-                message = f"preempt_delay does not work with {why}: it is ignored"
+            reason = "state MASTER" if master else "nopreempt" if instance.nopreempt else ""
+            if reason:
+                message = f"preempt_delay does not work with {reason}: it is ignored"
                 context.warning("preempt-delay-ignored", message, instance, "preempt_delay")
         if instance.timer_expired_backup is not None and not instance.nopreempt:
             message = "timer_expired_backup needs nopreempt: it is ignored"
@@ -129,37 +130,43 @@ def authentication_works(context: RuleContext) -> None:
     """Report passwords that are truncated, ignored or without effect."""
     document = context.document
     for instance in document.vrrp_instances:
-        given = instance.authentication
-        if given is None or given.auth_type is None:
+        authentication = instance.authentication
+        if authentication is None or authentication.auth_type is None:
             continue
-        if given.auth_pass is not None and len(given.auth_pass.encode("utf-8", "replace")) > 8:
-            kept = given.auth_pass[:8]
+        if authentication.auth_pass is not None and len(authentication.auth_pass.encode("utf-8", "replace")) > 8:
+            truncated = authentication.auth_pass[:8]
             message = "only the first 8 characters of the password count"
-            context.warning("password-cut", message, given, "auth_pass", help_text=f"'{kept}' is what others must have")
-        why = ""
+            context.warning(
+                "password-cut",
+                message,
+                authentication,
+                "auth_pass",
+                help_text=f"'{truncated}' is what others must have",
+            )
+        reason = ""
         if instance.auth_hmac is not None:
-            context.warning("two-authentications", "auth_hmac replaces it: it is dropped", given, "auth_type")
-            context.leave_out(given)
+            context.warning("two-authentications", "auth_hmac replaces it: it is dropped", authentication, "auth_type")
+            context.leave_out(authentication)
             continue
         if effective.version(document, instance) == 3:
-            why = "VRRP version 3 has no authentication"
+            reason = "VRRP version 3 has no authentication"
         elif effective.strict(document, instance):
-            why = "strict mode has no authentication"
-        elif given.auth_type == "AH" and effective.family(instance) == 6:
-            why = "AH is for IPv4 only"
-        if why:
+            reason = "strict mode has no authentication"
+        elif authentication.auth_type == "AH" and effective.family(instance) == 6:
+            reason = "AH is for IPv4 only"
+        if reason:
             # PASS is sent in clear text, so it only protects against configuration mistakes
-            find = context.error if given.auth_type == "AH" else context.warning
-            find("authentication-dropped", f"{why}: it is dropped", given, "auth_type")
-            context.leave_out(given)
-        elif given.auth_type == "AH" and instance.state == "MASTER" and effective.priority(instance) != 255:
+            find = context.error if authentication.auth_type == "AH" else context.warning
+            find("authentication-dropped", f"{reason}: it is dropped", authentication, "auth_type")
+            context.leave_out(authentication)
+        elif authentication.auth_type == "AH" and instance.state == "MASTER" and effective.priority(instance) != 255:
             message = "with AH an instance starts as BACKUP: it must hear a sequence number first"
-            context.warning("ah-master", message, given, "auth_type", help_text="write state BACKUP")
+            context.warning("ah-master", message, authentication, "auth_type", help_text="write state BACKUP")
 
 
 def garp_sets_are_not_empty(context: RuleContext) -> None:
     """A set of gratuitous ARPs has one at least."""
-    blocks: list[tuple[Any, str]] = [(block, "") for block in context.document.vrrp_instances]
+    blocks: list[tuple[Declared, str]] = [(block, "") for block in context.document.vrrp_instances]
     blocks += [(block, "vrrp_") for block in (context.document.global_defs,) if block is not None]
     for block, prefix in blocks:
         for word in (f"{prefix}garp_master_repeat", f"{prefix}garp_master_refresh_repeat"):
@@ -168,24 +175,24 @@ def garp_sets_are_not_empty(context: RuleContext) -> None:
                 context.warning("zero-ignored", message, block, word, help_text="write 1 if that is meant")
 
 
-def hmac_keys_are_there(context: RuleContext) -> None:
+def hmac_keys_exist(context: RuleContext) -> None:
     """The active key of auth_hmac must exist, or keepalived disables the authentication."""
     for instance in context.document.vrrp_instances:
-        given = instance.auth_hmac
-        if given is None or not given.keys:
+        auth_hmac = instance.auth_hmac
+        if auth_hmac is None or not auth_hmac.keys:
             continue
-        known = [one.id for one in given.keys]
-        for number in sorted({one for one in known if known.count(one) > 1}):
-            context.error("duplicate-key", f"key {number} is there twice: the first counts", given, "keys")
-        if given.active_key is None and context.lacks(given, "active_key"):
+        key_ids = [one.id for one in auth_hmac.keys]
+        for number in sorted({one for one in key_ids if key_ids.count(one) > 1}):
+            context.error("duplicate-key", f"key {number} is there twice: the first counts", auth_hmac, "keys")
+        if auth_hmac.active_key is None and context.lacks(auth_hmac, "active_key"):
             message = "active_key is missing: keepalived would run without any authentication"
-            context.error("missing-keyword", message, given, help_text=f"active_key {known[0]}")
-        elif given.active_key is not None and given.active_key not in known:
-            message = f"there is no key {given.active_key}: keepalived would run without any authentication"
-            shown = ", ".join(str(one) for one in known)
-            context.error("unknown-key", message, given, "active_key", help_text=f"the keys are {shown}")
-        if given.anti_replay == "monotonic" and given.time_window is not None:
-            context.warning("useless-option", "anti_replay monotonic has no time window", given, "time_window")
+            context.error("missing-keyword", message, auth_hmac, help_text=f"active_key {key_ids[0]}")
+        elif auth_hmac.active_key is not None and auth_hmac.active_key not in key_ids:
+            message = f"there is no key {auth_hmac.active_key}: keepalived would run without any authentication"
+            id_list = ", ".join(str(one) for one in key_ids)
+            context.error("unknown-key", message, auth_hmac, "active_key", help_text=f"the keys are {id_list}")
+        if auth_hmac.anti_replay == "monotonic" and auth_hmac.time_window is not None:
+            context.warning("useless-option", "anti_replay monotonic has no time window", auth_hmac, "time_window")
 
 
 def addresses_fit(context: RuleContext) -> None:
@@ -195,12 +202,14 @@ def addresses_fit(context: RuleContext) -> None:
         _families(context, instance)
         every = [*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded]
         every = [item for item in every if not _unusable(item)]
-        tried = not all(context.lacks(instance, word) for word in ("virtual_ipaddress", "virtual_ipaddress_excluded"))
+        has_invalid_list = not all(
+            context.lacks(instance, word) for word in ("virtual_ipaddress", "virtual_ipaddress_excluded")
+        )
         if not every and not instance.no_virtual_ipaddress:
             if effective.version(document, instance) == 3 or effective.strict(document, instance):
                 message = f"vrrp_instance {instance.name} has no addresses: keepalived does not start it"
                 context.tolerated("no-addresses", message, instance, help_text="write virtual_ipaddress { ADDRESS }")
-            elif not tried:
+            elif not has_invalid_list:
                 message = f"vrrp_instance {instance.name} has no addresses"
                 context.warning("no-addresses", message, instance, help_text="write virtual_ipaddress { ADDRESS }")
         if every and instance.no_virtual_ipaddress:
@@ -286,9 +295,9 @@ def peers_fit(context: RuleContext) -> None:
                 context.warning("own-peer", message, instance, "unicast_peer", item=position)
             elif where in seen:
                 context.warning("duplicate-peer", f"{where} is a peer already", instance, "unicast_peer", item=position)
-            least, most = peer.min_ttl or 0, 255 if peer.max_ttl is None else peer.max_ttl
-            if least > most:
-                message = f"min_ttl {least} is above max_ttl {most}: every advert is dropped"
+            min_ttl, max_ttl = peer.min_ttl or 0, 255 if peer.max_ttl is None else peer.max_ttl
+            if min_ttl > max_ttl:
+                message = f"min_ttl {min_ttl} is above max_ttl {max_ttl}: every advert is dropped"
                 context.error("ttl-range", message, instance, "unicast_peer", item=position)
             seen.add(where)
         _source(context, instance, version6=version6)
@@ -363,12 +372,12 @@ RULES = (
     interfaces_are_named,
     virtual_routers_are_distinct,
     unicast_routers_are_distinct,
-    priorities_are_meant,
+    priorities_are_explicit,
     preemption_is_consistent,
     intervals_fit_the_version,
     authentication_works,
     garp_sets_are_not_empty,
-    hmac_keys_are_there,
+    hmac_keys_exist,
     addresses_fit,
     addresses_are_owned_once,
     peers_fit,

@@ -14,11 +14,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ...text import is_utf_16
-from ..findings import WARNING
-from .tree import LONGEST_LINE, Builder
+from ..findings import WARNING, Finding
+from .tree import MAX_LINE_LENGTH, Builder
 from .variables import RecursiveVariable, Sequences, Variables, WrongSequence
 
 if TYPE_CHECKING:
@@ -29,10 +29,10 @@ if TYPE_CHECKING:
 Opener = Callable[[str, str, str], "Sequence[tuple[str, str | None]]"]
 
 AGENT = "lvs_agent"
-_MOST_LINES = 500_000
-_MOST_FILES = 5_000
-_DEEPEST = 50
-_MOST_TEXT = 32 << 20
+_MAX_LINES = 500_000
+_MAX_FILES = 5_000
+_MAX_DEPTH = 50
+_MAX_TEXT_SIZE = 32 << 20
 _INCLUDE = re.compile(r"include([rmwba]?)(?=[ \t]|\Z)[ \t]*(.*)")
 _BRACES = re.compile(r'"[^"]*"?|[{}]')
 _BEFORE_SEQUENCE = re.compile(r'(?:[^"]|"[^"]*")*?\{(?=[ \t]*~(?:SEQ|LST))')
@@ -89,9 +89,11 @@ class Expander:
         self._size += len(text)
         self._read += 1
         lines, start = [""], 0
-        if self._size > _MOST_TEXT:
+        if self._size > _MAX_TEXT_SIZE:
             start = self.places.add_file(name, lines)
-            self.places.error(start + 1, "too-large", f"more than {_MOST_TEXT >> 20} MiB of configuration", column=0)
+            self.places.error(
+                start + 1, "too-large", f"more than {_MAX_TEXT_SIZE >> 20} MiB of configuration", column=0
+            )
             return
         if text.count("\0", 0, 400) > min(len(text), 400) // 4:
             start = self.places.add_file(name, [""])
@@ -110,14 +112,14 @@ class Expander:
             return
         lines = text.split("\n")
         long_lines: list[tuple[int, str]] = []
-        if max(map(len, lines)) > LONGEST_LINE:
-            long_lines = [(at, line[:60]) for at, line in enumerate(lines, 1) if len(line) > LONGEST_LINE]
-            lines = [line if len(line) <= LONGEST_LINE else "" for line in lines]
+        if max(map(len, lines)) > MAX_LINE_LENGTH:
+            long_lines = [(at, line[:60]) for at, line in enumerate(lines, 1) if len(line) > MAX_LINE_LENGTH]
+            lines = [line if len(line) <= MAX_LINE_LENGTH else "" for line in lines]
         quoted = list(lines) if long_lines else lines  # findings show the beginning of a line that is too long
         start = self.places.add_file(name, quoted)
-        for number, shown in long_lines:
-            quoted[number - 1] = shown
-            message = f"the line is longer than {LONGEST_LINE} characters: keepalived ignores it"
+        for number, excerpt in long_lines:
+            quoted[number - 1] = excerpt
+            message = f"the line is longer than {MAX_LINE_LENGTH} characters: keepalived ignores it"
             self.places.tolerated(start + number, "line-too-long", message, "make it several lines")
         self._files.append(name)
         self.variables.directory = name.rpartition("/")[0] or "."
@@ -147,7 +149,7 @@ class Expander:
             self._define(Line("", (), 0), continued=False)
         self.defining = False
 
-    def _warning(self, place: int, column: int, code: str, message: str, help_text: str) -> Any:
+    def _warning(self, place: int, column: int, code: str, message: str, help_text: str) -> Finding:
         finding = self.places.finding(WARNING, code, message, place, help_text=help_text)
         return finding.__class__(
             WARNING, code, message, help_text, finding.file, finding.line, column, finding.source_line
@@ -155,7 +157,7 @@ class Expander:
 
     def _decomment(self, line: Line) -> tuple[Line, bool]:
         """The line without comment and outer blanks, and whether it or its comment ends with a backslash."""
-        text, quote, kept, at = line.text, False, [], 0
+        text, quote, positions, at = line.text, False, [], 0
         continued, changed = False, False
         opened = 0
         size = len(text)
@@ -175,21 +177,21 @@ class Expander:
                         continued = text.rstrip("\r").endswith("\\")
                         break
                 else:
-                    kept.append(at)
+                    positions.append(at)
                     at += 1
             elif char in "#!" and not quote:
                 changed = True
                 self._glued(line, at)
                 continued = text.rstrip("\r").endswith("\\")
                 break
-            kept.append(at)
+            positions.append(at)
             at += 1
         if quote:
             message = "the string has no closing quote"
             self.places.error(line.place, "open-quote", message, 'write a " at its end', column=line.columns[opened])
             self.places.spoiled.add(self.places.order(line.place))
         if changed:
-            line = Line("".join(text[i] for i in kept), [line.columns[i] for i in kept], line.place)
+            line = Line("".join(text[i] for i in positions), [line.columns[i] for i in positions], line.place)
         line = line.strip()
         if not continued and line.text.endswith("\\"):  # a blank or a comment stands behind the backslash
             line, continued = line.part(0, -1).strip(), True
@@ -214,11 +216,11 @@ class Expander:
 
     def process(self, line: Line, depth: int, *, continued: bool = False) -> None:
         """Process a line without its comment: follow its directive, or pass its parts to the builder."""
-        if depth > 0 and self._spent(line.place):
+        if depth > 0 and self._count_line(line.place):
             return
-        if depth > _DEEPEST:
-            self._produced = max(self._produced, _MOST_LINES)
-            self._spent(line.place)
+        if depth > _MAX_DEPTH:
+            self._produced = max(self._produced, _MAX_LINES)
+            self._count_line(line.place)
             return
         text = line.text
         if text.startswith("@"):
@@ -226,12 +228,12 @@ class Expander:
             if not line.text:
                 return
             before, self.agent = self.agent, self.agent or text[1:].startswith((f"{AGENT} ", f"{AGENT}\t"))
-            self._obey(line, depth, continued)
+            self._run_directive(line, depth, continued)
             self.agent = before
         elif text:
-            self._obey(line, depth, continued)
+            self._run_directive(line, depth, continued)
 
-    def _obey(self, line: Line, depth: int, continued: bool) -> None:
+    def _run_directive(self, line: Line, depth: int, continued: bool) -> None:
         text = line.text
         definition = _DEFINITION.match(text) if text[0] == "$" else None
         if definition:
@@ -253,13 +255,13 @@ class Expander:
             else:
                 self._plain(line)
 
-    def _spent(self, place: int) -> bool:
+    def _count_line(self, place: int) -> bool:
         """Count a generated line. Returns whether there are too many, and reports that once."""
         self._produced += 1
-        if self._produced == _MOST_LINES + 1:
-            message = f"more than {_MOST_LINES} lines come out of variables and sequences"
+        if self._produced == _MAX_LINES + 1:
+            message = f"more than {_MAX_LINES} lines come out of variables and sequences"
             self.places.error(place, "expansion-limit", message)
-        return self._produced > _MOST_LINES
+        return self._produced > _MAX_LINES
 
     def _plain(self, line: Line) -> None:
         include = _INCLUDE.match(line.text) if line.text.startswith("include") else None
@@ -273,8 +275,8 @@ class Expander:
         always true."""
         word, _blank, rest = line.text.replace("\t", " ").partition(" ")
         negated = word.startswith("@^")
-        wanted = word[2:] if negated else word[1:]
-        holds = wanted in (self.config_id, AGENT)
+        name = word[2:] if negated else word[1:]
+        holds = name in (self.config_id, AGENT)
         if holds == negated or not rest.strip():
             return Line("", (), line.place)
         return line.part(len(word)).strip()
@@ -303,9 +305,9 @@ class Expander:
         rest = line.part(sequence.end).strip()
         for values in sequence.values:
             # an empty text generates no lines, but the loop takes time
-            if not rest.text and self._spent(line.place):
+            if not rest.text and self._count_line(line.place):
                 break
-            if self._produced > _MOST_LINES:
+            if self._produced > _MAX_LINES:
                 break
             for name, value in values:
                 self.variables.define(name, [Line(value, [line.columns[0]] * len(value), line.place)])
@@ -372,9 +374,11 @@ class Expander:
             elif name in self._files:
                 message = f"{name} includes itself"
                 self.places.error(line.place, "include-loop", message, "take this line away", column=column)
-            elif len(self._files) >= _DEEPEST or self._read >= _MOST_FILES:
-                deep = len(self._files) >= _DEEPEST
-                message = f"more than {_DEEPEST} files inside one another" if deep else f"more than {_MOST_FILES} files"
+            elif len(self._files) >= _MAX_DEPTH or self._read >= _MAX_FILES:
+                deep = len(self._files) >= _MAX_DEPTH
+                message = (
+                    f"more than {_MAX_DEPTH} files inside one another" if deep else f"more than {_MAX_FILES} files"
+                )
                 self.places.error(line.place, "include-limit", message, column=column)
                 return
             else:
@@ -392,15 +396,15 @@ class Expander:
             self.places.findings.append(finding)
         elif template:
             self._unfilled(line, template.start())
-            line = line._replace(text=_TEMPLATE.sub(lambda finding: "x" * len(finding.group()), line.text))
+            line = line._replace(text=_TEMPLATE.sub(lambda match: "x" * len(match.group()), line.text))
         text, start = line.text, 0
-        for finding in _BRACES.finditer(text):
-            char = finding.group()
+        for match in _BRACES.finditer(text):
+            char = match.group()
             if char not in "{}":
                 continue
-            self._piece(line.part(start, finding.start()))
-            start = finding.end()
-            place = self._origin(line.place, line.columns[finding.start() : start], char)
+            self._piece(line.part(start, match.start()))
+            start = match.end()
+            place = self._origin(line.place, line.columns[match.start() : start], char)
             if char == "{":
                 self.builder.begin(place)
             else:

@@ -17,7 +17,7 @@ from ..findings import ERROR, TOLERATED, WARNING, Finding
 from .words import offsets
 
 FILE = 1 << 40
-_MOST = 1000
+_MAX_FINDINGS = 1000
 
 
 class Positions:
@@ -35,7 +35,7 @@ class Positions:
     @property
     def full(self) -> bool:
         """Whether the limit of findings is reached, so that no more are recorded."""
-        return len(self.findings) >= _MOST
+        return len(self.findings) >= _MAX_FINDINGS
 
     def silent(self, place: int) -> bool:
         """Whether further findings about this place are suppressed."""

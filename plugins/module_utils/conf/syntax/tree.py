@@ -14,13 +14,13 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Optional, Protocol
+from typing import TYPE_CHECKING, Optional, Protocol
 
 if TYPE_CHECKING:
     from .positions import Positions
 
-LONGEST_LINE = 1022
-_DEEPEST = 32
+MAX_LINE_LENGTH = 1022
+_MAX_DEPTH = 32
 
 # A line of printable ASCII without quotes, backslashes and $, and with at most one brace at its end. A comment can
 # follow. If it starts directly after a word, the Expander processes the line, because it may be part of a password.
@@ -29,7 +29,7 @@ _SIMPLE = re.compile(
     r"^(?![ \t]*(?:[@~]|include))([%-\[\]-z|~ \t]*)(?=[{}\r#!]|$)([{}]?)[ \t\r]*"
     r"(?:(?<![^ \t\r\n{}])[#!].*|[#!](?=[ \t\r]|$).*)?$"
 )
-Node = tuple[str, int, Optional[list[Any]]]
+Node = tuple[str, int, Optional[list["Node"]]]
 
 
 @lru_cache(maxsize=128)  # a long file repeats most of its lines
@@ -66,9 +66,9 @@ class Builder:
 
     def begin(self, place: int) -> None:
         """Process an opening brace. It makes the line before it a block."""
-        if len(self.open) >= _DEEPEST:
+        if len(self.open) >= _MAX_DEPTH:
             if not self.deeper:
-                self.places.error(place, "too-deep", f"more than {_DEEPEST} blocks inside one another")
+                self.places.error(place, "too-deep", f"more than {_MAX_DEPTH} blocks inside one another")
             self.deeper += 1
             self.broken = place if self.broken is None else self.broken
             return
@@ -102,10 +102,12 @@ class Builder:
         agent = self.places.agent
         if not agent or (start in agent) == (brace in agent):
             return
-        seen, help_text = (
+        visible_part, help_text = (
             ("sees", "write @lvs_agent before it") if start in agent else ("does not see", "no @lvs_agent here")
         )
-        message = f"keepalived {seen} this brace, unlike line {self.places.line(start)[1]}, where the block starts"
+        message = (
+            f"keepalived {visible_part} this brace, unlike line {self.places.line(start)[1]}, where the block starts"
+        )
         self.places.error(brace, "agent-block", message, help_text)
 
     def simple(self, lines: list[str], file: int, others: LineReader) -> None:
@@ -121,7 +123,7 @@ class Builder:
                         level = self.level
                         level.append((words, number, children))
                         self.open.append((level, number))
-                        if len(self.open) > _DEEPEST:
+                        if len(self.open) > _MAX_DEPTH:
                             level.pop()
                             self.open.pop()
                             self.words(words, number)

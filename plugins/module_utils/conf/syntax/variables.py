@@ -20,9 +20,9 @@ _USE = re.compile(
     r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)((?:[ \t]+[A-Za-z0-9_]+)*)\}|([A-Za-z_][A-Za-z0-9_]*)(?=[ \t,)]|\Z))"
 )
 _OPEN = re.compile(r"\$\{[ \t]*([A-Za-z_][A-Za-z0-9_]*)[^}]*\}")
-_MOST = 200
-_LONGEST = 1022
-_MOST_WORK = 20_000_000  # in characters: 40 for each line that can be generated
+_MAX_REPLACEMENTS = 200
+_MAX_LINE_LENGTH = 1022
+_MAX_WORK = 20_000_000  # in characters: 40 for each line that can be generated
 
 
 class RecursiveVariable(Exception):  # noqa: N818 - it is raised for the finding it becomes
@@ -55,7 +55,7 @@ class Variables:
                 return line, following
             rounds += 1
             self._work += len(line.text)
-            if rounds > _MOST or len(line.text) > _LONGEST or self._work > _MOST_WORK:
+            if rounds > _MAX_REPLACEMENTS or len(line.text) > _MAX_LINE_LENGTH or self._work > _MAX_WORK:
                 raise RecursiveVariable("a variable holds itself, or the line becomes too long")
             value = self._value(match, len(line.text))
             if value is None:
@@ -78,7 +78,7 @@ class Variables:
     def text(self, text: str) -> str:
         """A plain text with its variables replaced. Used for the arguments of ~SEQ."""
         rounds = 0
-        while rounds < _MOST:
+        while rounds < _MAX_REPLACEMENTS:
             match = _USE.search(text)
             value = self._value(match, len(text)) if match else None
             if not match or value is None or value[1]:
@@ -93,7 +93,7 @@ class Variables:
         uses = [(one.group(1), one.start(), text.count('"', 0, one.start()) % 2 == 1) for one in _OPEN.finditer(text)]
         return min(uses, key=lambda one: one[2], default=None)
 
-    def _value(self, match: Any, length: int) -> tuple[Any, list[Any]] | None:
+    def _value(self, match: re.Match[str], length: int) -> tuple[Any, list[Any]] | None:
         name = match.group(1) or match.group(3)
         held = self._values.get(name)
         if held is not None:
@@ -101,8 +101,8 @@ class Variables:
             if multiline and match.end() != length:
                 return None
             return (lines[0], lines[1:]) if lines else (_Text(""), [])
-        built = self._builtin(name, (match.group(2) or "").split())
-        return None if built is None else (_Text(built), [])
+        builtin = self._builtin(name, (match.group(2) or "").split())
+        return None if builtin is None else (_Text(builtin), [])
 
     def _builtin(self, name: str, arguments: list[str]) -> str | None:
         if name == "_ENV" and len(arguments) == 1:
@@ -131,7 +131,7 @@ _SEQ = re.compile(r"~SEQ(x?)[ \t]*\([ \t]*([^ \t,){]+)[ \t]*,([^)]*)\)[ \t]*")
 _LST = re.compile(r"~LST[ \t]*\(([^)]*)\)[ \t]*")
 _GROUP = re.compile(r"[ \t]*(?:\{([^{}]*)\}|([^{},]*))[ \t]*(,|\Z)")
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*\Z")
-_MOST_REPEATS = 500_000
+_MAX_REPEATS = 500_000
 
 
 class WrongSequence(Exception):  # noqa: N818 - it is raised for the finding it becomes
@@ -154,11 +154,11 @@ def _numbers(text: str, variables: Variables) -> Sequences:
     match = _SEQ.match(text)
     if not match:
         raise WrongSequence("this is no ~SEQ")
-    hexadecimal, name, given = match.groups()
+    hexadecimal, name, arguments = match.groups()
     if not _NAME.match(name):
         raise WrongSequence(f"'{name}' is no name of a variable")
     numbers = []
-    for word in variables.text(given).split(","):
+    for word in variables.text(arguments).split(","):
         try:
             numbers.append(int(word.strip(), 0))
         except ValueError:
@@ -167,8 +167,8 @@ def _numbers(text: str, variables: Variables) -> Sequences:
     if hexadecimal and min(start, end) < 0:
         raise WrongSequence("~SEQx counts no negative numbers")
     count = (end - start) // step + 1
-    if count > _MOST_REPEATS:
-        raise WrongSequence(f"it repeats {count} times, more than {_MOST_REPEATS}")
+    if count > _MAX_REPEATS:
+        raise WrongSequence(f"it repeats {count} times, more than {_MAX_REPEATS}")
     form = "x" if hexadecimal else "d"
     return Sequences(
         (((name, format(value, form)),) for value in range(start, start + count * step, step)), match.end()
