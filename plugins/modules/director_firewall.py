@@ -90,7 +90,7 @@ def main() -> None:
         module.warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
     for warning in chosen.warnings:
         module.warn(warning)
-    settle(module, firewall_choice.OWNER, chosen.want, backend=chosen.backend)
+    settle(module, firewall_choice.OWNER, chosen.desired, backend=chosen.backend)
 
 
 if __name__ == "__main__":

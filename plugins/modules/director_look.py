@@ -161,7 +161,7 @@ def differing(module: AnsibleModule, record: Record, present: DirectorState) -> 
     if differs(run, record, {"director": director.kernel(modules, sysctls)}):
         yield "kernel"
     chosen = firewall_choice.choose(run, needs["firewall"], options["firewall"])
-    if differs(run, record, {firewall_choice.OWNER: chosen.want}):
+    if differs(run, record, {firewall_choice.OWNER: chosen.desired}):
         yield "firewall"
     systemd = options["service_manager"] == "systemd"
     if bird_io.differs(module.run_command, needs.get("announce"), systemd=systemd):

@@ -186,7 +186,7 @@ def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, Any]:
         if state == "maintenance" and document:
             numbers = hold.numbers(pool_entries, hold.followed(document), target)
             files = {path: (records_io.text(path), f"{number}\n") for path, number in numbers.items()}
-        for line in hold.list_warnings(pool_entries, set(files), matching, target, lasting=state == "maintenance"):
+        for line in hold.list_warnings(pool_entries, set(files), matching, target, persistent=state == "maintenance"):
             module.warn(line)
         files = {path: texts for path, texts in files.items() if texts[0] != texts[1]}
     if planned.refused:

@@ -427,7 +427,7 @@ class Checker:
         )
 
     def announce(self, kind: str) -> dict[str, Any]:
-        """Handle a request to withdraw this director, to announce it again, or to tell what is announced."""
+        """Handle a request to withdraw this director, to announce it again, or to list what is announced."""
         if self.announcements is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
         answer = self.announcements.handle_request(kind)
@@ -656,5 +656,5 @@ class Checker:
 
 def _known_verdict(state: pool_state.State | None, server: str) -> bool | None:
     """The first state of a new check after a reload: True if its server was up, so that alpha does not take it down."""
-    standing = state.server_states.get(server) if state is not None else None
-    return True if standing is not None and standing.up else None
+    server_state = state.server_states.get(server) if state is not None else None
+    return True if server_state is not None and server_state.up else None

@@ -244,14 +244,14 @@ def _convert_heartbeat(
     return heartbeat_routers.convert_groups(groups, cluster, list(resource_groups), names)
 
 
-def _without_known(known: Mapping[str, Any], addition: Mapping[str, Any], source: Source) -> dict[str, Any]:
+def _without_known(existing: Mapping[str, Any], addition: Mapping[str, Any], source: Source) -> dict[str, Any]:
     """A file's description without the services and routers of earlier files, as both directors have the same."""
     result = dict(addition)
     for word, value in addition.get("global_defs", {}).items():
-        if known.get("global_defs", {}).get(word, value) != value:
+        if existing.get("global_defs", {}).get(word, value) != value:
             source.warn(LOST, 1, f"{word} differs from that of an earlier file, and replaces it", "check the value")
     for key, parts in _IDENTITY_KEYS.items():
-        earlier = {_identify(block, parts): block for block in known.get(key, ())}
+        earlier = {_identify(block, parts): block for block in existing.get(key, ())}
         if not earlier or key not in addition:
             continue
         result[key] = [block for block in addition[key] if _identify(block, parts) not in earlier]

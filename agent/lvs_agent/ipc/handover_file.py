@@ -34,8 +34,8 @@ EXIT_TIMEOUT = 10.0
 
 @dataclass(frozen=True)
 class Orphan:
-    """A running child of a parent that has ended. born: its start time in clock ticks since boot, which tells it from a
-    later process with the same pid.
+    """A running child of a parent that has ended. born: its start time in clock ticks since boot, which distinguishes
+    it from a later process with the same pid.
     """
 
     pid: int

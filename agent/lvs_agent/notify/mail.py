@@ -126,7 +126,7 @@ def deliver(mails: Sequence[tuple[Mail, float]]) -> dict[str, int]:
     Raises OSError, which includes smtplib's errors, if the session with the server fails.
     """
     refused: dict[str, int] = {}
-    if any(HOST_PLACEHOLDER in mail.server.helo + mail.sender + mail.subject for mail, _written in mails):
+    if any(HOST_PLACEHOLDER in mail.server.helo + mail.sender + mail.subject for mail, _written_at in mails):
         host = canonical_name()
         mails = [(with_host_name(mail, host), written_at) for mail, written_at in mails]
     client = _connect(mails[0][0].server)

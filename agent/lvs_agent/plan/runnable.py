@@ -66,9 +66,9 @@ def without_unrunnable_scripts(document: Document, log: Callable[[str, str], Non
     return document
 
 
-def explain_removals(document: Document, kept: Document, machine: Machine) -> dict[str, str]:
-    """Why each vrrp_script of the document is not in `kept`, by name."""
-    glob, names, reasons = effective.global_defs(document), {each.name for each in kept.vrrp_scripts}, {}
+def explain_removals(document: Document, remaining: Document, machine: Machine) -> dict[str, str]:
+    """Why each vrrp_script of the document is not in `remaining`, by name."""
+    glob, names, reasons = effective.global_defs(document), {each.name for each in remaining.vrrp_scripts}, {}
     for block in document.vrrp_scripts:
         if block.script is not None and block.script.argv and block.name not in names:
             run = machine.runs(block.script, scripts.owner(glob, block), secure=bool(glob.enable_script_security))

@@ -61,7 +61,7 @@ SCRIPTS = (
 FILES = (
     Column(2, Kind.OCTETS, lambda t: t.block.name),
     Column(3, Kind.OCTETS, lambda t: t.block.file),
-    Column(4, Kind.INTEGER, lambda t: _whole(t.status.get("verdict"))),
+    Column(4, Kind.INTEGER, lambda t: _as_integer(t.status.get("verdict"))),
     Column(5, Kind.INTEGER, lambda t: t.weight if t.block.weight else 1),
     Column(6, Kind.INTEGER, lambda t: t.reverse),
 )
@@ -89,7 +89,7 @@ PROCESSES = (
 )
 
 
-def _whole(verdict: str | None) -> int:
+def _as_integer(verdict: str | None) -> int:
     try:
         return int(verdict or 0)
     except ValueError:  # not known yet

@@ -70,7 +70,7 @@ def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None
     want = kernel.kernel(modules, sysctls)
     for warning in (*chosen.warnings, *sysctl_order.warnings(want, linux_io.sysctl_files())):
         warn(warning)
-    return {"director": want, firewall_choice.OWNER: chosen.want or {}}
+    return {"director": want, firewall_choice.OWNER: chosen.desired or {}}
 
 
 def find_previous(options: Options, director: DirectorState) -> Revision:

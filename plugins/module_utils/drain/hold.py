@@ -84,7 +84,7 @@ def numbers(servers: Sequence[ConfiguredServer], others: set[str], target: Targe
 
 
 def list_warnings(
-    servers: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], target: Target, *, lasting: bool
+    servers: Sequence[ConfiguredServer], files: set[str], rows: Sequence[Row], target: Target, *, persistent: bool
 ) -> Iterator[str]:
     """Warnings about services in which keepalived may send new connections to this server again.
 
@@ -95,7 +95,7 @@ def list_warnings(
         if not target.matches(destination, service) or any(watch.path in files for watch in entry.watches):
             continue
         name = f"{service or 'a group'} -> {destination}"
-        if lasting:
+        if persistent:
             yield (
                 f"{name}: a reload or restart of keepalived, or a check that fails and succeeds, brings it back; what "
                 "lasts is weight 0 in the file, or a FILE_CHECK with a file of its own"

@@ -23,7 +23,7 @@ class Choice(NamedTuple):
     """backend: the firewall, or none. unknown: the interfaces on which no other director has a known address."""
 
     backend: str
-    want: Desired | None
+    desired: Desired | None
     unknown: list[str]
     warnings: Sequence[str] = ()
 

@@ -61,7 +61,7 @@ def without_ipv6_path_filter(firewall: Firewall) -> Desired:
 
 def can_load(run: Run, table: nft_rules.Rules) -> bool:
     """Whether nft is installed and the kernel accepts this table. Nothing is loaded."""
-    texts = [text for setting, text in table.want.items() if setting.kind is Kind.FILE]
+    texts = [text for setting, text in table.desired.items() if setting.kind is Kind.FILE]
     return all(run(["nft", "-c", "-f", "-"], text)[0] == 0 for text in texts)
 
 

@@ -43,7 +43,7 @@ def read_endpoints(rows: Iterable[Mapping[str, object]] | None) -> list[Endpoint
 
 
 def untracked(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> nft_rules.Rules:
-    """The table that keeps DR and TUN out of connection tracking, with the ICMP that tells their path MTU."""
+    """The table that keeps DR and TUN out of connection tracking, with the ICMP that reports their path MTU."""
     all_ports = {one.address for one in direct if not one.port}
     rules = _by_port([one for one in direct if one.port], "notrack")
     rules += _by_port([one for one in nat if one.address in all_ports and one not in direct], "return")

@@ -308,10 +308,10 @@ def _routes_and_rules(run: Run) -> dict[Setting, str]:
     """The routes and policy routing rules of both address families."""
     present: dict[Setting, str] = {}
     for version in ("4", "6"):
-        for row in _listed(run, version, "route", "show", "table", "all"):
+        for row in _list_rows(run, version, "route", "show", "table", "all"):
             name = f"{version} table {row.get('table', 'main')} {row['dst']} via {row.get('gateway')}"
             present[Setting(Kind.ROUTE, name)] = "local" if row.get("dev") == "lo" else "present"
-        for row in _listed(run, version, "rule", "show"):
+        for row in _list_rows(run, version, "rule", "show"):
             words = [version, str(row["priority"]), "from", row["src"]]
             for word in ("ipproto", "sport"):
                 words += [word, str(row[word])] if word in row else []
@@ -321,7 +321,7 @@ def _routes_and_rules(run: Run) -> dict[Setting, str]:
     return present
 
 
-def _listed(run: Run, version: str, *words: str) -> list[dict[str, Any]]:
+def _list_rows(run: Run, version: str, *words: str) -> list[dict[str, Any]]:
     """The rows that `ip` lists. Empty if the kernel does not support the address family."""
     status, out, _error = run(["ip", "-json", f"-{version}", *words], None)
     try:

@@ -54,7 +54,7 @@ class BaseChain(NamedTuple):
 class Rules(NamedTuple):
     """Settings, and the shell commands that restore them."""
 
-    want: Desired
+    desired: Desired
     commands: tuple[str, ...] = ()
 
 
@@ -118,7 +118,7 @@ def persist(owner: str, parts: Sequence[Rules], *, units: bool, systemd: bool) -
 
     units: whether to write its unit. systemd: whether systemd runs on this host.
     """
-    desired = {setting: value for part in parts for setting, value in part.want.items()}
+    desired = {setting: value for part in parts for setting, value in part.desired.items()}
     commands = [command for part in parts for command in part.commands]
     if not commands:
         return desired

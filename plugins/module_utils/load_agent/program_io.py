@@ -35,7 +35,7 @@ from typing import Any, NamedTuple, NoReturn, Union
 INTERVAL = 2.0
 """Seconds between two samples of a figure."""
 SAMPLES = 3
-"""Samples whose mean a figure is: more would tell the directors of a load that has passed."""
+"""Samples whose mean a figure is: with more, the directors would follow a load that has passed."""
 FIRST = 0.25
 """Seconds that the first sample of the processors covers."""
 COMMAND_LIMIT = 2.0
@@ -44,9 +44,9 @@ REQUEST_TIMEOUT = 0.1
 """Seconds in which a client may ask for something else than the line."""
 CLIENT_LIMIT = 5.0
 """Seconds after which a client is left, whatever it does."""
-MOST_CLIENTS, MOST_OF_ONE = 800, 200
+MAX_CLIENTS, MAX_CLIENTS_PER_ADDRESS = 800, 200
 """Clients at one time, and those of one address: a director asks once for each virtual server."""
-MOST_LINE = 4096
+MAX_LINE_SIZE = 4096
 """Bytes of a request's first line, and of a command's."""
 
 FIGURES = {
@@ -350,10 +350,10 @@ def first_line(command: Sequence[str]) -> bytes:
         if process.stdout is None:
             raise AssertionError("it is a pipe")
         try:
-            while b"\n" not in received and len(received) < MOST_LINE:
+            while b"\n" not in received and len(received) < MAX_LINE_SIZE:
                 if not select.select([process.stdout], [], [], max(0.0, end - time.monotonic()))[0]:
                     raise TimeoutError(f"printed nothing in {COMMAND_LIMIT:g} s")
-                part = os.read(process.stdout.fileno(), MOST_LINE)
+                part = os.read(process.stdout.fileno(), MAX_LINE_SIZE)
                 if not part:
                     break
                 received += part
@@ -396,7 +396,7 @@ class Server:
         except ValueError:  # gone before it was read
             return False
         if any(own in network for network in self._settings.allow):
-            return self._open.get(address, 0) < MOST_OF_ONE and sum(self._open.values()) < MOST_CLIENTS
+            return self._open.get(address, 0) < MAX_CLIENTS_PER_ADDRESS and sum(self._open.values()) < MAX_CLIENTS
         if address not in self._logged and len(self._logged) < 100:
             self._logged.add(address)
             log.warning("%s is not answered: --allow does not name it", address)
@@ -404,19 +404,19 @@ class Server:
 
     async def _answer(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
-            asked = await asyncio.wait_for(reader.readline(), REQUEST_TIMEOUT)
+            request_line = await asyncio.wait_for(reader.readline(), REQUEST_TIMEOUT)
         except (asyncio.TimeoutError, ValueError):  # nothing, or more than a line: not HTTP
-            asked = b""
+            request_line = b""
         busy = self._meter.busy
         answer = line(load(busy), self._settings.floor)
-        request = re.match(rb"([A-Z]+) (\S+) HTTP/1", asked)
+        request = re.match(rb"([A-Z]+) (\S+) HTTP/1", request_line)
         if request:
             answer = http(request[1], request[2], metrics(busy, answer, self._refused))
         writer.write(answer)
         writer.write_eof()
         # Whoever closes before the client has read all may take the answer from it.
         for _part in range(16):
-            if not await reader.read(MOST_LINE):
+            if not await reader.read(MAX_LINE_SIZE):
                 break
 
 
@@ -442,7 +442,10 @@ async def run(config: Settings) -> None:
     meter = Meter(config.figures)
     await meter.first()
     server = await asyncio.start_server(
-        Server(config, meter).meet, sock=listener(config.listen, config.port), limit=MOST_LINE, backlog=MOST_OF_ONE
+        Server(config, meter).meet,
+        sock=listener(config.listen, config.port),
+        limit=MAX_LINE_SIZE,
+        backlog=MAX_CLIENTS_PER_ADDRESS,
     )
     ready()
     async with server:

@@ -23,7 +23,9 @@ if TYPE_CHECKING:
 
 
 def errors(document: model.Document, addresses: Sequence[str], marks: Sequence[fwmarks.Mark]) -> Iterator[str]:
-    """The marks of a real server whose addresses cannot be told from its gateway. addresses: the server's own."""
+    """The marks of a real server whose addresses cannot be distinguished from its gateway. addresses: the
+    server's own.
+    """
     uses = real_server_plan.uses_of(document, addresses)
     for server, destination in uses:
         for number, family in endpoints.unstated_marks(document, server, marks):

@@ -83,7 +83,7 @@ class _Search:
         self.warnings: dict[yaml.Node, str] = {}
 
     def visit(self, item: object, path: str, node: yaml.Node | None, *, secret: bool) -> None:
-        """Check a value and its parts. node: the value in its file, if its key tells."""
+        """Check a value and its parts. node: the value in its file, if its key has a position."""
         if isinstance(item, dict):
             for key, part in item.items():
                 if isinstance(part, (dict, list, tuple, int, float)):

@@ -320,9 +320,9 @@ def test_what_servers_answer(name: str, times: int) -> None:
     row, check, first, answers, *said = CHECKS[name]
     server = Server(*answers(times), first=first)
     cost = apart(partial(outcome_of, check(server.end)))
-    tried(row, times, Cost(f"{name}: {cost.said}", *cost[1:]))
+    tried(row, times, Cost(f"{name}: {cost.result}", *cost[1:]))
     server.listener.close()
-    assert said[times > 1] in str(cost.said), cost
+    assert said[times > 1] in str(cost.result), cost
     assert cost.memory < 20, cost
 
 
@@ -417,7 +417,7 @@ def test_mails(tmp_path: Path, times: int) -> None:
     said = tried(
         Row("Notifications", "mails waiting for the mail server"),
         times,
-        cost._replace(said=f"{postman.count} taken; {cost.said}"),
+        cost._replace(result=f"{postman.count} taken; {cost.result}"),
     )
     assert postman.count >= mails.MAX_WAITING, said
     assert (postman.count < mails.MAX_WAITING * times) is ("dropped" in said) is (times > 1), said

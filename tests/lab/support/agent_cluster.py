@@ -105,8 +105,8 @@ class Director(Host):
         """The process id of a child; never 0, with which os.kill signals the tests themselves."""
         for entry in Path("/proc").glob("[0-9]*"):
             try:
-                ours = f"PPid:\t{self.program.pid}\n" in (entry / "status").read_text()
-                if ours and (entry / "comm").read_text().strip() == f"lvs-{name}":
+                is_child = f"PPid:\t{self.program.pid}\n" in (entry / "status").read_text()
+                if is_child and (entry / "comm").read_text().strip() == f"lvs-{name}":
                     return int(entry.name)
             except OSError:
                 continue
@@ -159,6 +159,8 @@ class Load:
         assert wait(self.file.exists, 20, 0.05) is not None, "the load does not begin"
 
     def stop(self) -> dict:
-        """Ask no more: how many were asked and failed, how many a second, the longest one took, and who answered."""
+        """Stop the load. Returns the numbers of requests and failures, the rate, the longest duration, and who
+        answered.
+        """
         assert self.client.stop(self.program, limit=30) == 0, self.file.with_suffix(".log").read_text()
         return json.loads(self.file.read_text())

@@ -83,7 +83,7 @@ class Ours(Director):
             raise RuntimeError(f"no status: {error}") from error
 
     def agent(self, *words: str) -> str:
-        """What a command of the agent says."""
+        """The output of a command of the agent."""
         socket = ("--socket", f"{self.folder}/control.sock")
         return self.run("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", *words, *socket)
 
@@ -98,9 +98,9 @@ def both() -> Iterator[tuple[Ours, Theirs]]:
     """The body of a fixture."""
     subprocess.run(["modprobe", "-a", *MODULES], check=True)
     Path("/run/number").write_text("12\n")
-    made = (Ours("ours"), Theirs("theirs"))
-    yield made
-    for director in made:
+    directors = (Ours("ours"), Theirs("theirs"))
+    yield directors
+    for director in directors:
         director.close()
 
 

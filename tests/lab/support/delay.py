@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A slow server: something in between that passes on what others say, later; a host to which everything takes long."""
+"""A proxy that delays the answers of a server, and a host with a long round-trip time."""
 
 from __future__ import annotations
 
@@ -37,20 +37,20 @@ class Delay:
     def serve(self, opened: socket.socket, address: str, udp: bool) -> None:
         while True:
             try:
-                taken = opened.recvfrom(65536) if udp else opened.accept()
+                accepted = opened.recvfrom(65536) if udp else opened.accept()
             except OSError:
                 return
             target = self.datagram if udp else self.stream
-            threading.Thread(target=target, args=(opened, address, *taken), daemon=True).start()
+            threading.Thread(target=target, args=(opened, address, *accepted), daemon=True).start()
 
     def stream(self, opened: socket.socket, address: str, client: socket.socket, _peer: object) -> None:
         with client, socket.socket(opened.family) as server:
             try:
                 server.connect((address, self.to))
-                back = threading.Thread(target=self.copy, args=(server, client, self.delay), daemon=True)
-                back.start()
+                return_path = threading.Thread(target=self.copy, args=(server, client, self.delay), daemon=True)
+                return_path.start()
                 self.copy(client, server, 0.0)
-                back.join()
+                return_path.join()
             except OSError:
                 return
 
@@ -84,17 +84,19 @@ class Delay:
 
 
 def far(name: str, four: str, six: str, seconds: float) -> Host:
-    """A host that is there and far away, and takes connections on port 80. four, six: the beginnings of its addresses."""
+    """A host with a long round-trip time that accepts connections on port 80. ipv4, ipv6: the prefixes of its
+    addresses.
+    """
     host = Host(name)
     device, macs = f"to-{name}", ("02:00:00:00:00:01", "02:00:00:00:00:02")
     ends = f"address {macs[0]} type veth peer name eth0 address {macs[1]} netns {name}"
     lines = [f"link add {device} {ends}", f"link set {device} up"]
     lines += [f"addr add {four}.1/24 dev {device}", f"addr add {six}:1/64 dev {device} nodad"]
     # whoever is so late is not found by ARP
-    lines += [f"neigh add {there} lladdr {macs[1]} dev {device}" for there in (f"{four}.2", f"{six}:2")]
+    lines += [f"neigh add {neighbour} lladdr {macs[1]} dev {device}" for neighbour in (f"{four}.2", f"{six}:2")]
     subprocess.run(["ip", "-batch", "-"], input="\n".join(lines), text=True, check=True)
     host.batch("link set eth0 up", f"addr add {four}.2/24 dev eth0", f"addr add {six}:2/64 dev eth0 nodad")
-    host.batch(*(f"neigh add {back} lladdr {macs[0]} dev eth0" for back in (f"{four}.1", f"{six}:1")))
+    host.batch(*(f"neigh add {return_path} lladdr {macs[0]} dev eth0" for return_path in (f"{four}.1", f"{six}:1")))
     host.web("::")
     subprocess.run(f"tc qdisc add dev {device} root netem delay {seconds}s".split(), check=True)
     return host

@@ -1,6 +1,8 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lab hosts under load while plays change their directors: what a play said, which requests failed, what was served."""
+"""Lab hosts under load while plays change their directors: the output of a play, failed requests, and what was
+served.
+"""
 
 from __future__ import annotations
 
@@ -110,14 +112,14 @@ class Load:
         self.process = subprocess.Popen(words, stdin=subprocess.DEVNULL)
 
     def stop(self):
-        """What came of them: `asked`, `failed` by reason, `slow`, `longest`."""
+        """Stop the load. Returns `asked`, `failed` by reason, `slow` and `longest`."""
         self.process.send_signal(signal.SIGTERM)
         self.process.wait(timeout=30)
         return json.loads(self.file.read_text())
 
 
 class Otherwise:
-    """How long a director's file was another one than now."""
+    """Measures how long a director's file differed from its present content."""
 
     def __init__(self, cluster, name):
         program = base64.b64encode(OTHERWISE.encode()).decode()
@@ -165,15 +167,15 @@ def masters(cluster):
 
 
 def engine(cluster, name):
-    """Who serves on a director."""
+    """The engine that runs on a director."""
     command = "systemctl is-active lvs-agent keepalived; systemctl show -p Id --value keepalived"
-    found = tuple(cluster.ssh(name, command, check=False).stdout.split())
-    known = {
+    observed = tuple(cluster.ssh(name, command, check=False).stdout.split())
+    engines = {
         ("active", "active", "lvs-agent.service"): "agent",
         ("active", "inactive", "keepalived.service"): "agent",  # as earlier versions set it up
         ("inactive", "active", "keepalived.service"): "keepalived",
     }
-    return known.get(found, str(found))
+    return engines.get(observed, str(observed))
 
 
 def table(cluster, name):

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drill's report made of a written log, for tests of its page."""
+"""Builds a drill's report from a synthetic log, for tests of its page."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ NAMES = {OLD: "dir1", NEW: "dir2", "192.0.2.1": "dir1", "192.0.2.2": "dir2"}
 
 
 def drawn(limits=None, scenario="SIGKILL", **how):
-    seen = timeline(log(**how))
+    events = timeline(log(**how))
     kind = report.Scenario("kill", scenario, "silent", "dir1", "agent")
     limit = bounds.bound("silent", bounds.Vrrp(2, 1, 100))
-    return seen, report.report(seen, kind, limit, limits or report.Limits(), NAMES)
+    return events, report.report(events, kind, limit, limits or report.Limits(), NAMES)

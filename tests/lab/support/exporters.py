@@ -10,8 +10,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-Found = dict[str, Any]
-WANTED = ("State", "Wantstate", "Interface", "Gratuitous ARP delay", "Virtual Router ID")
+Labels = dict[str, Any]
+REQUIRED_LABELS = ("State", "Wantstate", "Interface", "Gratuitous ARP delay", "Virtual Router ID")
 OF_JSON = ("iname", "state", "wantstate", "ifp_ifname", "vrid", "garp_delay", "vips", "evips")
 
 
@@ -21,14 +21,14 @@ def address(line: str) -> tuple[str, str]:
     return words[0], words[2]
 
 
-def data(text: str) -> dict[str, Found]:
+def data(text: str) -> dict[str, Labels]:
     """keepalived.data: the virtual routers by name.
 
     One begins with ` VRRP Instance = NAME` and ends with a line that is not indented by three spaces. Five spaces are a
     value of the last label.
     """
-    routers: dict[str, Found] = {}
-    current: Found = {}
+    routers: dict[str, Labels] = {}
+    current: Labels = {}
     label = ""
     for line in text.splitlines():
         if line.startswith(" VRRP Instance") and "=" in line:
@@ -43,7 +43,7 @@ def data(text: str) -> dict[str, Found]:
             sign = "=" if "=" in line else ":"
             if sign in line:
                 label, value = (part.strip() for part in line.split(sign)[:2])
-                if label in WANTED:
+                if label in REQUIRED_LABELS:
                     current[label] = value
         elif not line.startswith((" VRRP Version", " VRRP Script")):
             current = {}
@@ -55,7 +55,7 @@ def data(text: str) -> dict[str, Found]:
 
 def scripts(text: str) -> dict[str, str]:
     """keepalived.data: whether each tracked script is GOOD or BAD. Its State has to be one of four words."""
-    found: dict[str, str] = {}
+    statuses: dict[str, str] = {}
     name = ""
     for line in text.splitlines():
         if line.startswith(" VRRP Script") and "=" in line:
@@ -63,12 +63,12 @@ def scripts(text: str) -> dict[str, str]:
         elif line.startswith("   ") and name and "=" in line:
             label, value = (part.strip() for part in line.split("=")[:2])
             if label == "Status":
-                found[name] = value
+                statuses[name] = value
             elif label == "State" and value not in ("idle", "running", "requested termination", "forcing termination"):
                 raise ValueError(f"{name}: no state of a script: {value}")
         elif not line.startswith("   "):
             name = ""
-    return found
+    return statuses
 
 
 def stats(text: str) -> dict[str, dict[str, int]]:
@@ -89,15 +89,15 @@ def stats(text: str) -> dict[str, dict[str, int]]:
     return routers
 
 
-def as_json(text: str) -> list[Found]:
+def as_json(text: str) -> list[Labels]:
     """keepalived.json: an array. Numbers are integers, but for last_transition and garp_delay."""
-    found = []
+    routers = []
     for each in json.loads(text):
-        told = {name: each["data"].get(name) for name in OF_JSON}
-        told["vips"], told["evips"] = ([address(line) for line in told[name] or ()] for name in ("vips", "evips"))
-        if not all(isinstance(number, int) for number in (told["state"], told["vrid"], *each["stats"].values())):
-            raise ValueError(f"{told['iname']}: a number that is no integer")
+        values = {name: each["data"].get(name) for name in OF_JSON}
+        values["vips"], values["evips"] = ([address(line) for line in values[name] or ()] for name in ("vips", "evips"))
+        if not all(isinstance(number, int) for number in (values["state"], values["vrid"], *each["stats"].values())):
+            raise ValueError(f"{values['iname']}: a number that is no integer")
         if not isinstance(each["data"]["last_transition"], float):
-            raise TypeError(f"{told['iname']}: last_transition is no number")
-        found.append({**told, "stats": sorted(each["stats"])})
-    return found
+            raise TypeError(f"{values['iname']}: last_transition is no number")
+        routers.append({**values, "stats": sorted(each["stats"])})
+    return routers

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Regular expressions that keepalived and lvs-agent are both asked about, over real_servers.PAGE."""
+"""Regular expressions on which keepalived and lvs-agent are compared, over real_servers.PAGE."""
 
 from __future__ import annotations
 

@@ -100,7 +100,7 @@ class Director(Host):
         self.start(*words, "-f", f"{self.folder}/conf", log=self.file)
 
     def cut(self) -> None:
-        """The power: nobody says farewell."""
+        """Cut the power, so that no last advert is sent."""
         self.batch("link set eth0 down", "link set eth1 down")
         for entry in Path("/proc").glob("[0-9]*"):  # some have a session of their own
             try:
@@ -140,9 +140,9 @@ class Lab:
 
     def boot(self, name: str) -> Director:
         last, priority = {"d1": (1, 150), "d2": (2, 100)}[name]
-        self.directors[name] = made = Director(name, last, priority)
-        made.up(self.method, self.engine)
-        return made
+        self.directors[name] = director = Director(name, last, priority)
+        director.up(self.method, self.engine)
+        return director
 
     def cut(self, name: str) -> None:
         self.directors.pop(name).cut()
@@ -210,14 +210,14 @@ class Steps:
 
     def end(self, name: str) -> dict:
         time.sleep(1)
-        found, held = self.load.stop(), self.held()
+        figures, held = self.load.stop(), self.held()
         row = {
             "step": name,
             "kept": f"{held['open']}/{self.before}",
-            "asked": found["asked"],
-            "failed": found["failed"],
+            "asked": figures["asked"],
+            "failed": figures["failed"],
         }
-        row.update(longest=round(found["longest"], 3), pause=round(found["pause"], 3))
+        row.update(longest=round(figures["longest"], 3), pause=round(figures["pause"], 3))
         self.rows.append(row)
         print(json.dumps(row))
         return {**row, "lost": self.before - held["open"]}
@@ -241,17 +241,17 @@ def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int, *, ping
     """The master is killed, returns and takes over, the other one is killed and returns, and so on: what it cost."""
     with lab.pair(method, engine) as booted:
         d1, d2 = booted
-        steps, found = Steps(lab, held, rate), []
+        steps, results = Steps(lab, held, rate), []
         assert wait(lambda: established(d2) >= held, 30, 0.5) is not None  # the sync daemon has told of all
         steps.begin()
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
-        found.append(steps.end("the master is killed"))
+        results.append(steps.end("the master is killed"))
         steps.begin()
         d1 = lab.boot("d1")
         with switch_measured(lab) if pings else contextlib.nullcontext():
             assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 60) is not None
-        found.append(steps.end("it returns and takes over"))
+        results.append(steps.end("it returns and takes over"))
         print(*(line for each in (d1, d2) for line in each.log().splitlines() if " -> " in line), sep="\n")
         time.sleep(FLUSH)
         steps.begin()
@@ -260,9 +260,9 @@ def take_turns(lab: Lab, method: str, engine: str, held: int, rate: int, *, ping
         assert wait(lambda: len(d2.real_servers()) == 4, 60) is not None
         assert engine != "agent" or wait(lambda: "are here" in d2.log(), 60, 0.2) is not None
         time.sleep(FLUSH)
-        found.append(steps.end("the other one is killed and returns"))
+        results.append(steps.end("the other one is killed and returns"))
         steps.begin()
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
-        found.append(steps.end("the master is killed again"))
-        return found
+        results.append(steps.end("the master is killed again"))
+        return results

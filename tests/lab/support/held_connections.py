@@ -52,9 +52,9 @@ def hold(count: int, address: str, port: int, path: str) -> None:
     """Until it is killed."""
     epoll, downloads, broken, longest = select.epoll(), {}, {}, 0.0
 
-    def end(number: int, why: str) -> None:
+    def end(number: int, reason: str) -> None:
         downloads.pop(number)[0].close()
-        broken[why] = broken.get(why, 0) + 1
+        broken[reason] = broken.get(reason, 0) + 1
 
     for _turn in range(count):
         one = socket.create_connection((address, port), 20)
@@ -77,7 +77,7 @@ def hold(count: int, address: str, port: int, path: str) -> None:
         now = time.monotonic()
         if now < due:
             continue
-        for number in [number for number, (_one, heard) in downloads.items() if now - heard > LIMIT]:
+        for number in [number for number, (_one, last_byte_at) in downloads.items() if now - last_byte_at > LIMIT]:
             end(number, "silent")
         with open(f"{path}.new", "w", encoding="utf-8") as file:
             json.dump({"open": len(downloads), "broken": broken, "longest": longest, "at": now}, file)

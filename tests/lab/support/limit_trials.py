@@ -33,9 +33,9 @@ class Row(NamedTuple):
 
 
 class Cost(NamedTuple):
-    """What came of it, in how many seconds, for how many MB more than before."""
+    """The result of a trial, its duration in seconds, and its additional memory in MB."""
 
-    said: Any
+    result: Any
     seconds: float
     memory: float
 
@@ -46,36 +46,36 @@ def resident(pid: object = "self", field: str = "VmRSS") -> float:
 
 
 def apart(call: Callable[[], Any]) -> Cost:
-    """The call in a process of its own; the memory is the most that it ever had."""
+    """Run the call in a process of its own; the memory is its peak."""
     reader, writer = os.pipe()
     pid = os.fork()
     if pid == 0:
         try:
             os.close(reader)
             before, begin = resident(), time.monotonic()
-            said = call()
-            told = (said, time.monotonic() - begin, resident(field="VmHWM") - before)
+            result = call()
+            report = (result, time.monotonic() - begin, resident(field="VmHWM") - before)
         except BaseException as error:
-            told = (f"{type(error).__name__}: {error}", 0.0, 0.0)
-        os.write(writer, json.dumps(told).encode())
+            report = (f"{type(error).__name__}: {error}", 0.0, 0.0)
+        os.write(writer, json.dumps(report).encode())
         os._exit(0)
     os.close(writer)
     with open(reader) as answer:
-        told = json.load(answer)
+        report = json.load(answer)
     os.waitpid(pid, 0)
-    return Cost(*told)
+    return Cost(*report)
 
 
 def tried(row: Row, times: int, cost: Cost) -> Any:
-    """Print the row, how many times the limit was brought, s, MB, and what came of it; return the last."""
-    said = str(cost.said).replace("\n", " ")[:90]
-    print(f"{row.what[:48]:48} {times:2} x  {cost.seconds:7.2f} s {cost.memory:6.1f} MB  {said}")
-    return cost.said
+    """Print the row, the multiple of the limit, seconds, MB and the result; return the result."""
+    summary = str(cost.result).replace("\n", " ")[:90]
+    print(f"{row.what[:48]:48} {times:2} x  {cost.seconds:7.2f} s {cost.memory:6.1f} MB  {summary}")
+    return cost.result
 
 
 @contextlib.contextmanager
 def trying(row: Row, times: int, pid: object = "self") -> Iterator[None]:
-    """Print the time of the block, and the most that a running process grew by in it."""
+    """Print the duration of the block, and the peak growth of a running process in it."""
     Path(f"/proc/{pid}/clear_refs").write_text("5")  # resets VmHWM
     before, begin = resident(pid), time.monotonic()
     yield
@@ -84,8 +84,8 @@ def trying(row: Row, times: int, pid: object = "self") -> Iterator[None]:
 
 def rest(sock: socket.socket) -> bytes:
     """All that arrives until the other side ends the connection."""
-    got = b""
+    received = b""
     with contextlib.suppress(ConnectionError):
         while part := sock.recv(65536):
-            got += part
-    return got
+            received += part
+    return received

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mock load agents, sound and misbehaving ones, and ports that health checks find open: threads in namespaces."""
+"""Mock load agents, correct and misbehaving ones, and open ports for health checks: threads in namespaces."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def stalls(client: socket.socket) -> None:
 
 
 def drips(client: socket.socket) -> None:
-    """Send a blank now and then, for ever: there is always news, and never a line."""
+    """Send a blank at intervals for ever, so that data keeps arriving but no line is completed."""
     while True:
         client.sendall(b" ")
         time.sleep(0.05)

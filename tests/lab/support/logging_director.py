@@ -51,7 +51,7 @@ exec nsenter -t $(cat {folder}/$host/first) --mount --pid --time --net sh -c "$c
 
 
 def playing(folder: Path, playbook: str, directors: Sequence[Director], **variables: object) -> subprocess.Popen[str]:
-    """A playbook of ours that is being played on directors, which were running at the last play."""
+    """Start one of our playbooks on directors that were running at the last play."""
     ssh = folder / "ssh"
     ssh.write_text(SSH.format(folder=folder))
     ssh.chmod(0o755)
@@ -69,11 +69,11 @@ def playing(folder: Path, playbook: str, directors: Sequence[Director], **variab
 
 
 def play(folder: Path, playbook: str, directors: Sequence[Director], **variables: object) -> str:
-    """Play one to its end; what Ansible said."""
+    """Run a playbook to its end; return Ansible's output."""
     program = playing(folder, playbook, directors, **variables)
-    said = program.communicate()[0]
-    assert program.returncode == 0, said
-    return said
+    output = program.communicate()[0]
+    assert program.returncode == 0, output
+    return output
 
 
 class Director(Host):
@@ -99,8 +99,8 @@ class Director(Host):
     def boot(self, up: float = UP) -> None:
         """Start the host and its engine."""
         (self.folder / "boot-id").write_text(f"{uuid.uuid4()}\n")
-        back = int(float(Path("/proc/uptime").read_text().split()[0]) - up)
-        words = ["unshare", "--time", f"--monotonic=-{back}", f"--boottime=-{back}", "--mount", "--pid", "--fork"]
+        offset = int(float(Path("/proc/uptime").read_text().split()[0]) - up)
+        words = ["unshare", "--time", f"--monotonic=-{offset}", f"--boottime=-{offset}", "--mount", "--pid", "--fork"]
         script = BOOT.format(folder=self.folder, engine=self.engine)
         words += ["--kill-child", "--propagation", "private", "sh", "-c", script]
         self.program = self.start(*words, log=f"{self.folder}/console")
@@ -113,8 +113,8 @@ class Director(Host):
 
     def first(self) -> str:
         """The first process of the host, with which all others end."""
-        (found,) = Path(f"/proc/{self.program.pid}/task/{self.program.pid}/children").read_text().split()
-        return found
+        (pid,) = Path(f"/proc/{self.program.pid}/task/{self.program.pid}/children").read_text().split()
+        return pid
 
     def cut(self) -> None:
         """Cut the power: all programs and the addresses are gone at once."""
@@ -126,5 +126,5 @@ class Director(Host):
 
     def until(self, text: str) -> None:
         """Wait until the host's journal has this text."""
-        found = lambda: text in self.inside("journalctl -b -o cat")  # noqa: E731
-        assert wait(found, 60, 0.5) is not None, self.inside("journalctl -b")
+        has_text = lambda: text in self.inside("journalctl -b -o cat")  # noqa: E731
+        assert wait(has_text, 60, 0.5) is not None, self.inside("journalctl -b")

@@ -39,21 +39,23 @@ def chunks(head: bytes, size: int, tail: bytes, filling: bytes = b"x") -> Iterat
 
 def outcome_of(check: Any) -> tuple[bool, str]:
     """The first verdict of a check, by the runner that the agent has."""
-    loop, told = Loop(), []
+    loop, outcomes = Loop(), []
 
-    def tell(_key: object, _before: object, _after: object, outcome: Any) -> None:
-        told.append((outcome.ok, outcome.text))
+    def on_result(_key: object, _before: object, _after: object, outcome: Any) -> None:
+        outcomes.append((outcome.ok, outcome.text))
         loop.stop()
 
-    runner = Runner(loop, tell, lambda: 0.0)
+    runner = Runner(loop, on_result, lambda: 0.0)
     runner.load({"check": (Schedule(600.0, retry=0, warmup=0.0), check)}, lambda _key: None)
     loop.run()
     runner.stop()
-    return told[0]
+    return outcomes[0]
 
 
 class Server:
-    """Answers the first who connects, then each further word of his, with the next of these. first: it speaks first."""
+    """Answers the first client, and each of its requests, with the next of these answers. first: the server speaks
+    first.
+    """
 
     def __init__(self, *answers: Callable[[], Iterator[bytes]], first: bool = False) -> None:
         self.answers, self.first = answers, first
@@ -66,8 +68,8 @@ class Server:
         try:
             for number, answer in enumerate(self.answers):
                 if number or not self.first:
-                    asked = peer.recv(65536)
-                for part in answer(asked) if answer.__code__.co_argcount else answer():
+                    request = peer.recv(65536)
+                for part in answer(request) if answer.__code__.co_argcount else answer():
                     peer.sendall(part)
             peer.shutdown(socket.SHUT_WR)
             while peer.recv(65536):
@@ -101,8 +103,8 @@ def entries(times: int) -> list[Callable[..., Any]]:
     size = (1 << 20) * times - 100
     entry = ldap.message(2, ldap.element(0x64, ldap.element(ldap.OCTETS, b"x" * size)))
     words = ldap.ber_number(0, ldap.ENUMERATED), ldap.element(ldap.OCTETS), ldap.element(ldap.OCTETS)
-    done = ldap.message(2, ldap.element(0x65, *words))
-    return [lambda: [ldap.message(1, ldap.element(0x61, *words))], lambda: [entry, done]]
+    search_done = ldap.message(2, ldap.element(0x65, *words))
+    return [lambda: [ldap.message(1, ldap.element(0x61, *words))], lambda: [entry, search_done]]
 
 
 def rows(times: int) -> list[Callable[..., Any]]:
@@ -115,8 +117,8 @@ def rows(times: int) -> list[Callable[..., Any]]:
 def scrammed(times: int) -> list[Callable[..., Any]]:
     """A PostgreSQL server that wants so many iterations."""
 
-    def first(asked: bytes) -> list[bytes]:
-        nonce = asked.partition(b"r=")[2]
+    def first(request: bytes) -> list[bytes]:
+        nonce = request.partition(b"r=")[2]
         text = b"r=" + nonce + b"x,s=c2FsdA==,i=%d" % (100_000 * times)
         return [pgsql.message(b"R", (11).to_bytes(4, "big") + text)]
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looks for a word in whatever a program gave out, also where it is written in hexadecimal or in base64."""
+"""Searches a program's output for a word, also in hexadecimal and in base64."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ def shows(output, word, depth=3):
         for start in range(4):  # the text may begin amid other letters
             inside = part[start:].rstrip(b"=").translate(bytes.maketrans(b"-_", b"+/"))
             try:
-                found = base64.b64decode(inside[: len(inside) // 4 * 4])
+                decoded = base64.b64decode(inside[: len(inside) // 4 * 4])
             except binascii.Error:
                 continue
-            if word.encode() in found:
-                return f"in base64: {found!r}"
+            if word.encode() in decoded:
+                return f"in base64: {decoded!r}"
     return ""

@@ -17,7 +17,7 @@ from pathlib import Path
 from netns import Host, wait
 from speaker import ENVIRONMENT
 
-PATIENCE = 25.0
+CONVERGENCE_TIMEOUT = 25.0
 """Seconds in which both have to show the same."""
 KEEPALIVED, VRRP_2, VRRP_3 = ".1.3.6.1.4.1.9586.100.5", ".1.3.6.1.2.1.68", ".1.3.6.1.2.1.207"
 SNMPD = """
@@ -106,13 +106,13 @@ class Watched(Host):
 
     @property
     def traps(self) -> list[tuple[str, ...]]:
-        """What came: the values of each notification, without the time."""
+        """The received notifications: the values of each, without the time."""
         path = self.folder / "traps"
         lines = path.read_text().splitlines() if path.exists() else []
         return [tuple(line.split("\t")[1:]) for line in lines if ".1.3.6.1.6.3.1.1.4.1.0" in line]
 
     def ask(self, command: str, *words: str, community: str = "public") -> str:
-        """snmpget, snmpwalk, snmpset; numbers instead of names, types said."""
+        """Run snmpget, snmpwalk or snmpset, with numeric names and with types."""
         return self.run(
             "env", "MIBS=", command, "-v2c", "-c", community, "-t", "5", "-r", "1", "-OnetU", "127.0.0.1", *words,
             check=False,
@@ -120,8 +120,8 @@ class Watched(Host):
 
     def walk(self, root: str) -> dict[str, str]:
         """Every value below, by its name."""
-        found = self.ask("snmpwalk", "-Cc", root).rstrip("\n")
-        values = dict(re.findall(r"^(\.[.\d]+) = (.*(?:\n(?!\.\d).*)*)", found, re.MULTILINE))
+        output = self.ask("snmpwalk", "-Cc", root).rstrip("\n")
+        values = dict(re.findall(r"^(\.[.\d]+) = (.*(?:\n(?!\.\d).*)*)", output, re.MULTILINE))
         return {
             name: value.replace(str(self.folder), "FOLDER")
             for name, value in values.items()
@@ -151,15 +151,15 @@ class Watched(Host):
     def signals(self) -> list[str]:
         """keepalived's signals that came: the object, the signal, its values."""
         lines = (self.folder / "signals").read_text().splitlines()
-        found = [json.loads(line) for line in lines if line.startswith("{")]
+        messages = [json.loads(line) for line in lines if line.startswith("{")]
         return [
             " ".join([each["path"], each["member"], json.dumps(each["payload"])])
-            for each in found
+            for each in messages
             if each["path"].startswith("/org/keepalived")
         ]
 
     def busctl(self, *words: str) -> str:
-        """What busctl says on that bus."""
+        """The output of busctl on that bus."""
         return self.run("busctl", f"--address={self.bus}", *words, check=False)
 
     # -- the engine ----------------------------------------------------------------
@@ -210,10 +210,10 @@ def pair(*modules: str) -> tuple[Watched, Watched]:
     """Both, with snmpd. Must be called in a guest or a private namespace."""
     if modules:
         subprocess.run(["modprobe", "-a", *modules], check=True)
-    both = Watched("keepalived"), Watched("agent")
-    for each in both:
+    engines = Watched("keepalived"), Watched("agent")
+    for each in engines:
         each.snmpd()
-    return both
+    return engines
 
 
 COUNTERS = {
@@ -241,37 +241,39 @@ def _comparable(value: str | None, *, counts: bool) -> str | None:
     return "Timeticks" if value.isdigit() else value.partition(":")[0]
 
 
-def unlike(theirs: dict[str, str], ours: dict[str, str]) -> dict[str, tuple[str | None, str | None]]:
+def unlike(of_keepalived: dict[str, str], of_agent: dict[str, str]) -> dict[str, tuple[str | None, str | None]]:
     """What differs, but for counters and times; of those the type has to be the same."""
-    root = next(each for each in COUNTERS if next(iter(theirs)).startswith(each + "."))
-    found = {}
-    for name in sorted({*theirs, *ours}):
+    root = next(each for each in COUNTERS if next(iter(of_keepalived)).startswith(each + "."))
+    differing = {}
+    for name in sorted({*of_keepalived, *of_agent}):
         below = name[len(root) :]
         counts = re.match(COUNTERS[root], below) is not None
-        one, two = (_comparable(values.get(name), counts=counts) for values in (theirs, ours))
-        known = re.match(LACKS[root], below) if one is None else root == KEEPALIVED and re.match(WRONG, below)
-        if one != two and not known:
-            found[name] = one, two
-    return found
+        one, two = (_comparable(values.get(name), counts=counts) for values in (of_keepalived, of_agent))
+        is_known_gap = re.match(LACKS[root], below) if one is None else root == KEEPALIVED and re.match(WRONG, below)
+        if one != two and not is_known_gap:
+            differing[name] = one, two
+    return differing
 
 
-def differences(both: tuple[Watched, Watched], conf: str) -> list[str]:
+def differences(engines: tuple[Watched, Watched], conf: str) -> list[str]:
     """Run a file on both, and list what snmpwalk shows differently of them, once it has not become the same in time."""
-    for each in both:
+    for each in engines:
         each.prepare()
         each.up(conf.replace("@HERE@", str(each.folder)))
-    found: list[str] = []
+    lines: list[str] = []
 
-    def alike() -> bool:
-        found.clear()
+    def are_equal() -> bool:
+        lines.clear()
         for root in (KEEPALIVED, VRRP_2, VRRP_3):
-            theirs, ours = (each.walk(root) for each in both)
-            unequal = unlike(theirs, ours) if theirs else {root: (None, "a table")} if ours else {}
-            found.extend(f"{name}: {' | '.join(map(str, values))}" for name, values in unequal.items())
-        return not found
+            of_keepalived, of_agent = (each.walk(root) for each in engines)
+            unequal = (
+                unlike(of_keepalived, of_agent) if of_keepalived else {root: (None, "a table")} if of_agent else {}
+            )
+            lines.extend(f"{name}: {' | '.join(map(str, values))}" for name, values in unequal.items())
+        return not lines
 
-    wait(alike, PATIENCE, every=0.5)
-    for each in both:
+    wait(are_equal, CONVERGENCE_TIMEOUT, every=0.5)
+    for each in engines:
         each.down()
-    print("keepalived | agent", *found, sep="\n")
-    return found
+    print("keepalived | agent", *lines, sep="\n")
+    return lines

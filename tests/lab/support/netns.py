@@ -37,7 +37,7 @@ def _setns(fd: int) -> None:
 
 def _ip(lines: list[str]) -> str:
     """One `ip -batch` for many lines, in the calling thread's namespace; raises with ip's words."""
-    done = subprocess.run(
+    process = subprocess.run(
         ["ip", "-batch", "-"],
         input="".join(f"{line}\n" for line in lines),
         stdout=subprocess.PIPE,
@@ -45,9 +45,9 @@ def _ip(lines: list[str]) -> str:
         text=True,
         check=False,
     )
-    if done.returncode:
-        raise RuntimeError(f"{lines}: {done.stdout}")
-    return done.stdout
+    if process.returncode:
+        raise RuntimeError(f"{lines}: {process.stdout}")
+    return process.stdout
 
 
 class Host:
@@ -76,10 +76,10 @@ class Host:
     def run(self, *command: str, check: bool = True) -> str:
         """Run a program to its end; its output (both streams). Raises on a bad status unless told not to."""
         with self:
-            done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-        if check and done.returncode:
-            raise RuntimeError(f"{self.name}: {' '.join(command)} -> {done.returncode}: {done.stdout}")
-        return done.stdout
+            process = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        if check and process.returncode:
+            raise RuntimeError(f"{self.name}: {' '.join(command)} -> {process.returncode}: {process.stdout}")
+        return process.stdout
 
     def batch(self, *lines: str) -> None:
         """Many `ip` commands in one program: `host.batch("addr add 10.0.0.1/24 dev eth0", ...)`."""
@@ -97,12 +97,12 @@ class Host:
 
     def web(self, address: str = "0.0.0.0", *ports: int) -> subprocess.Popen[bytes]:
         """Start the lab's web server (port 80 unless given), wait until it answers: always with this host's name."""
-        wanted = ports or (80,)
-        program = self.start(str(WEB), self.name, address, *map(str, wanted), log=f"/run/{self.name}-web.log")
+        web_ports = ports or (80,)
+        program = self.start(str(WEB), self.name, address, *map(str, web_ports), log=f"/run/{self.name}-web.log")
         near = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address, address)
         with self:
-            if wait(lambda: all(get(near, port) for port in wanted), 10) is None:
-                raise RuntimeError(f"{self.name}: the web server does not answer on {address} {wanted}")
+            if wait(lambda: all(get(near, port) for port in web_ports), 10) is None:
+                raise RuntimeError(f"{self.name}: the web server does not answer on {address} {web_ports}")
         return program
 
     def stop(self, program: subprocess.Popen[bytes], signum: int = signal.SIGTERM, limit: float = 10) -> int:
@@ -240,7 +240,7 @@ class Poller(threading.Thread):
             self._stopping.wait(max(0.0, self.every - (end - start)))
 
     def stop(self) -> Poller:
-        """Ask no more."""
+        """Stop the requests."""
         self._stopping.set()
         self.join()
         return self
@@ -305,39 +305,41 @@ SLOWER = 4
 
 
 def settled(right: Callable[[], object]) -> Callable[[float], bool]:
-    """Whether at this time (seconds) and at every look of the last SETTLED seconds it was right."""
+    """A function of the time in seconds: whether the condition holds now and did at every sample of the last SETTLED
+    seconds.
+    """
     since: float | None = None
 
-    def look(now: float) -> bool:
+    def sample(now: float) -> bool:
         nonlocal since
         since = None if not right() else now if since is None else since
         return since is not None and now - since >= SETTLED
 
-    return look
+    return sample
 
 
-def seen_during(seconds: float, look: Callable[[], object]) -> set:
-    """All that `look` returns in that time: for proving that nothing changes."""
-    end, seen = time.monotonic() + seconds, set()
+def seen_during(seconds: float, observe: Callable[[], object]) -> set:
+    """All values that `observe` returns in that time, to prove that nothing changes."""
+    end, values = time.monotonic() + seconds, set()
     while time.monotonic() < end:
-        seen.add(look())
+        values.add(observe())
         time.sleep(0.05)
-    return seen
+    return values
 
 
 def wait(condition: Callable[[], object], limit: float, every: float = 0.02) -> float | None:
     """Seconds until the condition held, or None when it did not come. limit: the seconds that a quiet machine needs at most."""
     start = time.monotonic()
     while time.monotonic() - start < limit * SLOWER:
-        asked = time.monotonic()
+        checked_at = time.monotonic()
         if condition():
             return time.monotonic() - start
         # A guest has one processor: asking must leave most of it to what is waited for.
-        time.sleep(max(every, min(0.5, 3 * (time.monotonic() - asked)) if os.environ.get("LAB") == "uml" else 0))
+        time.sleep(max(every, min(0.5, 3 * (time.monotonic() - checked_at)) if os.environ.get("LAB") == "uml" else 0))
     return None
 
 
-def becomes(look: Callable[[], object], wanted: object, limit: float = 10) -> None:
-    """Wait until `look` returns what is wanted; fail with what it returns instead."""
-    if wait(lambda: look() == wanted, limit, 0.05) is None:
-        raise AssertionError(f"{look()!r} did not become {wanted!r}")
+def becomes(observe: Callable[[], object], expected: object, limit: float = 10) -> None:
+    """Wait until `observe` returns the expected value; fail with what it returns instead."""
+    if wait(lambda: observe() == expected, limit, 0.05) is None:
+        raise AssertionError(f"{observe()!r} did not become {expected!r}")

@@ -53,25 +53,27 @@ def play(host, module="real_server", check=False, **options):
         environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".ansible/collections")}
         environment["ANSIBLE_CONNECTION_PLUGINS"] = str(Path(__file__).parents[1] / "connections")
         with host:
-            done = subprocess.run(words, env=environment, capture_output=True, text=True, check=False)
-        shown = done.stdout + done.stderr
+            process = subprocess.run(words, env=environment, capture_output=True, text=True, check=False)
+        screen = process.stdout + process.stderr
         try:
-            return json.loads(Path(results, "localhost").read_text()), shown
+            return json.loads(Path(results, "localhost").read_text()), screen
         except FileNotFoundError:
-            raise RuntimeError(shown) from None
+            raise RuntimeError(screen) from None
 
 
 def state(host):
     """All that the module may touch: sysctls, addresses, links, files and folders."""
-    found = {"addresses": host.run("ip", "-o", "address"), "links": host.run("ip", "-o", "link")}
+    snapshot = {"addresses": host.run("ip", "-o", "address"), "links": host.run("ip", "-o", "link")}
     with host:
         for path in Path("/proc/sys/net").rglob("*"):
             if path.is_file() and path.name not in ("flush", "stat_refresh"):
                 try:
-                    found[str(path)] = path.read_bytes()
+                    snapshot[str(path)] = path.read_bytes()
                 except OSError:
                     continue
     for folder in FOLDERS:
         for path in Path(folder).rglob("*"):
-            found[str(path)] = os.readlink(path) if path.is_symlink() else path.read_bytes() if path.is_file() else "/"
-    return found
+            snapshot[str(path)] = (
+                os.readlink(path) if path.is_symlink() else path.read_bytes() if path.is_file() else "/"
+            )
+    return snapshot

@@ -31,7 +31,7 @@ class Block(NamedTuple):
 
 def blocks(path):
     """The blocks of a page in their order."""
-    found = []
+    page_blocks = []
     for indent, _fence, kind, body in FENCE.findall(path.read_text(encoding="utf-8")):
         lines = [line[len(indent) :] for line in body.splitlines()]
         language, caption = kind.replace("{code-block}", "").strip(), ""
@@ -39,8 +39,8 @@ def blocks(path):
             caption = lines.pop(0).split()[1]
         elif lines and lines[0].startswith("# ") and lines[0].endswith(".yml"):
             caption = lines[0][2:]
-        found.append(Block(language, caption, "\n".join(lines).strip("\n") + "\n"))
-    return found
+        page_blocks.append(Block(language, caption, "\n".join(lines).strip("\n") + "\n"))
+    return page_blocks
 
 
 def commands(path):
@@ -56,20 +56,20 @@ def shown(page, start):
 
 def typed(page, *words):
     """The commands of a how-to page that have all these words; there is at least one."""
-    found = [line for line in commands(HOWTO / f"{page}.md") if all(word in line for word in words)]
-    assert found, f"{page}.md has no command with {words}"
-    return found
+    matching = [line for line in commands(HOWTO / f"{page}.md") if all(word in line for word in words)]
+    assert matching, f"{page}.md has no command with {words}"
+    return matching
 
 
 def archive(folder):
     """The collection's archive, built from this checkout."""
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-m", "ansible", "galaxy", "collection", "build", "--output-path", str(folder)],
         cwd=ROOT, check=True, capture_output=True, text=True,
     )  # fmt: skip
-    (built,) = folder.glob("lvs-cluster-*.tar.gz")
-    assert str(built) in done.stdout
-    return built
+    (path,) = folder.glob("lvs-cluster-*.tar.gz")
+    assert str(path) in process.stdout
+    return path
 
 
 class User:
@@ -86,9 +86,15 @@ class User:
         for name, command in programs.items():
             (home / "bin" / name).write_text(f'#!/bin/sh\nexec {command} "$@"\n')
             (home / "bin" / name).chmod(0o755)
-        kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE", "PYTHON"))}
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE", "PYTHON"))}
         path = f"{home}/bin:{Path(sys.executable).parent}:{os.environ['PATH']}"
-        self.environment = {**kept, "HOME": str(home), "PATH": path, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_TIMEOUT": "60"}
+        self.environment = {
+            **inherited,
+            "HOME": str(home),
+            "PATH": path,
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_TIMEOUT": "60",
+        }
 
     def paste(self, path):
         """Write the files of a page."""
@@ -100,12 +106,12 @@ class User:
 
     def type(self, command, check=True):
         """One line in a shell, in the lab's namespace: what it printed."""
-        done = subprocess.run(
+        process = subprocess.run(
             self.cluster.inside(["sh", "-c", command]), cwd=self.folder, env=self.environment,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
         )  # fmt: skip
-        assert done.returncode == 0 or not check, f"{command}: {done.stdout}"
-        return done.stdout
+        assert process.returncode == 0 or not check, f"{command}: {process.stdout}"
+        return process.stdout
 
     def install(self, path, source):
         """The page's command that installs the collection, from where this test has it."""

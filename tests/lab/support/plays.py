@@ -64,18 +64,18 @@ def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS, *, qemu=False):
         HostSpec(name, (("lan", f"10.9.0.{number}/24"), ("back", f"10.9.1.{number}/24")), qemu=qemu)
         for name, number in numbers.items()
     )
-    made = Cluster.up(folder, Topology(hosts=tuple(specs), client=CLIENT), ttl=ttl)
+    cluster = Cluster.up(folder, Topology(hosts=tuple(specs), client=CLIENT), ttl=ttl)
     for name, number in numbers.items():
         script = NET.format(number=number, routes=ROUTES if name.startswith("d") else "")
         units = f"printf '%s' {quoted(NET_UNIT)} >/etc/systemd/system/lab-net.service; "
         units += f"printf '%s' {quoted(WEB_UNIT)} >/etc/systemd/system/lab-web.service; "
         enabled = "lab-net lab-web" if name in servers else "lab-net"
-        made.ssh(
+        cluster.ssh(
             name,
             f"printf '%s' {quoted(script)} >/usr/local/sbin/lab-net; chmod 755 /usr/local/sbin/lab-net; {units}"
             f"systemctl daemon-reload; systemctl enable --now {enabled}",
         )
-    return made
+    return cluster
 
 
 def quoted(text):
@@ -93,11 +93,11 @@ def description(methods):
             {"name": f"V{family}", "interface": "eth0", "virtual_router_id": 50 + family,
              "virtual_ipaddress": addresses}
         )  # fmt: skip
-        back = [{"address": f"10.9.1.{n}" if family == 4 else f"fd00:91::{n}"} for n in (11, 12)]
+        back_addresses = [{"address": f"10.9.1.{n}" if family == 4 else f"fd00:91::{n}"} for n in (11, 12)]
         services += [
             {"address": VIPS[method][family], "port": 80, "protocol": "TCP", "lvs_sched": "rr", "lvs_method": method,
              "delay_loop": 3, "TCP_CHECK": {"connect_timeout": 3},
-             "real_servers": [{**one, "port": 80} for one in back] if method == "NAT" else "real_servers"}
+             "real_servers": [{**one, "port": 80} for one in back_addresses] if method == "NAT" else "real_servers"}
             for method in methods
         ]  # fmt: skip
     return {
@@ -123,19 +123,19 @@ def inventory(folder, cluster_description, servers=SERVERS):
 
 
 class Play:
-    """What one run of the playbook said."""
+    """The result of one run of the playbook."""
 
     def __init__(self, cluster, path, *arguments, root=ROOT, **variables):
         """root: the checkout that is played from."""
         command = [sys.executable, "-m", "ansible", "playbook", str(root / "playbooks/site.yml"), "--diff"]
         command += ["-i", f"{cluster.folder}/inventory.ini", "-i", str(path), *arguments]
-        done = subprocess.run(
+        process = subprocess.run(
             cluster.inside([*command, "-e", json.dumps(variables)]),
             cwd=root, env=dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_COLLECTIONS_PATH=f"{root}/.ansible/collections"),
             capture_output=True, text=True, check=False,
         )  # fmt: skip
-        self.output = done.stdout + done.stderr
-        self.good = done.returncode == 0
+        self.output = process.stdout + process.stderr
+        self.good = process.returncode == 0
         self.changes = {host: int(changed) for host, changed, *_ in RECAP.findall(self.output)}
 
 
@@ -145,8 +145,8 @@ def state(cluster, name):
 
 def differences(cluster, before):
     """What is gone and what is new on the hosts, for each where something is."""
-    found = {name: (set(lines), set(state(cluster, name))) for name, lines in before.items()}
-    return {name: (sorted(old - new), sorted(new - old)) for name, (old, new) in found.items() if old != new}
+    states = {name: (set(lines), set(state(cluster, name))) for name, lines in before.items()}
+    return {name: (sorted(old - new), sorted(new - old)) for name, (old, new) in states.items() if old != new}
 
 
 def answers(cluster, method, family):
@@ -154,9 +154,9 @@ def answers(cluster, method, family):
     source = (FAR if method == "NAT" else NEAR)[family]
     vip = VIPS[method][family]
     url = f"http://[{vip}]/" if family == 6 else f"http://{vip}/"
-    asked = f"for i in $(seq 10); do curl -g -s -m 1 --interface {source} '{url}' || exit 1; echo; done"
-    done = cluster.run(["sh", "-c", asked], check=False)
-    return Counter(done.stdout.split()) if done.returncode == 0 else None
+    script = f"for i in $(seq 10); do curl -g -s -m 1 --interface {source} '{url}' || exit 1; echo; done"
+    process = cluster.run(["sh", "-c", script], check=False)
+    return Counter(process.stdout.split()) if process.returncode == 0 else None
 
 
 def all_answer(cluster, methods, servers=SERVERS):

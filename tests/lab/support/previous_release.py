@@ -54,14 +54,14 @@ def checkout(folder: Path, commit: str) -> Path:
 
 def up(folder: Path):
     """The hosts before anybody set them up: d1 runs a keepalived with a file of somebody's own."""
-    made = plays.up(folder, ttl=2400)
-    made.ssh(
+    cluster = plays.up(folder, ttl=2400)
+    cluster.ssh(
         "d1",
         f"printf '%s' {plays.quoted(HAND_WRITTEN)} >/etc/keepalived/keepalived.conf; modprobe ip_vs; "
         "chmod 604 /etc/keepalived/keepalived.conf; systemctl enable --now keepalived",
     )
-    assert wait(lambda: " 10.9.0.77/" in made.ssh("d1", "ip -o address").stdout, SETTLED, 0.5) is not None
-    return made
+    assert wait(lambda: " 10.9.0.77/" in cluster.ssh("d1", "ip -o address").stdout, SETTLED, 0.5) is not None
+    return cluster
 
 
 def set_up(cluster, inventory: Path, root: Path):
@@ -83,8 +83,8 @@ def holders(cluster):
 def record(cluster, folder: Path) -> None:
     """Keep what the collection remembers on each host, by host and path."""
     for name in cluster.hosts:
-        found = cluster.ssh(name, f"find {' '.join(STATE)} -type f 2>/dev/null | sort", check=False).stdout
-        for path in found.split():
+        listing = cluster.ssh(name, f"find {' '.join(STATE)} -type f 2>/dev/null | sort", check=False).stdout
+        for path in listing.split():
             place = folder / name / path[1:]
             place.parent.mkdir(parents=True, exist_ok=True)
             place.write_text(cluster.ssh(name, f"cat {path}").stdout)

@@ -118,21 +118,21 @@ keep_environment =
 
 
 class Daemon:
-    """A program in the foreground with one file of configuration, up when its TCP port takes connections and it has
-    said `ready`.
+    """A program in the foreground with one configuration file. It is up when its TCP port accepts connections and its
+    output contains `ready`.
     """
 
     def __init__(self, home: Path, port: int, configuration: str, *command: str, ready: str = "") -> None:
         home.mkdir(parents=True, exist_ok=True)
         home.chmod(0o777)  # exim writes its log and spool as another user
         (home / "conf").write_text(configuration.format(home=home))
-        self.said = home / "output"
-        with open(self.said, "wb") as output:
+        self.output_file = home / "output"
+        with open(self.output_file, "wb") as output:
             self.process = subprocess.Popen([*command, str(home / "conf")], stdout=output, stderr=output)
         for _try in range(200):
             try:
                 socket.create_connection(("127.0.0.1", port), 1).close()
-                if ready in self.said.read_text():
+                if ready in self.output_file.read_text():
                     return
             except OSError:
                 pass
@@ -142,7 +142,7 @@ class Daemon:
         raise RuntimeError(f"{command[0]} does not listen: {(home / 'output').read_text()}")
 
     def stop(self) -> None:
-        print(f"{self.process.args}: status {self.process.poll()}\n{self.said.read_text()[-2000:]}")
+        print(f"{self.process.args}: status {self.process.poll()}\n{self.output_file.read_text()[-2000:]}")
         self.process.terminate()
         self.process.wait(10)
 

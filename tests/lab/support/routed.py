@@ -149,8 +149,8 @@ class Routed:
         self._routes(host)
         host.sysctl(**{"net/ipv4/vs/sloppy_tcp": 1, "net/ipv4/vs/conn_reuse_mode": 3})
         routers = [{"address": f"{lan}{each}", "as": 65000} for lan in ("10.7.0.", "fd07::") for each in (1, 2)]
-        said = {"as": 65010, "hold_time": HOLD_TIME, "bfd": self.bfd, "routers": routers}
-        read, findings = announce.read(said, "announce")
+        settings = {"as": 65010, "hold_time": HOLD_TIME, "bfd": self.bfd, "routers": routers}
+        read, findings = announce.read(settings, "announce")
         assert read is not None, findings
         self._bird(host, bird_config.render(read, announce.TABLE, [f"10.7.0.{10 + number}"]))
         self.directors.append(host)
@@ -176,8 +176,8 @@ class Routed:
     @staticmethod
     def downloads(server: Host) -> int:
         """How many held connections a real server has."""
-        found = server.run("ss", "-Htn", "state", "established", "sport", "=", ":81")
-        return len(found.splitlines())
+        listing = server.run("ss", "-Htn", "state", "established", "sport", "=", ":81")
+        return len(listing.splitlines())
 
     def conf(self) -> str:
         """The file of every director."""
@@ -213,7 +213,7 @@ class Routed:
 
     def hops(self) -> dict[tuple[str, str], list[int]]:
         """By router and virtual address, the numbers of the directors to which the router sends its packets."""
-        found: dict[tuple[str, str], list[int]] = {}
+        next_hops: dict[tuple[str, str], list[int]] = {}
         for router in self.routers:
             vip = ""
             for line in router.run("ip", "route", "show", "table", "all", "protocol", "bird").splitlines():
@@ -222,15 +222,15 @@ class Routed:
                     vip = words[0]
                 if vip in self.vips and "via" in words:
                     last = words[words.index("via") + 1].replace(":", ".").rpartition(".")[2]
-                    found.setdefault((router.name, vip), []).append(int(last) - 10)
-        return found
+                    next_hops.setdefault((router.name, vip), []).append(int(last) - 10)
+        return next_hops
 
     def spread_over(self, numbers: Sequence[int], limit: float = 90) -> float:
         """Wait until both routers use exactly these directors for every address; the seconds that it took."""
-        want = {(router.name, vip): sorted(numbers) for router in self.routers for vip in self.vips}
-        took = wait(lambda: {key: sorted(each) for key, each in self.hops().items()} == want, limit, 0.5)
-        assert took is not None, f"{self.hops()}\n{self.logs()}"
-        return took
+        expected = {(router.name, vip): sorted(numbers) for router in self.routers for vip in self.vips}
+        duration = wait(lambda: {key: sorted(each) for key, each in self.hops().items()} == expected, limit, 0.5)
+        assert duration is not None, f"{self.hops()}\n{self.logs()}"
+        return duration
 
     def found_dead(self, number: int) -> None:
         """Wait until the checks of every director have taken this real server out of all services."""
@@ -240,7 +240,7 @@ class Routed:
         assert out is not None, self.logs()
 
     def logs(self) -> str:
-        """The ends of what the agents and BIRD said."""
+        """The ends of the logs of the agents and BIRD."""
         return "\n".join(
             f"== {host.name} {name}\n{path.read_text()[-2500:]}"
             for host in (*self.directors, *self.routers)
@@ -290,7 +290,7 @@ class Traffic:
         """Downloads that have ended."""
         return sum(count for each in self._read() for count in each["broken"].values())
 
-    def during(self, what: str, change: Callable[[], object], seconds: float) -> tuple[int, int, int]:
+    def during(self, title: str, change: Callable[[], object], seconds: float) -> tuple[int, int, int]:
         """Make a change under load, and go on for so long: broken downloads, failed requests, requests."""
         before, programs = self.broken(), []
         for number, (client, vip) in enumerate(self.places):
@@ -301,19 +301,19 @@ class Traffic:
         assert wait(lambda: all(path.exists() for _client, _program, path in programs), 30) is not None
         start = time.monotonic()
         change()
-        took = time.monotonic() - start
+        duration = time.monotonic() - start
         time.sleep(seconds)
         for _client, program, _path in programs:
             program.send_signal(signal.SIGTERM)
         for client, program, _path in programs:
             program.wait(60)
             client.programs.remove(program)
-        told = [json.loads(path.read_text()) for _client, _program, path in programs]
-        failed = sum(count for each in told for count in each["failed"].values())
-        asked, slow = sum(each["asked"] for each in told), sum(each["slow"] for each in told)
+        reports = [json.loads(path.read_text()) for _client, _program, path in programs]
+        failed = sum(count for each in reports for count in each["failed"].values())
+        requests, slow = sum(each["asked"] for each in reports), sum(each["slow"] for each in reports)
         broken = self.broken() - before
         print(
-            f"{what:<28} {broken:5} of {self.held} connections broken, {failed:4} of {asked} requests failed"
-            f" ({slow} over 0.5 s), {took:.1f} s {sorted({why for each in told for why in each['failed']})}"
+            f"{title:<28} {broken:5} of {self.held} connections broken, {failed:4} of {requests} requests failed"
+            f" ({slow} over 0.5 s), {duration:.1f} s {sorted({reason for each in reports for reason in each['failed']})}"
         )
-        return broken, failed, asked
+        return broken, failed, requests

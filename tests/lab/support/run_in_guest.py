@@ -86,7 +86,7 @@ class Run:
             )
 
     def _more(self) -> None:
-        """Take in the complete lines that were written since the last look."""
+        """Read the complete lines that were written since the last call."""
         path = self.out / "reports"
         if not path.exists():
             return
@@ -130,13 +130,13 @@ class Run:
             self.close()
         return reports
 
-    def _error(self, item: pytest.Item, why: str) -> pytest.TestReport:
+    def _error(self, item: pytest.Item, reason: str) -> pytest.TestReport:
         self.failed = True
         tail = b""
         for name in ("output", "kernel.log"):
             if (self.out / name).exists():
                 tail += (self.out / name).read_bytes()[-3000:]
-        text = LOST.format(why=why, tail=tail.decode(errors="replace"))
+        text = LOST.format(why=reason, tail=tail.decode(errors="replace"))
         return pytest.TestReport(item.nodeid, item.location, {}, "failed", text, "call")
 
     def close(self) -> None:

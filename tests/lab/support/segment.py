@@ -40,8 +40,8 @@ vrrp_instance VI6 {{
 
 
 def run(words):
-    done = subprocess.run(words, capture_output=True, text=True, check=False)
-    return done.returncode, done.stdout, done.stderr
+    process = subprocess.run(words, capture_output=True, text=True, check=False)
+    return process.returncode, process.stdout, process.stderr
 
 
 class Segment:
@@ -85,26 +85,30 @@ class Segment:
             subprocess.run(["chrt", "--rr", "--pid", "10", children.read_text().split()[0]], check=True)
 
     def views(self, *names: str, seconds: float = 1.2, ask: float = 0.2, route_to: str = ""):
-        """Look from several hosts at once, each from its own namespace."""
-        found = {}
+        """Observe the segment from several hosts at once, each in its own namespace."""
+        views = {}
 
-        def look(name: str) -> None:
+        def observe_from(name: str) -> None:
             with self[name]:
-                found[name] = observe(run, "eth0", [VIP, VIP6], seconds, ask, route_to)
+                views[name] = observe(run, "eth0", [VIP, VIP6], seconds, ask, route_to)
 
-        threads = [threading.Thread(target=look, args=(name,)) for name in names or ("dir1", "dir2", "rs1", "rs2")]
+        threads = [
+            threading.Thread(target=observe_from, args=(name,)) for name in names or ("dir1", "dir2", "rs1", "rs2")
+        ]
         for thread in threads:
             thread.start()
         for thread in threads:
             thread.join()
-        return found
+        return views
 
     def judge(self, views=None, gateways=None):
         roles = {"dir1": "director", "dir2": "director", "rs1": "real_server", "rs2": "real_server"}
         return findings.judge(findings.Cluster((VIP, VIP6), roles, gateways or {}), views or self.views())
 
     def healthy(self) -> list:
-        """What one short look finds, all hosts together and each director alone: nothing, while nobody breaks anything."""
+        """The findings of one short observation, by all hosts together and by each director alone; none without a
+        fault.
+        """
         views = self.views(seconds=0.7, ask=0.1, route_to="198.51.100.7")
         return self.judge(views, GATEWAYS) + self.alone("dir1", views) + self.alone("dir2", views)
 
@@ -115,7 +119,7 @@ class Segment:
         return alone.judge(alone.Own(name, routers, servers), views[name])
 
     def log(self, name: str) -> str:
-        """What this director's keepalived said."""
+        """The log of this director's keepalived."""
         return Path(f"/run/{name}.log").read_text()
 
     def close(self) -> None:

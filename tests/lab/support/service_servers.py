@@ -203,12 +203,12 @@ class Server:
             if self.process.poll() is not None:
                 break
             time.sleep(0.05)
-        said = (self.home / "output").read_text(errors="replace")[-3000:]
-        raise RuntimeError(f"{self.name} is not up (status {self.process.poll()}): {said}")
+        output = (self.home / "output").read_text(errors="replace")[-3000:]
+        raise RuntimeError(f"{self.name} is not up (status {self.process.poll()}): {output}")
 
     def members(self) -> list[int]:
         """All its processes: those of its session, and what they started."""
-        found, parents = {self.process.pid}, {}
+        pids, parents = {self.process.pid}, {}
         for entry in Path("/proc").glob("[0-9]*"):
             try:
                 fields = (entry / "stat").read_text().rpartition(")")[2].split()
@@ -216,12 +216,12 @@ class Server:
                 continue
             parents[int(entry.name)] = int(fields[1])
             if int(fields[3]) == self.process.pid:
-                found.add(int(entry.name))
+                pids.add(int(entry.name))
         while True:
-            more = {pid for pid, parent in parents.items() if parent in found} - found
+            more = {pid for pid, parent in parents.items() if parent in pids} - pids
             if not more:
-                return sorted(found)
-            found |= more
+                return sorted(pids)
+            pids |= more
 
     def signal(self, number: int) -> None:
         """To all its processes."""
@@ -240,19 +240,19 @@ def _listens(family: int, port: int, tcp: bool) -> bool:
     """Whether a port is in the kernel's table: no server is asked, so none is disturbed."""
     name = f"{'tcp' if tcp else 'udp'}{'6' if family == 6 else ''}"
     state = "0A" if tcp else "07"
-    wanted = {f"{port:04X}"}
+    local_ports = {f"{port:04X}"}
     for table in [name] if family == 6 else [name, f"{name}6"]:
         for line in Path(f"/proc/net/{table}").read_text().splitlines()[1:]:
             fields = line.split()
-            if fields[1].rpartition(":")[2] in wanted and fields[3] == state:
+            if fields[1].rpartition(":")[2] in local_ports and fields[3] == state:
                 return True
     return False
 
 
 def _run(*command: str, text: str = "", **more: object) -> None:
-    done = subprocess.run(command, input=text, capture_output=True, text=True, check=False, **more)  # type: ignore[call-overload]
-    if done.returncode:
-        raise RuntimeError(f"{command}: {done.stdout}{done.stderr}")
+    process = subprocess.run(command, input=text, capture_output=True, text=True, check=False, **more)  # type: ignore[call-overload]
+    if process.returncode:
+        raise RuntimeError(f"{command}: {process.stdout}{process.stderr}")
 
 
 def _home(root: Path, name: str, configuration: str = "") -> Path:
@@ -315,9 +315,9 @@ def leafnode(root: Path) -> Server:
     # it insists on a host name of the world and looks it up
     name = "news.lvs-cluster-lab.org"
     (home / "hosts").write_text(f"127.0.0.1 {name} localhost\n::1 {name} localhost\n")
-    named = f"mount --bind {home}/hosts /etc/hosts && mount --bind /dev/null /etc/resolv.conf && hostname {name}"
+    setup = f"mount --bind {home}/hosts /etc/hosts && mount --bind /dev/null /etc/resolv.conf && hostname {name}"
     serve = f"exec socat {serve} 'EXEC:/usr/sbin/leafnode -F {home}/conf,nofork'"
-    return Server("leafnode", 119, ("unshare", "--uts", "--mount", "sh", "-c", f"{named} && {serve}"), home)
+    return Server("leafnode", 119, ("unshare", "--uts", "--mount", "sh", "-c", f"{setup} && {serve}"), home)
 
 
 def mariadb(root: Path, before: Sequence[str] = (), more: Sequence[str] = ("--skip-name-resolve",)) -> Server:

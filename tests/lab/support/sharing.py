@@ -102,7 +102,7 @@ class Director(Host):
         self.daemon = self.start(*self.agent("run", "-n", "-l", "-D", "-f", f"{self.folder}/conf"), log=self.file)
 
     def cut(self) -> None:
-        """The power: nobody says farewell."""
+        """Cut the power, so that no last advert is sent."""
         self.batch(f"link set {'port' if GUEST else 'eth0'} down")
         for entry in Path("/proc").glob("[0-9]*"):  # some have a session of their own
             try:
@@ -113,7 +113,7 @@ class Director(Host):
         self.close()
 
     def shares(self) -> dict:
-        """Of the shared address, as the agent tells it; empty while it does not answer."""
+        """The status of the shared address; empty while the agent does not answer."""
         try:
             status = unix.ask({"command": "status"}, f"{self.folder}/sock", 10)["status"]
         except OSError:
@@ -139,11 +139,11 @@ class Segment:
         self.directors: dict[str, Director] = {}
 
     def boot(self, name: str, weight: int = 1) -> Director:
-        self.directors[name] = made = Director(name, self.services, weight)
+        self.directors[name] = director = Director(name, self.services, weight)
         if not self.services:
-            made.web()
-        made.up()
-        return made
+            director.web()
+        director.up()
+        return director
 
     def restore(self, *names: str) -> None:
         """These directors run and get all frames, whatever an earlier test has left."""
@@ -166,12 +166,12 @@ class Segment:
             parts = {name: director.shares().get("share", 0) for name, director in self.directors.items()}
             return sum(parts.values()) > 0.999 and {name for name, part in parts.items() if part} == set(names)
 
-        took = wait(right, limit, 0.2)
-        if took is None:
+        duration = wait(right, limit, 0.2)
+        if duration is None:
             for director in self.directors.values():
                 print(f"--- {director.name}: {director.shares()}\n{director.log()[-4000:]}")
-        assert took is not None, f"not these share it: {names}"
-        return took
+        assert duration is not None, f"not these share it: {names}"
+        return duration
 
     def ask(self, count: int, port: int = 80, timeout: float = 5.0) -> list[str | None]:
         """Who answers each of so many clients: always the same addresses."""

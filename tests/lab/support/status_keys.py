@@ -71,7 +71,9 @@ def keys(value: object, path: str = "") -> set[str]:
 
 
 def running(root: Path) -> list[str]:
-    """What the agent of that checkout says once it is master and its check has failed and its server is drained."""
+    """The status keys and metrics of that checkout's agent, once it is master, its check has failed and its server is
+    drained.
+    """
     from netns import wait
 
     collections = subprocess.run([sys.executable, "conftest.py"], cwd=root, check=True, capture_output=True, text=True)
@@ -93,8 +95,8 @@ def running(root: Path) -> list[str]:
             )
 
         def ask(*words: str) -> str:
-            asked = [*agent, *words, "--socket", socket]
-            return subprocess.run(asked, env=environment, capture_output=True, text=True, check=False).stdout
+            command = [*agent, *words, "--socket", socket]
+            return subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
 
         def status() -> dict:
             return json.loads(ask("status", "--json") or "{}")

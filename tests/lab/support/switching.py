@@ -126,15 +126,15 @@ class Pair:
         else:  # a graceful stop
             self.directors[name].stop(self.directors[name].program, signal.SIGTERM)
             answer = {"ok": True}
-        took = time.monotonic() - begin
+        duration = time.monotonic() - begin
         time.sleep(0.8)
         assert wait(lambda: [n for n, d in self.directors.items() if holds(d)] == [to], 5) is not None, answer
         figures = load.stop()
-        switch = [pause for end, pause in figures.pop("pauses") if begin <= end <= begin + took + 0.3]
-        return {**figures, "switch": max(switch, default=0.005), "took": round(took, 3), "answer": answer}
+        switch = [pause for end, pause in figures.pop("pauses") if begin <= end <= begin + duration + 0.3]
+        return {**figures, "switch": max(switch, default=0.005), "took": round(duration, 3), "answer": answer}
 
     def status(self, name: str) -> dict[str, Any]:
-        """What the agent says of itself."""
+        """The agent's status."""
         return self.ask(name, command="status")["status"]
 
     def close(self) -> None:

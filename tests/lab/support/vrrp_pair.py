@@ -62,9 +62,9 @@ class Pair:
         conf.write_text(text)
         if self.program is None:
             command = (*self.agent, "run", "-n", "-l", "-P", "-f", str(conf), *self.socket)
-            begun = self.begun()
+            starts = self.begun()
             self.program = self.ours.start(*command, log=f"{self.folder(self.ours)}/log")
-            assert wait(lambda: self.begun() > begun, 30) is not None, self.log()[-2000:]
+            assert wait(lambda: self.begun() > starts, 30) is not None, self.log()[-2000:]
         else:
             reloads = self.status()["reloads"]
             self.program.send_signal(signal.SIGHUP)
@@ -73,11 +73,11 @@ class Pair:
             self.start_rival(rival)
 
     def start_rival(self, text: str) -> None:
-        theirs = self.folder(self.theirs)
-        (theirs / "conf").write_text(text)
-        pids = ("-p", f"{theirs}/pid", "-r", f"{theirs}/vrrp.pid")
-        command = ("keepalived", "-n", "-l", "-D", "-P", "-f", f"{theirs}/conf", *pids)
-        self.rival = self.theirs.start(*command, log=f"{theirs}/log")
+        rival_folder = self.folder(self.theirs)
+        (rival_folder / "conf").write_text(text)
+        pids = ("-p", f"{rival_folder}/pid", "-r", f"{rival_folder}/vrrp.pid")
+        command = ("keepalived", "-n", "-l", "-D", "-P", "-f", f"{rival_folder}/conf", *pids)
+        self.rival = self.theirs.start(*command, log=f"{rival_folder}/log")
 
     def end(self) -> None:
         if self.rival is not None:
@@ -90,7 +90,7 @@ class Pair:
         return json.loads(self.ours.run(*self.agent, "status", "--json", *self.socket))["vrrp"]
 
     def begun(self) -> int:
-        """How often an agent began here, by its own words: it takes seconds on a busy machine."""
+        """How often an agent has started here, by its log; a start takes seconds on a busy machine."""
         log = self.folder(self.ours) / "log"
         return log.read_text().count(" starts on ") if log.exists() else 0
 

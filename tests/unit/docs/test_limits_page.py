@@ -44,7 +44,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("a message, and the first message", [session.LONGEST, session.LONGEST_UNPROVED]),
         ("connections", [http_io.CLIENTS]),
         ("duration of a connection", [http_io.CONNECTION_TIMEOUT]),
-        ("requests at one time", [load.MOST_CLIENTS, load.MOST_OF_ONE]),
+        ("requests at one time", [load.MAX_CLIENTS, load.MAX_CLIENTS_PER_ADDRESS]),
         ("time for a request", [load.CLIENT_LIMIT]),
         ("time for a `command`", [load.COMMAND_LIMIT]),
         ("HTTP_GET, SSL_GET", [http.MAX_HEADER_SIZE, match.MAX_BODY_SIZE]),

@@ -104,6 +104,6 @@ ROW = Row(WEB, "10.0.0.1:80", 0, 0, 0)
 def test_where_keepalived_may_bring_it_back_is_said(files, rows, lasting, said):
     found = document(("192.0.2.80 80", {1: follows("A"), 2: ""}), ("192.0.2.80 443", {1: ""}))
     lines = list(
-        hold.list_warnings(list(hold.pool_entries(found)), set(files), rows, Target(("10.0.0.1",)), lasting=lasting)
+        hold.list_warnings(list(hold.pool_entries(found)), set(files), rows, Target(("10.0.0.1",)), persistent=lasting)
     )
     assert [line.partition(" -> ")[0] for line in lines] == said

@@ -53,13 +53,13 @@ def names(want, kind):
 )
 def test_conntrack_is_never_on_while_dr_is_tracked(backend, needs, programs, untracked, conntrack, warns):
     chosen = choose(host(*programs), needs, backend)
-    assert (bool(names(chosen.want, Kind.TABLE)), CONNTRACK in chosen.want) == (untracked, conntrack)
+    assert (bool(names(chosen.desired, Kind.TABLE)), CONNTRACK in chosen.desired) == (untracked, conntrack)
     assert bool(chosen.warnings) == warns
 
 
 def test_a_mark_without_ports_leaves_nat_and_own_connections_tracked():
     direct, nat = forwarded.Endpoint("192.0.2.81", "", ""), forwarded.Endpoint("192.0.2.81", "tcp", "80")
-    text, _digest = forwarded.untracked([direct], [nat]).want.values()
+    text, _digest = forwarded.untracked([direct], [nat]).desired.values()
     assert [line.partition("} ")[2] for line in text.splitlines() if "daddr" in line][:2] == [
         "tcp dport 80 return",
         "tcp dport != 32768-60999 notrack",
@@ -67,14 +67,14 @@ def test_a_mark_without_ports_leaves_nat_and_own_connections_tracked():
 
 
 def test_a_macvlan_gets_the_zone_of_its_interface():
-    want = choose(host(("firewall-cmd --get-zone-of-interface=eth0", "work\n")), VMAC, "firewalld").want
+    want = choose(host(("firewall-cmd --get-zone-of-interface=eth0", "work\n")), VMAC, "firewalld").desired
     assert names(want, Kind.ZONE_INTERFACE) == ["zone=work vrrp.51"]
     assert [name.split()[0] for name in names(want, Kind.RICH_RULE)] == ["zone=work"]
 
 
 @pytest.mark.parametrize(("version", "protocol"), [("0.36.2", " proto vrrp"), ("0.36.1", "")])
 def test_ufw_accepts_adverts_on_the_macvlan(version, protocol):
-    want = choose(host(("ufw --version", f"ufw {version}\n")), VMAC, "ufw").want
+    want = choose(host(("ufw --version", f"ufw {version}\n")), VMAC, "ufw").desired
     assert names(want, Kind.UFW_RULE) == [f"in on {link} from 192.0.2.2{protocol}" for link in ("eth0", "vrrp.51")]
 
 
@@ -107,7 +107,7 @@ def test_chains_of_other_programs_are_left_alone(table, chain, is_ours_to_open):
 )  # fmt: skip
 def test_keepalived_may_connect_to_its_checks_under_selinux(engine, ports, has_selinux, is_set):
     run = host(*[("getsebool", "keepalived_connect_any --> off\n")] * has_selinux)
-    assert choose(run, {"engine": engine, "check_ports": ports}, "none").want == (
+    assert choose(run, {"engine": engine, "check_ports": ports}, "none").desired == (
         {selinux.CONNECT_ANY: "on"} if is_set else None
     )
     assert firewalls.value(run, selinux.CONNECT_ANY) == ("off" if has_selinux else None)

@@ -75,7 +75,7 @@ def test_the_kernels_figures_are_there():
 
 def test_clients_that_say_nothing_keep_nobody_waiting():
     with running() as (port, _started), contextlib.ExitStack() as idle:
-        for _client in range(program.MOST_OF_ONE - 2):
+        for _client in range(program.MAX_CLIENTS_PER_ADDRESS - 2):
             idle.enter_context(socket.create_connection(("127.0.0.1", port), LIMIT))
         assert ask(port).endswith(b"%\n")
         for _client in range(2):

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 if not TYPE_CHECKING:
 
-    def dataclass_transform(**_given: Any) -> Any:
+    def dataclass_transform(**_options: Any) -> Any:
         """A replacement for the function in `typing`, which exists since Python 3.11. Only type checkers need it."""
         return lambda decorator: decorator
 
@@ -42,22 +42,22 @@ class Declared:
 
     if not TYPE_CHECKING:  # a type checker knows the parameters from the fields
 
-        def __init__(self, *args: Any, **given: Any) -> None:
+        def __init__(self, *args: Any, **arguments: Any) -> None:
             names, needed = _parameters(self.__class__)
-            if not args and names.keys() >= given.keys() >= set(needed):
-                self.__dict__.update(given)
+            if not args and names.keys() >= arguments.keys() >= set(needed):
+                self.__dict__.update(arguments)
                 return
             title = self.__class__.__name__
             if len(args) > len(names):
                 raise TypeError(f"{title} takes {len(names)} values, {len(args)} were given")
             values = dict(zip(names, args))
-            for name, value in given.items():
+            for name, value in arguments.items():
                 if name not in names or name in values:
                     raise TypeError(f"{title} got an unexpected or second '{name}'")
                 values[name] = value
-            lacking = [name for name in needed if name not in values]
-            if lacking:
-                raise TypeError(f"{title} needs {', '.join(lacking)}")
+            missing = [name for name in needed if name not in values]
+            if missing:
+                raise TypeError(f"{title} needs {', '.join(missing)}")
             self.__dict__.update(values)
 
         def __setattr__(self, name: str, value: Any) -> None:

@@ -54,7 +54,7 @@ class VmacLine(Kind):
         return UseVmac(**parts)
 
     def write(self, value: UseVmac) -> str:
-        parts = _named(value.name, ("netlink_notify_msg", "name", "group"))
+        parts = _format_name(value.name, ("netlink_notify_msg", "name", "group"))
         if value.mac is not None:
             parts.append(value.mac)
         if value.netlink_notify_msg:
@@ -64,7 +64,7 @@ class VmacLine(Kind):
         return " ".join(parts)
 
 
-def _named(name: str | None, words: tuple[str, ...]) -> list[str]:
+def _format_name(name: str | None, words: tuple[str, ...]) -> list[str]:
     """The name of the interface. The word 'name' comes before it only if the name would otherwise be ambiguous, because
     keepalived 2.2.7 does not know that word and would use it as the name."""
     if name is None:
@@ -118,7 +118,7 @@ class IpvlanLine(Kind):
         return UseIpvlan(**parts)
 
     def write(self, value: UseIpvlan) -> str:
-        parts = _named(value.name, ("bridge", "private", "vepa", "name", "group"))
+        parts = _format_name(value.name, ("bridge", "private", "vepa", "name", "group"))
         parts += [word for word in (value.address, value.mode) if word is not None]
         if value.group is not None:
             parts += ["group", quoted(value.group)]

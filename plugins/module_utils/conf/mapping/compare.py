@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Compares the meaning of two documents. With it a conversion proves that its result says what its input said."""
+"""Compares the meaning of two documents, with which a conversion proves that its result is equivalent to its input."""
 
 from __future__ import annotations
 
