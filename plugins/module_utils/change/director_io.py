@@ -280,7 +280,9 @@ def begin(change: Change, expected: Expected, interfaces: tuple[str, ...], times
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError as error:
-            raise ChangeError("another change of this director is being watched") from error
+            raise ChangeError(
+                "another play is changing this director. Wait until it has ended, and run one play again"
+            ) from error
         signal.signal(signal.SIGHUP, signal.SIG_IGN)
         alarm(times.watch + times.confirm + 6 * expected.advert_int + HANG_TIMEOUT)
         director = Director(change, replace(expected, held=change.hold.instances if change.hold else ()), interfaces)

@@ -34,6 +34,8 @@ IP_VS = "/proc/net/ip_vs"
 REQUEST_INTERVAL = 0.4
 """The time in seconds between two ARP requests for an address."""
 PROBE_TIMEOUT = 0.8
+COMMAND_TIMEOUT = 100
+"""Seconds. systemd itself waits 90 for a unit, and then says what is wrong."""
 RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x10, 0x100
 _PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
 
@@ -42,9 +44,11 @@ def run(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
     """Run a program with a text as its input. AnsibleModule.run_command would end the guard if it is missing."""
     try:
         done = subprocess.run(  # pylint: disable=ansible-bad-function
-            list(words), input=(text or "").encode(), capture_output=True, check=False, timeout=60
+            list(words), input=(text or "").encode(), capture_output=True, check=False, timeout=COMMAND_TIMEOUT
         )
-    except (OSError, subprocess.TimeoutExpired) as error:
+    except subprocess.TimeoutExpired:
+        return 124, "", f"no result after {COMMAND_TIMEOUT} s"
+    except OSError as error:
         return 127, "", str(error)
     return done.returncode, done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
 

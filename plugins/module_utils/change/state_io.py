@@ -30,6 +30,7 @@ CONFIRM = f"{RUN}/confirm"
 REVERT = f"{RUN}/revert"
 SETTLE_TIMEOUT = 300.0
 """The time in seconds that a pending change gets to end. The guard of an earlier version takes no order to revert."""
+_JOURNAL = "see `journalctl -t lvs-guard -t lvs-agent` on this director, and run the play again"
 
 
 class ChangeError(Exception):
@@ -103,9 +104,9 @@ def follow(timeout: float, until: tuple[str, ...]) -> Mapping[str, Any]:
             return state
         # If undo is armed, its service is about to revert the change of a guard that was killed.
         if not is_pending() and read_state().get("state") not in until:
-            raise ChangeError(f"the guard ended in the middle, its last state was {state}")
+            raise ChangeError(f"the process that watches the change has ended without a result: {_JOURNAL}")
         time.sleep(0.1)
-    raise ChangeError(f"the guard does not come to an end, its last state was {read_state()}")
+    raise ChangeError(f"the change has no result after {timeout:.0f} s, and will be reverted: {_JOURNAL}")
 
 
 def settle(*, release: bool) -> str:
@@ -117,7 +118,7 @@ def settle(*, release: bool) -> str:
     ends = time.monotonic() + SETTLE_TIMEOUT
     while is_guarded():
         if time.monotonic() > ends:
-            raise ChangeError(f"an earlier change does not come to an end, its last state was {read_state()}")
+            raise ChangeError(f"an earlier change is still pending after {SETTLE_TIMEOUT:.0f} s: {_JOURNAL}")
         state = read_state()
         order = CONFIRM if release and state.get("hold") else REVERT
         token = str(state.get("token", "")).encode()

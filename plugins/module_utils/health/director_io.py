@@ -9,6 +9,7 @@ import time
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..change import undo
+from ..director_files import file_io
 from ..engine.systemd_io import ask_agent
 from ..paths import REVISION_FILE
 from ..segment.observe import PROTOCOL
@@ -55,15 +56,20 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
     instances, findings, messages = _read_engine(engine, expected)
     findings += director_checks.check_director(expected, facts)
     findings += _check_ports(expected, options.ports, facts)
+    revision, _space, digest = host_io.read_text(REVISION_FILE).partition(" ")
     if undo.armed():
         cause = "a change is not confirmed, and will be reverted unless a play finishes it"
         findings.append(Finding(WARNING, "change-pending", cause, "run lvs.cluster.site"))
+    elif revision and digest != file_io.digest(file_io.content(options.path) or b""):
+        cause = f"{options.path} was changed after revision {revision}, and the next play will overwrite it"
+        findings.append(Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it"))
+        revision = ""
     is_floating = all(service["address"] in virtual for service in expected["services"])
     announced = host_io.read_routes("table", "all", "protocol", str(PROTOCOL)) if expected["routed"] else []
     postrouting = [ruleset.predict(facts.firewall or (), "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
     return links, {
         "engine": engine,
-        "revision": host_io.read_text(REVISION_FILE).partition(" ")[0],
+        "revision": revision,
         "holds": holds,
         "configured": configured,
         "local": [] if is_floating else host_io.read_local_networks(),

@@ -9,6 +9,8 @@ import sys
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.change.revision import format_marker
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files import file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.health import director_io, expectations, host_io, server_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import preflight
@@ -142,6 +144,19 @@ def test_the_preflight_finds_the_owner_of_a_new_address(hosts, text, codes):
         links, director = director_io.examine_director(description["directors"]["d1"], options)
     survey = Survey("default", description, {"d1": {"links": links, "director": director, "paths": {}}})
     assert [problem.finding.code for problem in preflight.check_cluster(survey, {})] == codes
+
+
+@pytest.mark.parametrize(("edit", "revision"), [("", "abc"), ("# by hand\n", "")])
+def test_a_file_that_was_edited_by_hand_is_no_revision(hosts, tmp_path, monkeypatch, edit, revision):
+    text, file, marker = router(VIP[4]), tmp_path / "keepalived.conf", tmp_path / "revision"
+    file.write_text(text + edit)
+    marker.write_text(format_marker("abc", file_io.digest(text.encode())))
+    monkeypatch.setattr(director_io, "REVISION_FILE", str(marker))
+    options = director_io.Options(str(file), [], [], wait=False)
+    with hosts[0]:
+        _links, director = director_io.examine_director(describe(text)["directors"]["d1"], options)
+    assert director["revision"] == revision
+    assert ("file-edited" in [one.code for one in director["findings"]]) == bool(edit)
 
 
 def test_doctor_runs_from_the_agent_s_archive_and_changes_nothing(hosts, tmp_path):

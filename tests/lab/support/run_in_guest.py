@@ -64,7 +64,8 @@ class Run:
             inner = ["sh", "-c", 'COVERAGE_FILE="$OUT/.coverage" exec "$@"', "sh", *inner]
         if mark.name == "uml":
             memory = str(mark.kwargs.get("mem", MEMORY))
-            command = [str(HERE / "uml" / "uml-run"), "-t", str(self.limit), "-m", memory, "-o", str(self.out)]
+            command = ["setpriv", "--pdeathsig", "TERM", str(HERE / "uml" / "uml-run")]
+            command += ["-t", str(self.limit), "-m", memory, "-o", str(self.out)]
             command += ["-C", str(self.config.rootpath)]
             command += [word for name in HANDED_ON if name in os.environ for word in ("-e", name)]
             command += ["--", *inner]
