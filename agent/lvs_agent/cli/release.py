@@ -46,9 +46,9 @@ def main(arguments: list[str]) -> int:
 def _find_reason_to_keep(socket_path: str) -> str:
     """Why the addresses stay, or ''. Restores the settings of a checker that has ended, unless an engine serves."""
     try:  # a start refused because another engine serves must not remove its addresses
-        engines.alone((True, False))
+        engines.refuse_keepalived((True, False))
         engines.place(socket_path, engines.Identity(engines.namespace()), fixed=True)
-    except engines.Runs as error:
+    except engines.EngineRunningError as error:
         return f"nothing is removed: {error}"
     path = handover_file.path_of(socket_path)
     report = {} if handover_file.serves("checker", path) else handover_file.last_report("checker", path)

@@ -3,7 +3,7 @@
 """The messages between the parent and its children.
 
 A child sends all its messages to the parent. The parent passes each on to the other children that hear its type
-(`ChildKind.hears`).
+(`ChildKind.subscriptions`).
 """
 
 from __future__ import annotations

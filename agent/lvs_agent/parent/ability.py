@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from .handover import TABLE_PATIENCE
-from .respawn import FREE
+from .handover import TABLE_TIMEOUT
+from .respawn import IMMEDIATE_RESTARTS
 
 if TYPE_CHECKING:
     from .child import Child
@@ -21,11 +21,11 @@ def diagnose_checker(child: Child, now: float) -> str:
 
     A single death moves no address: the table stays in the kernel, and the next checker continues from it.
     """
-    if not child.wanted:
+    if not child.needed:
         return ""
     age = now - child.started
-    if child.record.row > FREE and not (child.ready and age >= STABLE_UPTIME):
+    if child.record.row > IMMEDIATE_RESTARTS and not (child.ready and age >= STABLE_UPTIME):
         return "its checker dies again and again"
-    if not child.ready and age >= TABLE_PATIENCE:
+    if not child.ready and age >= TABLE_TIMEOUT:
         return "its checker does not start"
     return ""

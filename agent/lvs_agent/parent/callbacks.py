@@ -40,7 +40,7 @@ class Callbacks:
     """Adds the IPVS counters to a status; returns the name of the document's cluster."""
     socket_group: Callable[[model.Document], str | None] = lambda _document: None
     """The group that may use the control socket besides root."""
-    life: Callable[[model.Document], ParentSettings] = lambda _document: ParentSettings()
+    parent_settings: Callable[[model.Document], ParentSettings] = lambda _document: ParentSettings()
     """A document's settings for the parent process itself."""
     watch_successors: WatchSuccessors = lambda _loop, _document, _on_released: lambda: None
     """While no VRRP child runs, removes the addresses of a document's virtual routers that another director has taken

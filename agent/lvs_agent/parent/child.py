@@ -13,7 +13,7 @@ import signal
 import sys
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipc.channel import Channel, pair
@@ -34,7 +34,7 @@ Body = Callable[[Channel, "model.Document", Mapping[str, str]], int]
 """A child's main function. Arguments: its end of the channel, the document, the previous child's state. Returns the
 exit status."""
 
-_TO_ALL = (signal.SIGHUP, signal.SIGINT, *signums.REPORTS)
+_GROUP_SIGNALS = (signal.SIGHUP, signal.SIGINT, *signums.REPORTS)
 """Signals that may be sent to the whole process group but are meant for the parent."""
 
 
@@ -49,9 +49,9 @@ class ChildKind:
     name: str
     run: Body
     """Its main function."""
-    wanted: Callable[[model.Document, Options], bool]
+    is_needed: Callable[[model.Document, Options], bool]
     """Whether a document and the options need it."""
-    hears: tuple[type[Message], ...] = ()
+    subscriptions: tuple[type[Message], ...] = ()
     """The types of other children's messages that it gets. It gets the facts among them before it starts, too."""
     states_as: Callable[[Mapping[str, str]], Fact] | None = None
     """Makes a fact for other children of its states."""
@@ -78,22 +78,22 @@ class Child:
         self.prepared = False
         """It has said Prepared and waits for Begin."""
         self.ready = False
-        self.wanted = False
+        self.needed = False
         self.leaving = False
         """It was told to stop and still runs. No new one starts until it ends: two would undo each other's changes."""
-        self.kept = False
+        self.keeps_settings = False
         """It was told to leave its addresses or table in the kernel."""
         self.started = 0.0
         self.states: dict[str, str] = {}
         """Its last report (vrrp: states and sysctls, checker: services), from which the next child continues."""
-        self.served: Any = None
+        self.served: model.Document | None = None
         """The last document that it confirmed."""
-        self._unconfirmed: list[Any] = []
+        self._unconfirmed: list[model.Document] = []
 
     @property
     def fresh(self) -> bool:
         """Whether it was started for the first time and is not ready yet."""
-        return self.wanted and not self.ready and not self.record.total
+        return self.needed and not self.ready and not self.record.total
 
     @property
     def is_loading(self) -> bool:
@@ -110,18 +110,18 @@ class Child:
         on_message: Send,
     ) -> None:
         """Fork the process, in which this never returns. first: messages that it finds when it starts."""
-        ours, theirs = pair(document)
-        theirs.handover_path = handover_path
-        ours.alive = True  # a child that got no ping yet counts as alive
+        parent_end, child_end = pair(document)
+        child_end.handover_path = handover_path
+        parent_end.alive = True  # a child that got no ping yet counts as alive
         for message in first:
-            ours.send(message)
+            parent_end.send(message)
         sys.stdout.flush()
         sys.stderr.flush()
-        mask = signal.pthread_sigmask(signal.SIG_BLOCK, _TO_ALL)  # until the child has set its handlers
+        mask = signal.pthread_sigmask(signal.SIG_BLOCK, _GROUP_SIGNALS)  # until the child has set its handlers
         try:
             self.pid = os.fork()
             if self.pid == 0:
-                ours.close()
+                parent_end.close()
                 after_fork()
                 _set_up_process(self.name)
                 if self._umask >= 0:
@@ -129,10 +129,10 @@ class Child:
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, mask)
         if self.pid == 0:
-            os._exit(_run_body(self.name, self.kind.run, theirs, document, states))
-        theirs.close()
-        self.channel = ours
-        ours.attach(self._loop, on_message, _nothing)  # SIGCHLD reports its end
+            os._exit(_run_body(self.name, self.kind.run, child_end, document, states))
+        child_end.close()
+        self.channel = parent_end
+        parent_end.attach(self._loop, on_message, _nothing)  # SIGCHLD reports its end
         self.states, self.served, self._unconfirmed = states, document, []
 
     def send(self, message: Message) -> None:
@@ -152,7 +152,7 @@ class Child:
 
     def stop(self, *, keep: bool = False) -> None:
         """Stop it gracefully. keep: it leaves its settings in the kernel."""
-        self.wanted, self.leaving, self.kept = False, bool(self.pid), keep
+        self.needed, self.leaving, self.keeps_settings = False, bool(self.pid), keep
         self._loop.wake(self, None, lambda _now: None)
         if keep and self.pid and not self.kind.advertises:
             os.kill(self.pid, signal.SIGKILL)
@@ -169,22 +169,22 @@ class Child:
         return unread
 
 
-def _run_body(name: str, body: Body, channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+def _run_body(name: str, body: Body, channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
     """Run the child's main function; log an unhandled exception in one line. The parent then restarts the child."""
     try:
-        return body(channel, document, carried)
+        return body(channel, document, resume)
     except BaseException as error:  # noqa: BLE001 - log any exception, then exit
-        tell_bug(f"{name} child", error)
+        log_bug(f"{name} child", error)
         return 70
 
 
-def tell_bug(who: str, error: BaseException) -> None:
+def log_bug(process_name: str, error: BaseException) -> None:
     """Log an unhandled exception in one line, with its place in the code."""
     where = error.__traceback__
     while where is not None and where.tb_next is not None:
         where = where.tb_next
     place = f"{where.tb_frame.f_code.co_filename}:{where.tb_lineno}" if where is not None else "?"
-    log.critical(events.BUG, who, type(error).__name__, error, place)
+    log.critical(events.BUG, process_name, type(error).__name__, error, place)
     log.debug("details", exc_info=error)
 
 
@@ -193,7 +193,7 @@ def _set_up_process(name: str) -> None:
 
     An empty handler is used, because SIG_IGN would be inherited by scripts over exec, and ^C could not end them.
     """
-    for number in _TO_ALL:
+    for number in _GROUP_SIGNALS:
         signal.signal(number, _ignore_signal)
     rename(f"lvs-{name}")
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Declares the child processes: what each runs, when it is wanted, and which messages of others it gets.
+"""Declares the child processes: what each runs, when it is needed, and which messages of others it gets.
 
 The parent knows them by these declarations alone. A child's modules are imported in it, when it starts, so that a file
 that does not need them starts faster.
@@ -31,27 +31,27 @@ if TYPE_CHECKING:
     from .options import Options
 
 
-def kinds(chosen: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKind, ...]:
+def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKind, ...]:
     """The agent's child processes. planned: gives the latest plan of the virtual servers."""
 
-    def checker(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
-        return checker_child.run(channel, document, carried, planned(), partial(_has_snmp, options=chosen))
+    def checker(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
+        return checker_child.run(channel, document, resume, planned(), partial(_has_snmp, options=options))
 
-    def snmp(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
+    def snmp(channel: Channel, document: model.Document, _resume: Mapping[str, str]) -> int:
         from ..snmp_process import child as snmp_child  # noqa: PLC0415 - seldom wanted
 
-        want = partial(plan_snmp.snmp_settings, option=chosen.snmp, socket=chosen.snmp_socket)
-        return snmp_child.run(channel, document, want, planned())
+        settings_of = partial(plan_snmp.snmp_settings, option=options.snmp, socket=options.snmp_socket)
+        return snmp_child.run(channel, document, settings_of, planned())
 
-    def vrrp(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+    def vrrp(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
         from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see _import_vrrp
 
-        return vrrp_child.run(channel, document, carried, line()[0], keep="vrrp" in chosen.keep)
+        return vrrp_child.run(channel, document, resume, line()[0], keep="vrrp" in options.keep)
 
-    def peers(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+    def peers(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
         from ..peers_process import child as peers_child  # noqa: PLC0415 - seldom wanted
 
-        return peers_child.run(channel, document, carried, line()[1])
+        return peers_child.run(channel, document, resume, line()[1])
 
     line = cache(direct_io.open_line)  # between these two: opened before the first of them is forked
 
@@ -97,25 +97,25 @@ def _import_vrrp() -> None:
     netlink_io.link_message_class()
 
 
-def _bfd(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+def _bfd(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
     from ..bfd_process import child as bfd_child  # noqa: PLC0415 - seldom wanted
 
-    return bfd_child.run(channel, document, carried)
+    return bfd_child.run(channel, document, resume)
 
 
-def _tracker(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+def _tracker(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
     from ..tracker_process import child as tracker_child  # noqa: PLC0415 - seldom wanted
 
-    return tracker_child.run(channel, document, carried)
+    return tracker_child.run(channel, document, resume)
 
 
-def _segment(channel: Channel, document: model.Document, carried: Mapping[str, str]) -> int:
+def _segment(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
     from .. import segment_process as segment_child  # noqa: PLC0415 - seldom wanted
 
-    return segment_child.run(channel, document, carried)
+    return segment_child.run(channel, document, resume)
 
 
-def _dbus(channel: Channel, document: model.Document, _carried: Mapping[str, str]) -> int:
+def _dbus(channel: Channel, document: model.Document, _resume: Mapping[str, str]) -> int:
     from ..dbus_process import child as dbus_child  # noqa: PLC0415 - seldom wanted
 
     return dbus_child.run(channel, document)

@@ -37,7 +37,7 @@ from ..system import signal_numbers as signums
 from ..system.title_io import Title, rename
 from . import ability, observers, restart, settings_io
 from . import status as parent_status
-from .child import Child, ChildKind, tell_bug
+from .child import Child, ChildKind, log_bug
 from .handover import Handover
 from .relay import Relay
 from .supervisor import Hooks, Supervisor
@@ -52,15 +52,15 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-BECOME = -1
+EXEC_AGAIN = -1
 """The result of `run` that tells the caller to exec the agent's program again in this process."""
-SOCKET_LOOK = 2.0
+SOCKET_CHECK_INTERVAL = 2.0
 """Seconds between two checks whether the control socket still exists."""
 PREPARE_AFTER = 1.0
 """Seconds after a start or reload until the table for the next start is written, so that the children come first."""
 PREPARE_TIMEOUT = 600
 """Seconds after which the process that writes that table is ended."""
-PAUSE = 0.2
+ERROR_PAUSE = 0.2
 """Seconds to wait after an unhandled exception in the parent, because it may recur at once."""
 
 
@@ -81,7 +81,7 @@ class Parent:
         self.reloads = {"accepted": 0, "refused": 0}
         self.last_refusal: list[str] = []
         self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status, self._list_problems)
-        self.status = self.statuses.ask
+        self.status = self.statuses.request
         self.dumps = Dumps(self.status, lambda: self.config.document, callbacks.services, options.status_file)
         self.handover = Handover(self.loop, path_of(options.socket_path), self.children, lambda: self.config.sha256)
         hooks = Hooks(
@@ -100,17 +100,19 @@ class Parent:
             messages.MastershipRequests(self.mastership_requests.requests),
         )
         self.supervisor = Supervisor(self.loop, options, self.children, self.handover, hooks, facts)
-        self.life, self.title = callbacks.life(config.document), Title()
+        self.settings, self.title = callbacks.parent_settings(config.document), Title()
         self.timetable = settings_io.Timetable(self.loop, self.reload)
-        self.watchdog = Watchdog(self.loop, self.children.values(), lambda: self.life.advert_int, self._report_ability)
+        self.watchdog = Watchdog(
+            self.loop, self.children.values(), lambda: self.settings.advert_int, self._report_ability
+        )
         self._table_error, self._impaired = "", ""
         self._restarting = False
         self._socket_error = ""  # why there is no control socket, '' if there is one
 
     def _show_name(self) -> None:
         """Set the process name; with process_name the command line too."""
-        rename(self.life.name)
-        self.title.show(self.life.name if self.life.name != ParentSettings.name else "", sys.argv[1:])
+        rename(self.settings.name)
+        self.title.show(self.settings.name if self.settings.name != ParentSettings.name else "", sys.argv[1:])
 
     # -- start and children ----------------------------------------------------
 
@@ -122,8 +124,10 @@ class Parent:
         self._maintain_socket(0.0)
         self.handover.read()
         if not self.handover.succeeds:  # a restart is no start for the clients
-            settings_io.run("startup_script", self.life.startup, self.life.startup_limit, self.options.scripts_umask)
-        self.timetable.configure(self.life)
+            settings_io.run(
+                "startup_script", self.settings.startup, self.settings.startup_limit, self.options.scripts_umask
+            )
+        self.timetable.configure(self.settings)
         gc.freeze()  # so that the garbage collector writes to no pages that the children share
         self._apply_roles()
         gc.enable()
@@ -131,7 +135,7 @@ class Parent:
         self.watchdog.start()
         self._turn()
         if self._restarting:
-            return BECOME
+            return EXEC_AGAIN
         if self.server is not None:
             self.server.close(unlink=True)
         for path in (
@@ -142,7 +146,9 @@ class Parent:
         ):
             pid_files.remove(path)
         self.handover.write_kept(self.options.keep)
-        settings_io.run("shutdown_script", self.life.shutdown, self.life.shutdown_limit, self.options.scripts_umask)
+        settings_io.run(
+            "shutdown_script", self.settings.shutdown, self.settings.shutdown_limit, self.options.scripts_umask
+        )
         log.info("stopped")
         return 0
 
@@ -162,7 +168,7 @@ class Parent:
             if str(error) != self._socket_error:
                 self._socket_error = str(error)
                 log.error("no control socket at %s: %s", self.options.socket_path, error.strerror)
-        self.loop.wake("control socket", self.loop.now() + SOCKET_LOOK, self._maintain_socket)
+        self.loop.wake("control socket", self.loop.now() + SOCKET_CHECK_INTERVAL, self._maintain_socket)
 
     def _turn(self) -> None:
         """Run the event loop until it is stopped. An unhandled exception is logged and does not end the children."""
@@ -170,8 +176,8 @@ class Parent:
             try:
                 self.loop.run()
             except Exception as error:  # noqa: BLE001 - as above
-                tell_bug("parent", error)
-                time.sleep(PAUSE)
+                log_bug("parent", error)
+                time.sleep(ERROR_PAUSE)
                 self._reap()
             else:
                 return
@@ -189,18 +195,18 @@ class Parent:
     def _report_ready(self) -> None:
         """Report READY to the service manager once all needed children are ready."""
         self.handover.let_begin()
-        if self.stopping or not all(c.ready for c in self.children.values() if c.wanted and not c.kind.observes):
+        if self.stopping or not all(c.ready for c in self.children.values() if c.needed and not c.kind.observes):
             return
-        names = ", ".join(c.name for c in self.children.values() if c.wanted) or "nothing to run in this file"
+        names = ", ".join(c.name for c in self.children.values() if c.needed) or "nothing to run in this file"
         systemd_io.notify("READY=1", f"STATUS=serving: {names}")
 
     def _report_ability(self) -> None:
         """Tell the children when this director becomes unable to forward or judge, and able again."""
-        checkers = [child for child in self.children.values() if child.kind.fills_table and child.wanted]
+        checkers = [child for child in self.children.values() if child.kind.fills_table and child.needed]
         if not checkers:
             self._table_error = ""
         reason = "".join(ability.diagnose_checker(child, self.loop.now()) for child in checkers)
-        reason = reason or ("" if self.life.ipvs_optional else self._table_error)
+        reason = reason or ("" if self.settings.ipvs_optional else self._table_error)
         if reason != self._impaired and not self.stopping:
             self._impaired = reason
             self.supervisor.pass_on(messages.Impaired(reason))
@@ -216,7 +222,7 @@ class Parent:
         elif isinstance(message, messages.StatusPart):
             self.statuses.collect(message.number, child.name, message.part, message.problems)
         elif isinstance(message, messages.Answer):
-            self.relay.answered(message.number, message.document)
+            self.relay.on_answer(message.number, message.document)
         elif isinstance(message, messages.MastershipRequests):
             self.mastership_requests.keep(message.requests)
         elif isinstance(message, messages.AskStatus):
@@ -224,20 +230,20 @@ class Parent:
         elif isinstance(message, messages.Perform):
             self._perform(message, lambda: child.send(messages.Done(message.number)))
 
-    def _perform(self, request: messages.Perform, done: Callable[[], None]) -> None:
+    def _perform(self, request: messages.Perform, on_done: Callable[[], None]) -> None:
         if request.what == "RELOAD":
-            done()  # before the reload, as in keepalived
+            on_done()  # before the reload, as in keepalived
             self.loop.wake("asked reload", self.loop.now(), lambda _now: self._hang_up())
         elif request.what == "GARP":
             self.supervisor.pass_on(messages.Announce(request.router))
-            done()
+            on_done()
         else:
-            self.dumps.write(request.what, done)
+            self.dumps.write(request.what, on_done)
 
     def _on_end(self, name: str) -> None:
         """Answer the requests to a child that has ended without it."""
-        self.relay.lost(name)
-        self.statuses.lost(name)
+        self.relay.on_child_end(name)
+        self.statuses.on_child_end(name)
         if self.children[name].kind.advertises:
             self._stop_table()
 
@@ -261,7 +267,7 @@ class Parent:
             signal.alarm(PREPARE_TIMEOUT)
             self._callbacks.prepare_table(self.config)
         except Exception as error:  # noqa: BLE001 - the next start does without
-            tell_bug("parent", error)
+            log_bug("parent", error)
         finally:
             os._exit(0)
 
@@ -302,7 +308,7 @@ class Parent:
 
     def _stop_table(self) -> None:
         """During a stop: the addresses are gone, so the table can go too."""
-        if self.stopping and any(child.wanted for child in self.children.values() if child.kind.fills_table):
+        if self.stopping and any(child.needed for child in self.children.values() if child.kind.fills_table):
             self._stop_children(lambda kind: kind.fills_table)
 
     def _stop_children(self, which: Callable[[ChildKind], bool]) -> None:
@@ -310,11 +316,11 @@ class Parent:
         for child in self.children.values():
             if which(child.kind):
                 self.supervisor.stop(child, keep=child.name in self.options.keep)
-        self.loop.wake("patience", self.loop.now() + self.life.stop_timeout, lambda _now: self._kill())
+        self.loop.wake("patience", self.loop.now() + self.settings.stop_timeout, lambda _now: self._kill())
 
     def _kill(self) -> None:
         for child in self.children.values():
-            if child.pid and not (child.kind.fills_table and child.wanted):  # that one was not told to stop yet
+            if child.pid and not (child.kind.fills_table and child.needed):  # that one was not told to stop yet
                 log.error("%s child does not stop: killed", child.name)
                 os.kill(child.pid, signal.SIGKILL)
 
@@ -323,9 +329,9 @@ class Parent:
     def reload(self) -> list[str]:
         """Read the file again and return the findings as text. A file with errors changes nothing."""
         systemd_io.notify("RELOADING=1", f"MONOTONIC_USEC={time.clock_gettime_ns(time.CLOCK_MONOTONIC) // 1000}")
-        with settings_io.reading(self.life):
+        with settings_io.reading(self.settings):
             config = self._reread().at_reload(self.config)
-        settings_io.report(self.life, config.rendered)
+        settings_io.report(self.settings, config.rendered)
         if config.errors:
             self.reloads["refused"] += 1
             self.last_refusal = config.rendered
@@ -337,9 +343,9 @@ class Parent:
                 log.warning(line)
             self.reloads["accepted"] += 1
             self.last_refusal, self.loaded_at = [], time.time()
-            self.config, self.life = config, self._callbacks.life(config.document)
+            self.config, self.settings = config, self._callbacks.parent_settings(config.document)
             self._show_name()
-            self.timetable.configure(self.life)
+            self.timetable.configure(self.settings)
             self._apply_roles()
             log.info(events.RELOADED, self.options.file)
         self._report_ready()
@@ -354,9 +360,9 @@ class Parent:
         if self.reloads["refused"] != refused:
             answer({"ok": False, "findings": findings})
             return
-        restart.when_loaded(self.loop, self.children.values(), self.handover, findings, answer, self._become)
+        restart.when_loaded(self.loop, self.children.values(), self.handover, findings, answer, self._request_exec)
 
-    def _become(self) -> None:
+    def _request_exec(self) -> None:
         if not self.stopping:
             log.info("restarting")
             self._restarting = True
@@ -382,8 +388,8 @@ class Parent:
         elif command in requests.CHILDREN:
             self._relay_to_child(command, request, answer)
         else:
-            known = ", ".join(sorted(["ping", "places", "reload", "restart", "status", *requests.CHILDREN]))
-            answer({"ok": False, "error": f"no command {command!r}; there are: {known}"})
+            commands = ", ".join(sorted(["ping", "places", "reload", "restart", "status", *requests.CHILDREN]))
+            answer({"ok": False, "error": f"no command {command!r}; there are: {commands}"})
 
     def _relay_to_child(self, command: str, request: dict[str, Any], answer: Answer) -> None:
         """Pass a request on to the child that answers it."""
@@ -394,7 +400,7 @@ class Parent:
             answer({"ok": False, "error": str(error)})
             return
         channel = self.children[name].channel if name in self.children else None
-        self.relay.ask(name, channel.send if channel is not None else None, kind, words, answer)
+        self.relay.forward(name, channel.send if channel is not None else None, kind, words, answer)
 
     def _own_status(self) -> status_types.Own:
         config: status_types.Config = {
@@ -419,13 +425,13 @@ class Parent:
             problems.append(Problem("no-control-socket", WARNING, self.options.socket_path, text))
         return problems
 
-    def _expose(self, take: Callable[[str], None]) -> None:
-        def told(answer: str) -> None:
+    def _expose(self, on_metrics: Callable[[str], None]) -> None:
+        def on_status(answer: str) -> None:
             status = json.loads(answer)
             document = self.config.document
             from ..monitoring import exporter_metrics, metrics  # noqa: PLC0415 - few files enable them
 
             cluster = self._callbacks.add_traffic(document, status)
-            take(metrics.render(status, cluster) + exporter_metrics.render(document, status, cluster))
+            on_metrics(metrics.render(status, cluster) + exporter_metrics.render(document, status, cluster))
 
-        self.status(told)
+        self.status(on_status)

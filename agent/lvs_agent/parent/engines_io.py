@@ -25,13 +25,13 @@ from .run_options import OptionError, split
 
 _FLOCK = struct.Struct("hhqqi4x")
 """struct flock (fcntl(2)): type, whence, start, length, pid; with 64-bit offsets."""
-LEAVING = 15.0
+STOP_WAIT_TIME = 15.0
 """Seconds that a start by the service manager waits for a stopping engine: systemd may stop and start at once."""
 Roles = tuple[bool, bool]
 """Whether an engine runs VRRP, and whether it runs health checks."""
 
 
-class Runs(Exception):  # noqa: N818 - reads well in `raise` and `except`
+class EngineRunningError(Exception):
     """Another engine already serves here. The message says which one and what to do."""
 
 
@@ -62,21 +62,21 @@ class Lock:
         try:
             fcntl.lockf(self._file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
-            asked = _FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
-            return int(_FLOCK.unpack(fcntl.fcntl(self._file, fcntl.F_GETLK, asked))[4]) or -1
+            request = _FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
+            return int(_FLOCK.unpack(fcntl.fcntl(self._file, fcntl.F_GETLK, request))[4]) or -1
         with contextlib.suppress(OSError):  # the lock holds on a full file system too
             os.ftruncate(self._file, 0)
             os.pwrite(self._file, octets("\0".join(identity)), 0)
         return 0
 
-    def whose(self) -> list[str]:
-        """The identity that the holder wrote."""
+    def read_identity(self) -> list[str]:
+        """The identity that the lock's holder wrote."""
         return os.fsdecode(os.pread(self._file, 8192, 0)).split("\0")
 
 
 def place(socket_path: str, identity: Identity, *, fixed: bool = False) -> str:
     """Take the lock for this agent's control socket and return its path: the given one or, beside another agent, one in
-    a folder of its own below it. Raises Runs.
+    a folder of its own below it. Raises EngineRunningError.
 
     fixed: the user chose the path.
     """
@@ -84,13 +84,13 @@ def place(socket_path: str, identity: Identity, *, fixed: bool = False) -> str:
     own = os.path.join(folder, identity.name or f"net-{identity.namespace}", name)
     if not fixed and os.path.exists(handover_file.path_of(own)):
         socket_path = own  # the path before a restart
-    other, theirs = agent(socket_path, identity)
+    other, other_identity = agent(socket_path, identity)
     if not other:
         return socket_path
-    beside = theirs[0] != identity.namespace or (bool(identity.name) and theirs != list(identity))
-    if beside and not fixed and socket_path != own and not agent(own, identity)[0]:
+    is_separate = other_identity[0] != identity.namespace or (bool(identity.name) and other_identity != list(identity))
+    if is_separate and not fixed and socket_path != own and not agent(own, identity)[0]:
         return own
-    raise Runs(
+    raise EngineRunningError(
         f"lvs-agent serves here already (process {other}: {command_line(other)});"
         " `lvs-agent reload` has it read its file"
     )
@@ -107,8 +107,10 @@ def agent(socket_path: str, identity: Identity) -> tuple[int, list[str]]:
         return 0, []
     other = lock.take(identity)
     if other:
-        written = lock.whose()
-        return other, written if any(written) else list(identity._replace(namespace=namespace(str(other))))
+        holder_identity = lock.read_identity()
+        return other, holder_identity if any(holder_identity) else list(
+            identity._replace(namespace=namespace(str(other)))
+        )
     try:  # an older version without the lock
         other = int(unix.ask({"command": "ping"}, socket_path, 1.0)["pid"])
     except (OSError, ValueError, KeyError, TypeError):
@@ -116,36 +118,39 @@ def agent(socket_path: str, identity: Identity) -> tuple[int, list[str]]:
     return (0 if other == os.getpid() else other), [namespace(str(other))]
 
 
-def follow(socket_path: str, patience: float = 5.0) -> None:
+def take_over_lock(socket_path: str, timeout: float = 5.0) -> None:
     """Take over the lock from the process that forked this one and is about to end."""
-    identity, ends = Identity(namespace()), time.monotonic() + patience
+    identity, ends = Identity(namespace()), time.monotonic() + timeout
     try:
         lock = Lock(socket_path)
     except OSError:
         return  # a read-only folder: the agent serves without the lock, as `agent` has decided
-    said = lock.whose()
-    while lock.take(Identity(*said) if len(said) == len(identity) else identity) and time.monotonic() < ends:
+    holder_identity = lock.read_identity()
+    while (
+        lock.take(Identity(*holder_identity) if len(holder_identity) == len(identity) else identity)
+        and time.monotonic() < ends
+    ):
         time.sleep(0.01)
 
 
-def alone(roles: Roles) -> None:
-    """Raise Runs if a keepalived has one of these roles in this network namespace."""
+def refuse_keepalived(roles: Roles) -> None:
+    """Raise EngineRunningError if a keepalived has one of these roles in this network namespace."""
     other = keepalived(roles)
     if other is not None:
-        raise Runs(
+        raise EngineRunningError(
             f"keepalived serves here already (process {other}: {command_line(other)}):"
             " each would take addresses and table away"
             " from the other. Stop it first (systemctl disable --now keepalived), or give this one a pid file (-p)"
         )
 
 
-def patiently(look: Callable[[], str], seconds: float) -> str:
-    """Call `look` and return its result; repeat it for up to `seconds` while it raises Runs."""
+def retry_while_running(attempt: Callable[[], str], seconds: float) -> str:
+    """Return the result of `attempt`; repeat it for up to `seconds` while it raises EngineRunningError."""
     ends = time.monotonic() + seconds
     while True:
         try:
-            return look()
-        except Runs:
+            return attempt()
+        except EngineRunningError:
             if time.monotonic() >= ends:
                 raise
         time.sleep(0.2)
@@ -153,15 +158,15 @@ def patiently(look: Callable[[], str], seconds: float) -> str:
 
 def keepalived(roles: Roles) -> int | None:
     """The pid of a keepalived in this network namespace that has one of these roles."""
-    here = namespace()
+    own_namespace = namespace()
     for entry in os.listdir("/proc"):
         words = _words(entry) if entry.isdigit() else []
-        if not words or os.path.basename(words[0]) != "keepalived" or namespace(entry) != here:
+        if not words or os.path.basename(words[0]) != "keepalived" or namespace(entry) != own_namespace:
             continue
         if _program(entry).startswith("python"):
             continue  # an agent with `process_name keepalived`, which its own check finds
-        theirs = roles_of(words[1:])
-        if _words(_parent(entry)) != words and any(ours and other for ours, other in zip(roles, theirs)):
+        other_roles = roles_of(words[1:])
+        if _words(_parent(entry)) != words and any(own and other for own, other in zip(roles, other_roles)):
             return int(entry)
     return None
 
@@ -169,12 +174,12 @@ def keepalived(roles: Roles) -> int | None:
 def roles_of(words: Sequence[str]) -> Roles:
     """The roles of a keepalived with these options."""
     try:
-        said = {option.name for option, _value in split(words) if option is not None}
+        option_names = {option.name for option, _value in split(words) if option is not None}
     except OptionError:
         return True, True
-    if said & {"config_test", "version", "help", "signum", "genhash"}:
+    if option_names & {"config_test", "version", "help", "signum", "genhash"}:
         return False, False
-    return "vrrp" in said or "check" not in said, "check" in said or "vrrp" not in said
+    return "vrrp" in option_names or "check" not in option_names, "check" in option_names or "vrrp" not in option_names
 
 
 def command_line(pid: int) -> str:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-TABLE_PATIENCE = 30.0
+TABLE_TIMEOUT = 30.0
 """Seconds that VRRP waits for the kernel's IPVS table at a first start."""
 
 
@@ -85,11 +85,11 @@ class Handover:
         if before is not None:
             _end(child.name, before, keep=True)
         elif child.fresh and any(each.fresh for each in self._children.values() if each.kind.fills_table):
-            loop, ends = self._loop, child.started + TABLE_PATIENCE
+            loop, ends = self._loop, child.started + TABLE_TIMEOUT
             if loop.now() < ends:
                 loop.wake("table", ends, lambda _now: self.let_begin())
                 return
-            log.warning("the kernel's table is not there after %g s: virtual routers begin without it", TABLE_PATIENCE)
+            log.warning("the kernel's table is not there after %g s: virtual routers begin without it", TABLE_TIMEOUT)
         child.prepared = False
         child.send(Begin(after_another=before is not None))
 

@@ -20,13 +20,13 @@ def _running(children: Iterable[Child]) -> list[Child]:
 
 def watchers(children: Iterable[Child], exposition: Listener, pid_file: str | None) -> dict[str, dict[str, str]]:
     """The monitoring interfaces of this host for the status: the state, place and error of each."""
-    found = {child.name: dict(child.states) for child in _running(children)}
+    states = {child.name: dict(child.states) for child in _running(children)}
     if exposition.place is not None:
         state = "listening" if exposition.sock is not None else "away"
-        found["metrics"] = {"state": state, "where": "{} port {}".format(*exposition.place)}
+        states["metrics"] = {"state": state, "where": "{} port {}".format(*exposition.place)}
     if pid_file:
-        found["signals"] = {"state": "ready", "where": pid_file}
-    return found
+        states["signals"] = {"state": "ready", "where": pid_file}
+    return states
 
 
 def stop_if_alone(children: Iterable[Child]) -> None:
@@ -34,5 +34,5 @@ def stop_if_alone(children: Iterable[Child]) -> None:
     running = [child for child in children if child.pid]
     if all(child.kind.observes for child in running):
         for child in running:
-            if child.wanted:
+            if child.needed:
                 child.stop()

@@ -18,7 +18,7 @@ class Relay:
         self._waiting: dict[int, tuple[str, Answer]] = {}
         self._last = 0
 
-    def ask(self, child: str, send: Send | None, kind: str, words: tuple[object, ...], answer: Answer) -> None:
+    def forward(self, child: str, send: Send | None, kind: str, words: tuple[object, ...], answer: Answer) -> None:
         """Send a request to a child, and its answer to `answer`. send: None if the child does not run."""
         if send is None:
             answer({"ok": False, "error": f"the {child} child does not run: the file has nothing for it to do"})
@@ -27,14 +27,14 @@ class Relay:
         self._waiting[self._last] = (child, answer)
         send(Request(self._last, kind, words))
 
-    def answered(self, number: int, document: dict[str, Any]) -> None:
+    def on_answer(self, number: int, document: dict[str, Any]) -> None:
         """Pass a child's answer to the client that waits for it."""
         waiting = self._waiting.pop(number, None)
         if waiting is not None:
             waiting[1](document)
 
-    def lost(self, child: str) -> None:
+    def on_child_end(self, child: str) -> None:
         """Answer all waiting requests to a dead child with an error."""
         for number, (name, _answer) in list(self._waiting.items()):
             if name == child:
-                self.answered(number, {"ok": False, "error": f"the {child} child died before it answered"})
+                self.on_answer(number, {"ok": False, "error": f"the {child} child died before it answered"})

@@ -6,17 +6,17 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-SOUND = 60.0
+STABLE_TIME = 60.0
 """After so many seconds of running, a death counts as the first in a row again."""
-FREE = 3
+IMMEDIATE_RESTARTS = 3
 """The number of deaths in a row after which the child is restarted at once."""
-LONGEST = 30.0
+MAX_PAUSE = 30.0
 """The longest pause before a restart, in seconds."""
 
 
 @dataclass(frozen=True)
 class Respawn:
-    """The deaths of one child. row: those without a run of SOUND seconds between; last: when; total: all."""
+    """The deaths of one child. row: those without a run of STABLE_TIME between; last: when; total: all."""
 
     row: int = 0
     last: float = 0.0
@@ -31,9 +31,9 @@ def after_death(record: Respawn, now: float) -> tuple[Respawn, float]:
     Only addresses that another director takes over are removed.
     """
     ran = now - record.last - _pause(record.row)
-    row = 1 if ran >= SOUND else record.row + 1
+    row = 1 if ran >= STABLE_TIME else record.row + 1
     return Respawn(row, now, record.total + 1), _pause(row)
 
 
 def _pause(row: int) -> float:
-    return 0.0 if row <= FREE else min(LONGEST, 0.5 * 2.0 ** (min(row, 20) - FREE - 1))
+    return 0.0 if row <= IMMEDIATE_RESTARTS else min(MAX_PAUSE, 0.5 * 2.0 ** (min(row, 20) - IMMEDIATE_RESTARTS - 1))

@@ -19,7 +19,7 @@ from ..system.signal_numbers import SIGNALS
 DEFAULT_FILE = CONFIG_FILE
 LOG_FILE = "/tmp/keepalived.log"  # noqa: S108 - keepalived's own default; never followed where it is a link
 GENHASH = ("-T", "--genhash")
-WRONG = 1
+USAGE_ERROR = 1
 """The exit status of a wrong command line."""
 
 FACILITIES = {"daemon": 3, "user": 1, **{f"{word}{n}": 16 + n for word in ("", "local") for n in range(8)}}
@@ -98,11 +98,11 @@ def split(words: Sequence[str]) -> Iterator[tuple[Option | None, str]]:
             yield from ((None, each) for each in rest)
             return
         if word.startswith("--"):
-            name, given, value = word[2:].partition("=")
+            name, equals, value = word[2:].partition("=")
             option = _long(name)
-            if given and (not option.value or (not value and option.value[0] != "[")):
+            if equals and (not option.value or (not value and option.value[0] != "[")):
                 raise OptionError(f"--{option.long} takes {'a' if option.value else 'no'} value")
-            yield option, value if given else _next(option, f"--{option.long}", rest)
+            yield option, value if equals else _next(option, f"--{option.long}", rest)
         elif word.startswith("-") and word != "-":
             yield from _cluster(word[1:], rest)
         else:
@@ -111,12 +111,12 @@ def split(words: Sequence[str]) -> Iterator[tuple[Option | None, str]]:
 
 def _long(name: str) -> Option:
     """Find a long option by its name or a unique abbreviation."""
-    found = [option for option in OPTIONS if option.long == name]
-    found = found or [option for option in OPTIONS if option.long.startswith(name)]
-    if len(found) != 1:
-        many = ", ".join(f"--{option.long}" for option in found)
-        raise OptionError(f"--{name} may be {many}" if found else f"unknown option --{name}")
-    return found[0]
+    matching = [option for option in OPTIONS if option.long == name]
+    matching = matching or [option for option in OPTIONS if option.long.startswith(name)]
+    if len(matching) != 1:
+        many = ", ".join(f"--{option.long}" for option in matching)
+        raise OptionError(f"--{name} may be {many}" if matching else f"unknown option --{name}")
+    return matching[0]
 
 
 def _cluster(letters: str, rest: list[str]) -> Iterator[tuple[Option | None, str]]:
@@ -132,51 +132,51 @@ def _cluster(letters: str, rest: list[str]) -> Iterator[tuple[Option | None, str
         yield option, _next(option, f"-{option.short}", rest)
 
 
-def _next(option: Option, shown: str, rest: list[str]) -> str:
+def _next(option: Option, option_text: str, rest: list[str]) -> str:
     """The value of an option without an attached one: the next word, if it needs a value."""
     if not option.value or option.value[0] == "[":
         return ""
     if not rest:
-        raise OptionError(f"{shown} takes a value")
+        raise OptionError(f"{option_text} takes a value")
     return rest.pop(0)
 
 
 def parse(arguments: Sequence[str]) -> SimpleNamespace:
     """Parse a command line. For a wrong one print the error and exit with status 1; --signum exits with 0."""
-    chosen = SimpleNamespace(**{option.name: None if option.value else False for option in OPTIONS if option.name})
-    chosen.file, chosen.log_facility, chosen.ignored = DEFAULT_FILE, FACILITIES["daemon"], []
+    options = SimpleNamespace(**{option.name: None if option.value else False for option in OPTIONS if option.name})
+    options.file, options.log_facility, options.ignored = DEFAULT_FILE, FACILITIES["daemon"], []
     try:
         for option, value in split(arguments):
             if option is None:
                 print(f"unexpected argument {value}: ignored (-f names a file)", file=sys.stderr)
             elif option.help:
-                _take(chosen, option, value)
+                _set_option(options, option, value)
             elif option.long != "flush-log-file":
-                chosen.ignored.append(f"--{option.long}")
+                options.ignored.append(f"--{option.long}")
     except OptionError as error:
         print(f"lvs-agent run: {error}; --help lists them", file=sys.stderr)
-        sys.exit(WRONG)
-    return chosen
+        sys.exit(USAGE_ERROR)
+    return options
 
 
-def _take(chosen: SimpleNamespace, option: Option, value: str) -> None:
+def _set_option(options: SimpleNamespace, option: Option, value: str) -> None:
     """Set one option. An invalid value is reported and otherwise ignored, as in keepalived."""
-    made: object = value if option.value else True
+    parsed: object = value if option.value else True
     if option.name == "log_facility":
-        made = FACILITIES.get(value)
+        parsed = FACILITIES.get(value)
     elif option.name == "umask":
-        made = _number(value)
+        parsed = _number(value)
     elif option.name == "log_file":
-        made = value or LOG_FILE
+        parsed = value or LOG_FILE
     elif option.name == "signum" and value not in SIGNALS:
         raise OptionError(f"no signal {value}; there are {', '.join(SIGNALS)}")
     elif option.name == "help":
         print(usage())
         sys.exit(0)
-    if made is None:
+    if parsed is None:
         print(f"--{option.long} {value}: not understood, ignored", file=sys.stderr)
     else:
-        setattr(chosen, option.name, made)
+        setattr(options, option.name, parsed)
 
 
 def _number(text: str) -> int | None:

@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-LOOK = 1.0
+POLL_INTERVAL = 1.0
 """Seconds between two checks of reload_time_file."""
 USUAL_PID_FILE = PID_FILE
 _PID_FILES = {"vrrp": "vrrp", "checker": "checkers", "bfd": "bfd"}
 
 
-def run(what: str, script: model.Script | None, limit: float, umask: int = -1) -> None:
+def run(name: str, script: model.Script | None, limit: float, umask: int = -1) -> None:
     """Run a script and wait for it; after `limit` seconds its process group is ended. Errors are logged."""
     if script is None or not script.argv:
         return
@@ -54,10 +54,10 @@ def run(what: str, script: model.Script | None, limit: float, umask: int = -1) -
         ) as process:
             status = _wait(process, limit)
     except (OSError, KeyError, ValueError, subprocess.SubprocessError) as error:
-        log.error("%s %s: %s", what, script.argv[0], error)
+        log.error("%s %s: %s", name, script.argv[0], error)
         return
     if status:
-        log.error("%s %s: %s", what, script.argv[0], f"exit status {status}" if status > 0 else "ended after its time")
+        log.error("%s %s: %s", name, script.argv[0], f"exit status {status}" if status > 0 else "ended after its time")
 
 
 def _group(name: str) -> int:
@@ -106,8 +106,8 @@ def usual_pid_files(options: Options) -> Options:
     if options.pid_file or _in_use(USUAL_PID_FILE):
         return options
     usual = {name: f"/run/keepalived_{file}.pid" for name, file in _PID_FILES.items()}
-    given = {name: path for name, path in options.child_pid_files.items() if path}
-    return replace(options, pid_file=USUAL_PID_FILE, child_pid_files={**usual, **given})
+    explicit = {name: path for name, path in options.child_pid_files.items() if path}
+    return replace(options, pid_file=USUAL_PID_FILE, child_pid_files={**usual, **explicit})
 
 
 def _in_use(path: str) -> bool:
@@ -126,10 +126,10 @@ def with_pid_files(planned: parent.ParentSettings, options: Options) -> Options:
         return options
     with contextlib.suppress(OSError):  # logged when they are written
         os.makedirs(parent.RUN, mode=0o755, exist_ok=True)
-    asked = {name: f"{parent.RUN}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
-    given = {name: path for name, path in options.child_pid_files.items() if path}
+    defaults = {name: f"{parent.RUN}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
+    explicit = {name: path for name, path in options.child_pid_files.items() if path}
     pid_file = options.pid_file or f"{parent.RUN}/{planned.pid_name}keepalived.pid"
-    return replace(options, pid_file=pid_file, child_pid_files={**asked, **given})
+    return replace(options, pid_file=pid_file, child_pid_files={**defaults, **explicit})
 
 
 class Timetable:
@@ -138,7 +138,7 @@ class Timetable:
     def __init__(self, loop: Loop, reload: Callable[[], object]) -> None:
         self._loop, self._reload = loop, reload
         self._plan = parent.ParentSettings()
-        self._seen: tuple[int, int] | None = None
+        self._file_version: tuple[int, int] | None = None
         self._due: parent.Due | None = None
 
     def configure(self, planned: parent.ParentSettings) -> None:
@@ -151,35 +151,35 @@ class Timetable:
             self._loop.wake("timetable", None, self._check_timetable)
             return
         try:
-            found = os.stat(self._plan.timetable)
-            seen = (found.st_ino, found.st_mtime_ns)
+            stat = os.stat(self._plan.timetable)
+            version = (stat.st_ino, stat.st_mtime_ns)
         except OSError:
-            seen = None
-        if seen != self._seen:
-            self._seen = seen
+            version = None
+        if version != self._file_version:
+            self._file_version = version
             self._read()
         if self._due is not None and time.time() >= self._due.at:
             self._now(self._due)
-        self._loop.wake("timetable", self._loop.now() + LOOK, self._check_timetable)
+        self._loop.wake("timetable", self._loop.now() + POLL_INTERVAL, self._check_timetable)
 
     def _read(self) -> None:
         before, self._due = self._due, None
-        if self._seen is not None:
+        if self._file_version is not None:
             try:
                 with open(self._plan.timetable, encoding="ascii", errors="replace") as file:
-                    said = parent.due(file.readline(64), time.time())
+                    due = parent.due(file.readline(64), time.time())
             except OSError as error:
-                said = error.strerror or str(error)
-            if isinstance(said, str):
-                log.error("reload_time_file %s: %s", self._plan.timetable, said)
+                due = error.strerror or str(error)
+            if isinstance(due, str):
+                log.error("reload_time_file %s: %s", self._plan.timetable, due)
             else:
-                self._due = said
-                log.info("reload at %s", time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(said.at)))
+                self._due = due
+                log.info("reload at %s", time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(due.at)))
         if before is not None and self._due is None:
             log.info("no reload at %s", time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(before.at)))
 
     def _now(self, due: parent.Due) -> None:
         if due.dated or not self._plan.repeat:
             pid_files.remove(self._plan.timetable)
-        self._due = self._seen = None
+        self._due = self._file_version = None
         self._reload()

@@ -29,7 +29,7 @@ from ..system import namespaces_io
 from . import children, settings_io
 from . import engines_io as engines
 from .callbacks import Callbacks
-from .daemon import BECOME, Parent
+from .daemon import EXEC_AGAIN, Parent
 from .options import Options
 
 if TYPE_CHECKING:
@@ -78,21 +78,23 @@ def serve(options: SimpleNamespace) -> int:
     if mask is not None and options.umask is None:
         os.umask(mask)
     keep = {
-        name for name, kept in (("vrrp", options.dont_release_vrrp), ("checker", options.dont_release_ipvs)) if kept
+        name
+        for name, is_kept in (("vrrp", options.dont_release_vrrp), ("checker", options.dont_release_ipvs))
+        if is_kept
     }
-    chosen = settings_io.with_pid_files(life.plan(config.document), _daemon_options(options, frozenset(keep)))
+    daemon_options = settings_io.with_pid_files(life.plan(config.document), _daemon_options(options, frozenset(keep)))
     if mask is None and options.umask is None:
-        chosen = replace(chosen, scripts_umask=SCRIPTS_UMASK)
+        daemon_options = replace(daemon_options, scripts_umask=SCRIPTS_UMASK)
     try:
-        chosen = _with_paths(chosen, config.document, fixed=options.socket is not None)
-    except engines.Runs as error:
+        daemon_options = _with_paths(daemon_options, config.document, fixed=options.socket is not None)
+    except engines.EngineRunningError as error:
         log.error("%s", error)
         return REFUSED
     if options.ignored:
         log.warning("options without a meaning here: %s", " ".join(options.ignored))
     if not options.dont_fork:
         _detach()
-        engines.follow(chosen.socket_path)
+        engines.take_over_lock(daemon_options.socket_path)
     log.info("lvs-agent %s, Python %s, %s", __version__, sys.version.split()[0], options.file)
 
     def reread() -> Config:
@@ -106,13 +108,13 @@ def serve(options: SimpleNamespace) -> int:
             text = f"{options.file}: bug in reading it: {type(error).__name__}: {error}; please report it"
             return Config.unreadable(options.file, text)
 
-    callbacks = _callbacks(chosen, planner)
+    callbacks = _callbacks(daemon_options, planner)
     if not options.namespace:
         identity = prepared_table_io.identity(sys.argv[1:], home)
-        callbacks = replace(callbacks, prepare_table=_preparing(identity, chosen, planner))
-    parent = Parent(chosen, config, reread, callbacks)
+        callbacks = replace(callbacks, prepare_table=_preparing(identity, daemon_options, planner))
+    parent = Parent(daemon_options, config, reread, callbacks)
     status = parent.run()
-    return _exec_again(home, parent.title.words) if status == BECOME else status
+    return _exec_again(home, parent.title.words) if status == EXEC_AGAIN else status
 
 
 def _dump(config: Config) -> None:
@@ -141,7 +143,7 @@ class _Planner:
         return self.last
 
 
-def _callbacks(chosen: Options, planner: _Planner) -> Callbacks:
+def _callbacks(daemon_options: Options, planner: _Planner) -> Callbacks:
     """The functions of other packages that the parent calls."""
     statistics = traffic_io.Statistics()
 
@@ -154,7 +156,7 @@ def _callbacks(chosen: Options, planner: _Planner) -> Callbacks:
         return effective.global_defs(document).cluster or ""
 
     return Callbacks(
-        kinds=children.kinds(chosen, lambda: planner.last),
+        kinds=children.kinds(daemon_options, lambda: planner.last),
         sweep=_release,
         watch_successors=_watch_successors,
         places=table_diff.places,
@@ -162,27 +164,29 @@ def _callbacks(chosen: Options, planner: _Planner) -> Callbacks:
         services=services,
         add_traffic=add,
         socket_group=_socket_group,
-        life=_life,
+        parent_settings=_parent_settings,
     )
 
 
-def _preparing(identity: str, chosen: Options, planner: _Planner) -> Callable[[Config], None]:
+def _preparing(identity: str, daemon_options: Options, planner: _Planner) -> Callable[[Config], None]:
     """The function that writes the table of an accepted configuration for the next start."""
 
     def prepare(config: Config) -> None:
-        planned = planner(config.document) if chosen.checkers else None  # the last plan may be that of a refused file
+        planned = (
+            planner(config.document) if daemon_options.checkers else None
+        )  # the last plan may be that of a refused file
         if planned is None:
             return
-        inputs = {**config.inputs, f"{prepared_table.IDLE}{chosen.journal}": ""}
-        made = prepared_table.prepare(config.document, planned, inputs)
+        inputs = {**config.inputs, f"{prepared_table.IDLE}{daemon_options.journal}": ""}
+        prepared = prepared_table.prepare(config.document, planned, inputs)
         path, left = (
-            prepared_table_io.path_of(os.path.dirname(chosen.journal)),
-            handover_file.path_of(chosen.socket_path),
+            prepared_table_io.path_of(os.path.dirname(daemon_options.journal)),
+            handover_file.path_of(daemon_options.socket_path),
         )
-        if made is not None:
-            asked, report, batches = made
+        if prepared is not None:
+            all_inputs, report, batches = prepared
             try:
-                prepared_table_io.write(path, prepared_table.Prepared(identity, asked, left, report, batches))
+                prepared_table_io.write(path, prepared_table.Prepared(identity, all_inputs, left, report, batches))
             except OSError as error:
                 log.warning("%s cannot be written: %s; the next start sets the table later", path, error.strerror)
 
@@ -201,13 +205,13 @@ def _exec_again(home: str, words: list[bytes]) -> int:
         return FAILED
 
 
-def _release(document: model.Document, but: model.Document | None, told: Mapping[str, str]) -> None:
+def _release(document: model.Document, but: model.Document | None, states: Mapping[str, str]) -> None:
     from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see children.py
     from ..vrrp_process import sysctls  # noqa: PLC0415 - see children.py
 
     vrrp_child.release(document, but)
     if but is None:
-        sysctls.restore(told)
+        sysctls.restore(states)
 
 
 def _watch_successors(
@@ -229,7 +233,7 @@ def _socket_group(document: model.Document) -> str | None:
 
 
 def _daemon_options(options: SimpleNamespace, keep: frozenset[str]) -> Options:
-    chosen = Options(
+    daemon_options = Options(
         file=options.file,
         vrrp=options.vrrp or options.all or not options.check,
         checkers=options.check or options.all or not options.vrrp,
@@ -242,25 +246,26 @@ def _daemon_options(options: SimpleNamespace, keep: frozenset[str]) -> Options:
         snmp_socket=options.snmp_agent_socket,
     )
     if options.socket is None:
-        return chosen
-    return chosen.at(os.path.dirname(options.socket), options.socket)
+        return daemon_options
+    return daemon_options.at(os.path.dirname(options.socket), options.socket)
 
 
 def _with_paths(options: Options, document: model.Document, *, fixed: bool) -> Options:
-    """The options with the paths of this agent's files. Raises engines.Runs if another engine serves here.
+    """The options with the paths of this agent's files. Raises engines.EngineRunningError if another engine serves
+    here.
 
     fixed: the user chose the control socket.
     """
     pid_files = [path for path in (options.pid_file, *options.child_pid_files.values()) if path]
     identity = engines.Identity(engines.namespace(), document.instance or "", next(iter(pid_files), ""))
 
-    def look() -> str:
+    def take_lock() -> str:
         if not identity.name:
-            engines.alone((options.vrrp, options.checkers))
+            engines.refuse_keepalived((options.vrrp, options.checkers))
         return engines.place(options.socket_path, identity, fixed=fixed)
 
-    patience = engines.LEAVING if "NOTIFY_SOCKET" in os.environ else 0.0
-    path = engines.patiently(look, patience)
+    timeout = engines.STOP_WAIT_TIME if "NOTIFY_SOCKET" in os.environ else 0.0
+    path = engines.retry_while_running(take_lock, timeout)
     if path == options.socket_path:  # of several agents, the one at the default path is the host's main one
         return options if fixed else settings_io.usual_pid_files(options)
     log.info("another agent serves beside this one, whose control socket is %s", path)
@@ -276,7 +281,7 @@ def _enter_namespace(name: str) -> bool:
     return True
 
 
-def _life(document: model.Document) -> life.ParentSettings:
+def _parent_settings(document: model.Document) -> life.ParentSettings:
     alone = replace(document, vrrp_instances=(), vrrp_sync_groups=(), vrrp_scripts=(), virtual_servers=())
     settings = life.plan(
         runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document)

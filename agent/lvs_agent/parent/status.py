@@ -27,11 +27,11 @@ ANSWER_TIMEOUT = 3.0
 """Seconds that the parent waits for a child's part."""
 
 
-def joined(own: Mapping[str, Any], parts: Mapping[str, Any]) -> str:
+def join_parts(own: Mapping[str, object], parts: Mapping[str, object]) -> str:
     """The whole status as JSON: the parent's own part and its children's. Parts given as text are already JSON."""
     texts = [part if isinstance(part, str) else json.dumps(part, separators=(",", ":")) for part in parts.values()]
-    told = (f',"{name}":{text}' for name, text in zip(parts, texts))
-    return f"{json.dumps(own, separators=(',', ':'))[:-1]}{''.join(told)}}}"
+    members = (f',"{name}":{text}' for name, text in zip(parts, texts))
+    return f"{json.dumps(own, separators=(',', ':'))[:-1]}{''.join(members)}}}"
 
 
 def report(config: Config, children: Iterable[Child], watchers: Mapping[str, Mapping[str, str]], now: float) -> Own:
@@ -44,7 +44,7 @@ def report(config: Config, children: Iterable[Child], watchers: Mapping[str, Map
             "uptime": round(now - c.started, 3) if c.pid else None,
         }
         for c in children
-        if c.wanted
+        if c.needed
     }
     return {
         "version": __version__,
@@ -63,7 +63,7 @@ class _Pending:
     status: Own
     parts: dict[str, Any]
     missing: set[str]
-    done: Callable[[str], None]
+    on_status: Callable[[str], None]
     problems: list[Problem]
 
 
@@ -83,21 +83,21 @@ class Statuses:
         self._pending: dict[int, _Pending] = {}
         self._last = 0
 
-    def ask(self, done: Callable[[str], None]) -> None:
-        """Ask every child for its part and pass the whole status as JSON to `done`. A child that does not answer in
-        time is marked `silent`.
+    def request(self, on_status: Callable[[str], None]) -> None:
+        """Ask every child for its part and pass the whole status as JSON to `on_status`. A child that does not answer
+        in time is marked `silent`.
         """
         self._last += 1
         number, children = self._last, self._children.values()
-        channels = {c.name: c.channel for c in children if c.channel and c.wanted and not c.kind.observes}
-        self._pending[number] = _Pending(self._own(), {}, set(channels), done, list(self._own_problems()))
+        channels = {c.name: c.channel for c in children if c.channel and c.needed and not c.kind.observes}
+        self._pending[number] = _Pending(self._own(), {}, set(channels), on_status, list(self._own_problems()))
         for channel in channels.values():
             channel.send(AskStatusPart(number))
         self._loop.wake(("status", number), self._loop.now() + ANSWER_TIMEOUT, lambda _now: self._finish(number))
         if not channels:
             self._finish(number)
 
-    def collect(self, number: int, name: str, part: Any, reported: Iterable[Problem] = ()) -> None:
+    def collect(self, number: int, name: str, part: object, reported: Iterable[Problem] = ()) -> None:
         """Take one child's part."""
         pending = self._pending.get(number)
         if pending is None:
@@ -108,7 +108,7 @@ class Statuses:
         if not pending.missing:
             self._finish(number)
 
-    def lost(self, name: str) -> None:
+    def on_child_end(self, name: str) -> None:
         """Stop waiting for the parts of a child that has ended."""
         for number, pending in list(self._pending.items()):
             if name in pending.missing:
@@ -122,5 +122,7 @@ class Statuses:
                 pending.parts[name] = None
                 pending.status["processes"].setdefault(name, {"pid": None, "deaths": 0})["silent"] = True
             parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
-            listed = problems.collect({**pending.status, **parts}, pending.problems)
-            pending.done(joined({**pending.status, "problems": [each._asdict() for each in listed]}, pending.parts))
+            all_problems = problems.collect({**pending.status, **parts}, pending.problems)
+            pending.on_status(
+                join_parts({**pending.status, "problems": [each._asdict() for each in all_problems]}, pending.parts)
+            )

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..ipc import messages
 from ..system import pid_files
-from .child import tell_bug
-from .respawn import FREE, after_death
+from .child import log_bug
+from .respawn import IMMEDIATE_RESTARTS, after_death
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -71,17 +71,17 @@ class Supervisor:
     def apply(self, document: model.Document) -> None:
         """Start the children that a document needs, stop those that it does not need, reload the others."""
         for child in self._children.values():
-            wanted = child.kind.wanted(document, self._options)
-            if wanted and not child.wanted:
+            needed = child.kind.is_needed(document, self._options)
+            if needed and not child.needed:
                 self._start(child)
-            elif child.wanted:
+            elif child.needed:
                 child.reload(document)  # one that is not needed any more handles its parts as removed from the file
-                if not wanted:
+                if not needed:
                     self.stop(child)
 
     def stop(self, child: Child, *, keep: bool = False) -> None:
         """Stop a child gracefully, or remove what it has left if it is dead. keep: that stays in the kernel."""
-        is_dead = child.wanted and not child.pid
+        is_dead = child.needed and not child.pid
         child.stop(keep=keep)
         self._end_watch(child)
         if is_dead and not keep:
@@ -89,28 +89,28 @@ class Supervisor:
 
     def _start(self, child: Child, *, resume: bool = False) -> None:
         """If the previous process is still stopping, `_on_end` starts the new one."""
-        child.wanted = True
+        child.needed = True
         if child.leaving:
             return
         self._end_watch(child)
         child.ready, child.started = False, self._loop.now()
         child.kind.prepare()
-        carried = dict(child.states) if resume else self._handover.take_over_from(child.kind)
-        wanted = self._hooks.document()
+        states = dict(child.states) if resume else self._handover.take_over_from(child.kind)
+        needed = self._hooks.document()
         # only the dead child's document lists what a pending reload was to remove: start with that one
-        before = child.served if resume and child.served is not None else wanted
-        document = before if child.record.row <= FREE else wanted
+        before = child.served if resume and child.served is not None else needed
+        document = before if child.record.row <= IMMEDIATE_RESTARTS else needed
         if document is not before:  # after several deaths, as the change between the documents may cause them
             self._sweep(child, before)
-        first: list[messages.Message] = [self._facts[kind] for kind in child.kind.hears if kind in self._facts]
+        first: list[messages.Message] = [self._facts[kind] for kind in child.kind.subscriptions if kind in self._facts]
         if resume and child.kind.advertises:  # no other process advertises, so it begins at once
             first.append(messages.Begin(after_another=False))
         child.fork(
-            document, carried, first, self._handover.path, self._hooks.after_fork, partial(self._on_message, child)
+            document, states, first, self._handover.path, self._hooks.after_fork, partial(self._on_message, child)
         )
         self._publish_states(child, send=False)
-        if document is not wanted:
-            child.reload(wanted)
+        if document is not needed:
+            child.reload(needed)
         pid_files.write_pid(self._options.child_pid_files.get(child.name), child.pid)
         self._handover.write_handover()
         log.info(events.CHILD_STARTED, child.name, child.pid)
@@ -143,7 +143,7 @@ class Supervisor:
         if isinstance(message, messages.Fact):
             self._facts[type(message)] = message
         for child in self._children.values():
-            if child is not sender and type(message) in child.kind.hears:
+            if child is not sender and type(message) in child.kind.subscriptions:
                 child.send(message)
 
     def reap(self) -> None:
@@ -167,22 +167,24 @@ class Supervisor:
         self._hooks.on_end(child.name)
         self._handover.let_begin()
         left, child.leaving = child.leaving, False
-        if not child.wanted:
-            if status and not child.kept:
-                log.error("%s child did not stop well (%s): what it held is taken away", child.name, _how(status))
+        if not child.needed:
+            if status and not child.keeps_settings:
+                log.error(
+                    "%s child did not stop well (%s): what it held is taken away", child.name, _describe_exit(status)
+                )
                 self._sweep(child, child.served)
             return
         if left:
             self._start(child)
             return
         if not self._options.respawn and not child.kind.observes:
-            log.error("%s child died (%s); stopping, as -R asks", child.name, _how(status))
-            child.wanted = False
+            log.error("%s child died (%s); stopping, as -R asks", child.name, _describe_exit(status))
+            child.needed = False
             self._hooks.stop()
             return
         now = self._loop.now()
         child.record, pause = after_death(child.record, now)
-        log.error(events.CHILD_DIED, child.name, _how(status), f"in {pause:g} s" if pause else "at once")
+        log.error(events.CHILD_DIED, child.name, _describe_exit(status), f"in {pause:g} s" if pause else "at once")
         if pause:
             self._loop.wake(child, now + pause, lambda _now: self._start(child, resume=True))
             self._begin_watch(child)
@@ -196,7 +198,7 @@ class Supervisor:
                 on_released = partial(self._on_released, child)
                 self._watches[child.name] = self._hooks.watch_successors(self._loop, child.served, on_released)
             except Exception as error:  # noqa: BLE001 - it may be what the child dies of
-                tell_bug("parent", error)
+                log_bug("parent", error)
 
     def _end_watch(self, child: Child) -> None:
         if child.name in self._watches:
@@ -210,16 +212,16 @@ class Supervisor:
             self._handover.write_handover()
             self._publish_states(child, send=True)
 
-    def _sweep(self, child: Child, document: model.Document) -> None:
+    def _sweep(self, child: Child, document: model.Document | None) -> None:
         """Remove what a document set whose VRRP child has ended, except what the present document sets too."""
         if child.kind.advertises and document is not None:
             try:
-                self._hooks.sweep(document, self._hooks.document() if child.wanted else None, child.states)
+                self._hooks.sweep(document, self._hooks.document() if child.needed else None, child.states)
             except Exception as error:  # noqa: BLE001 - the other children go on
-                tell_bug("parent", error)
+                log_bug("parent", error)
 
 
-def _how(status: int) -> str:
+def _describe_exit(status: int) -> str:
     if os.WIFSIGNALED(status):
         return f"killed by {signal.Signals(os.WTERMSIG(status)).name}"
     return f"exit status {os.WEXITSTATUS(status)}"

@@ -33,7 +33,7 @@ LOADING = Limits(stopped=3.0, blocked=60.0, busy=120.0)
 """During a start or reload, which resolves names and plans a file of any size."""
 LEAVING = Limits(stopped=10.0, blocked=math.inf, busy=120.0)
 """After Stop a child may wait for its scripts and for the routers, without answering."""
-SHORTEST_LIMIT = 1.5
+MIN_LIMIT = 1.5
 ADVERT_INTERVALS = 1.5
 """The limit of the child that advertises, in advert intervals: a successor is then in time for the backups."""
 ADVERTISING_BUSY_LIMIT = 5.0
@@ -44,7 +44,7 @@ def choose_limits(child: Child, advert_int: float) -> Limits:
     limits = LEAVING if child.leaving else LOADING if child.is_loading else SERVING
     if child.leaving or not child.kind.advertises:
         return limits
-    short = min(SERVING.blocked, max(SHORTEST_LIMIT, ADVERT_INTERVALS * advert_int))
+    short = min(SERVING.blocked, max(MIN_LIMIT, ADVERT_INTERVALS * advert_int))
     return Limits(short, short, ADVERTISING_BUSY_LIMIT) if limits is SERVING else limits._replace(stopped=short)
 
 

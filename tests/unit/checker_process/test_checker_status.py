@@ -102,4 +102,4 @@ def test_the_checkers_part_is_json(last, shown) -> None:
     ],
 )
 def test_the_parts_are_joined(parts, whole) -> None:
-    assert json.loads(parent_status.joined({"version": "1"}, parts)) == {"version": "1", **whole}
+    assert json.loads(parent_status.join_parts({"version": "1"}, parts)) == {"version": "1", **whole}

@@ -69,14 +69,14 @@ def test_null_is_no_server_and_no_deadline_and_unknown_keys_are_ignored() -> Non
 
 def test_relay() -> None:
     relay, channel, told = Relay(), [], []
-    relay.ask("vrrp", channel.append, "mastership", ("end", ()), lambda answer: told.append(("one", answer)))
-    relay.ask("vrrp", channel.append, "mastership", ("x",), lambda answer: told.append(("two", answer)))
-    relay.ask("checker", None, "drain", (), lambda answer: told.append(("three", answer)))
+    relay.forward("vrrp", channel.append, "mastership", ("end", ()), lambda answer: told.append(("one", answer)))
+    relay.forward("vrrp", channel.append, "mastership", ("x",), lambda answer: told.append(("two", answer)))
+    relay.forward("checker", None, "drain", (), lambda answer: told.append(("three", answer)))
     assert channel == [messages.Request(1, "mastership", ("end", ())), messages.Request(2, "mastership", ("x",))]
-    relay.answered(2, {"ok": True})
-    relay.answered(2, {"ok": True})  # only once
-    relay.lost("checker")
-    relay.lost("vrrp")
+    relay.on_answer(2, {"ok": True})
+    relay.on_answer(2, {"ok": True})  # only once
+    relay.on_child_end("checker")
+    relay.on_child_end("vrrp")
     assert [(who, answer["ok"]) for who, answer in told] == [("three", False), ("two", True), ("one", False)]
     assert "died" in told[-1][1]["error"]
 

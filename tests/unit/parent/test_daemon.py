@@ -16,7 +16,7 @@ from small_agent import Agent
 
 from lvs_agent.control import unix
 from lvs_agent.ipc import handover_file
-from lvs_agent.parent.daemon import BECOME
+from lvs_agent.parent.daemon import EXEC_AGAIN
 
 
 def test_the_status_has_every_process(agent: Agent) -> None:
@@ -187,7 +187,7 @@ def test_restart_returns_to_the_program_and_the_children_serve_on(tmp_path) -> N
     assert [agent.child(name) for name in ("vrrp", "checker")] == children
     agent.next.write_text("2")
     assert agent.ask(command="restart")["ok"]
-    assert agent.wait() == BECOME & 0xFF
+    assert agent.wait() == EXEC_AGAIN & 0xFF
     assert all(handover_file.start_time(pid) for pid in children)
     for pid in children:
         os.kill(pid, signal.SIGKILL)

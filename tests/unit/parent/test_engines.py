@@ -10,7 +10,7 @@ import signal
 import pytest
 
 from lvs_agent.parent import engines_io as engines
-from lvs_agent.parent.engines_io import Identity, Runs
+from lvs_agent.parent.engines_io import EngineRunningError, Identity
 
 HERE, ELSEWHERE = "4026531840", "4026532999"
 
@@ -76,11 +76,11 @@ def first(tmp_path):
 def test_who_runs_beside_whom(tmp_path, first, lives: Identity, comes: Identity, folder: str) -> None:
     pid, path = first(lives), str(tmp_path / "control.sock")
     if folder is None:
-        with pytest.raises(Runs, match=f"process {pid}: "):
+        with pytest.raises(EngineRunningError, match=f"process {pid}: "):
             engines.place(path, comes)
     else:
         assert engines.place(path, comes) == str(tmp_path / folder / "control.sock")
-    with pytest.raises(Runs):
+    with pytest.raises(EngineRunningError):
         engines.place(path, comes, fixed=True)
 
 
@@ -88,5 +88,5 @@ def test_a_dead_agent_is_in_nobodys_way(tmp_path, first) -> None:
     path = str(tmp_path / "control.sock")
     pid = first(Identity(HERE))
     os.kill(pid, 9)
-    assert engines.patiently(lambda: engines.place(path, Identity(HERE)), 10) == path
+    assert engines.retry_while_running(lambda: engines.place(path, Identity(HERE)), 10) == path
     assert engines.place(path, Identity(HERE)) == path, "its own lock is no other's"
