@@ -12,7 +12,7 @@ import logging
 import os
 import time
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..link.netlink_io import Netlink, batch
@@ -138,7 +138,7 @@ class Announcements:
             log.error("announcements: %s", error)
         self.refused = error
 
-    def handle_request(self, kind: str) -> dict[str, Any]:
+    def handle_request(self, kind: str) -> dict[str, object]:
         """Withdraw this director or announce it again, as an operator asked, and return the answer."""
         if self.table is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}

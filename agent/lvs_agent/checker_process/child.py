@@ -426,7 +426,7 @@ class Checker:
             repair=repair,
         )
 
-    def announce(self, kind: str) -> dict[str, Any]:
+    def announce(self, kind: str) -> dict[str, object]:
         """Handle a request to withdraw this director, to announce it again, or to list what is announced."""
         if self.announcements is None:
             return {"ok": False, "error": "nothing is announced here: the file has no announce_table"}
@@ -440,7 +440,7 @@ class Checker:
         except OSError:
             return 0
 
-    def drain(self, words: tuple[Any, ...]) -> dict[str, Any]:
+    def drain(self, words: tuple[Any, ...]) -> dict[str, object]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
         answer = self.drains.handle_request(words, self.plan.services, self.states)
         if self.table.ipvs is None or self.table.access_error:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Mapping, Sequence
 from ipaddress import ip_address
 from typing import Any
 
@@ -23,7 +24,7 @@ def read(path: str) -> Any:
         return []
 
 
-def write(path: str, rows: Any) -> None:
+def write(path: str, rows: Sequence[Mapping[str, object]]) -> None:
     """Replace the journal atomically and sync it to disk. Raises OSError."""
     folder = os.path.dirname(path)
     os.makedirs(folder, mode=0o700, exist_ok=True)

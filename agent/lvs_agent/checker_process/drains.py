@@ -157,7 +157,7 @@ class Drains:
 
     def handle_request(
         self, words: tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, state.State]
-    ) -> dict[str, Any]:
+    ) -> dict[str, object]:
         """Drain or undrain a server, and return the answer for the client."""
         kind, address, port, seconds, floor = words
         now = self.clock()

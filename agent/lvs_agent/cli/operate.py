@@ -22,7 +22,7 @@ from ..text import printable_within
 from .parser import parser
 
 if TYPE_CHECKING:
-    from ..status_types import Status
+    from ..status_types import Drain, Status
 
 DONE, LEFT, REFUSED, UNREADABLE = 0, 1, 2, 3
 _STATUS = '{"ok":true,"status":'
@@ -46,7 +46,7 @@ def served_file(path: str) -> str:
         return CONFIG_FILE
 
 
-def send_request(request: dict[str, Any], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
+def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
     """Send a request and return the answer, printing its error. Without an answer print why and return None."""
     answer = _try_request(unix.ask, request, path, timeout)
     if answer is not None and not answer.get("ok") and "error" in answer:
@@ -55,7 +55,10 @@ def send_request(request: dict[str, Any], path: str, timeout: float = 10.0) -> d
 
 
 def _try_request(
-    send: Callable[[dict[str, Any], str, float], _T], request: dict[str, Any], path: str, timeout: float = 10.0
+    send: Callable[[Mapping[str, object], str, float], _T],
+    request: Mapping[str, object],
+    path: str,
+    timeout: float = 10.0,
 ) -> _T | None:
     """The answer; without one print why and return None."""
     try:
@@ -223,7 +226,7 @@ def drain(kind: str, arguments: list[str]) -> int:
             help="wait this long at most for its connections to end; cuts nothing (default: 0)",
         )
     options = p.parse_args(arguments)
-    request: dict[str, Any] = {"command": "drains"}
+    request: dict[str, object] = {"command": "drains"}
     if options.server is not None:
         request = {"command": kind, "server": options.server}
         if kind == "drain":
@@ -295,7 +298,7 @@ def _count_remaining(answer: Mapping[str, Any], server: str | None) -> int:
     return sum(row["connections"] or 0 for row in matching)
 
 
-def _row(row: Mapping[str, Any]) -> str:
+def _row(row: Drain) -> str:
     if "maintenance" in row:
         return f"{row['server']}  a file in {row['maintenance']}"
     words = [row["server"]]

@@ -13,6 +13,7 @@ import json
 import select
 import socket
 import struct
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, Union
 
 from ..text import octets
@@ -140,7 +141,7 @@ class Client:
             self.sock.send(octets(json.dumps({"ok": False, "error": reason}) + "\n"))
         self._drop(self)
 
-    def answer(self, document: dict[str, Any] | str) -> None:
+    def answer(self, document: Mapping[str, object] | str) -> None:
         """Send an answer. document: an object, or text that is already JSON."""
         if self.sock.fileno() < 0:
             return  # the client has closed the connection

@@ -17,6 +17,7 @@ import select
 import socket
 import stat
 import struct
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ..paths import CONTROL_SOCKET
@@ -135,7 +136,7 @@ def _since(client: Client) -> float:
     return client.since
 
 
-def ask(request: dict[str, Any], path: str = PATH, timeout: float = 10.0) -> dict[str, Any]:
+def ask(request: Mapping[str, object], path: str = PATH, timeout: float = 10.0) -> dict[str, Any]:
     """Send one request to a running agent and return its answer. Raises OSError if none runs, TimeoutError."""
     answer: dict[str, Any] | None = json.loads(ask_text(request, path, timeout))
     if not isinstance(answer, dict):
@@ -143,7 +144,7 @@ def ask(request: dict[str, Any], path: str = PATH, timeout: float = 10.0) -> dic
     return answer
 
 
-def ask_text(request: dict[str, Any], path: str = PATH, timeout: float = 10.0) -> str:
+def ask_text(request: Mapping[str, object], path: str = PATH, timeout: float = 10.0) -> str:
     """Like `ask`, but return the answer as received: a line of JSON."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as sock:
         # With settimeout, connect fails at once if the backlog is full; with SO_SNDTIMEO it waits.

@@ -163,14 +163,14 @@ def _no_object(call: Any, path: str) -> Any:
     return new_error(call, f"{_ERROR}.UnknownMethod", "s", (text,))
 
 
-def _properties(kind: str, router: str, states: Mapping[str, str]) -> dict[str, tuple[str, Any]]:
+def _properties(kind: str, router: str, states: Mapping[str, str]) -> dict[str, tuple[str, object]]:
     if kind == DAEMON:
         return {}
     # keepalived declares Name as s and sends (s)
     return {"Name": ("(s)", (router,)), "State": ("(us)", STATES.get(states.get(router, "INIT"), (4, "Unknown")))}
 
 
-def _property(call: Any, member: str, properties: Mapping[str, tuple[str, Any]], kind: str) -> Any:
+def _property(call: Any, member: str, properties: Mapping[str, tuple[str, object]], kind: str) -> Any:
     if member == "GetAll" and len(call.body) == 1:
         return new_method_return(call, "a{sv}", (dict(properties) if call.body[0] == kind else {},))
     name = call.body[1] if len(call.body) > 1 else ""

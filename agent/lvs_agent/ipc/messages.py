@@ -86,7 +86,7 @@ class Answer(Message):
     """The answer for the client of the control socket."""
 
     number: int
-    document: dict[str, Any]
+    document: dict[str, object]
 
 
 @dataclass(frozen=True)

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable
+from typing import Callable
 
 from ..ipc.messages import Request, Send
 
-Answer = Callable[[dict[str, Any]], None]
+Answer = Callable[[dict[str, object]], None]
 
 
 class Relay:
@@ -27,7 +27,7 @@ class Relay:
         self._waiting[self._last] = (child, answer)
         send(Request(self._last, kind, words))
 
-    def on_answer(self, number: int, document: dict[str, Any]) -> None:
+    def on_answer(self, number: int, document: dict[str, object]) -> None:
         """Pass a child's answer to the client that waits for it."""
         waiting = self._waiting.pop(number, None)
         if waiting is not None:

@@ -8,7 +8,7 @@ import json
 import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from .. import __file__ as package
 from .. import __version__
@@ -61,7 +61,7 @@ class _Pending:
     """A status request that waits for the children's parts."""
 
     status: Own
-    parts: dict[str, Any]
+    parts: dict[str, object]
     missing: set[str]
     on_status: Callable[[str], None]
     problems: list[Problem]

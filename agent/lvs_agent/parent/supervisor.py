@@ -96,10 +96,10 @@ class Supervisor:
         child.ready, child.started = False, self._loop.now()
         child.kind.prepare()
         states = dict(child.states) if resume else self._handover.take_over_from(child.kind)
-        needed = self._hooks.document()
+        latest = self._hooks.document()
         # only the dead child's document lists what a pending reload was to remove: start with that one
-        before = child.served if resume and child.served is not None else needed
-        document = before if child.record.row <= IMMEDIATE_RESTARTS else needed
+        before = child.served if resume and child.served is not None else latest
+        document = before if child.record.row <= IMMEDIATE_RESTARTS else latest
         if document is not before:  # after several deaths, as the change between the documents may cause them
             self._sweep(child, before)
         first: list[messages.Message] = [self._facts[kind] for kind in child.kind.subscriptions if kind in self._facts]
@@ -109,8 +109,8 @@ class Supervisor:
             document, states, first, self._handover.path, self._hooks.after_fork, partial(self._on_message, child)
         )
         self._publish_states(child, send=False)
-        if document is not needed:
-            child.reload(needed)
+        if document is not latest:
+            child.reload(latest)
         pid_files.write_pid(self._options.child_pid_files.get(child.name), child.pid)
         self._handover.write_handover()
         log.info(events.CHILD_STARTED, child.name, child.pid)

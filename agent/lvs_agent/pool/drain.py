@@ -54,7 +54,7 @@ def load(rows: Any) -> tuple[Drain, ...]:
         raise ValueError(f"not a journal of drains: {error}") from None
 
 
-def dump(drains: Iterable[Drain]) -> list[dict[str, Any]]:
+def dump(drains: Iterable[Drain]) -> list[dict[str, object]]:
     """Rows for JSON that `load` reads."""
     return [asdict(each) for each in drains]
 

@@ -58,7 +58,7 @@ class Piece(NamedTuple):
     places: Positions
     written: dict[int, tuple[Node, Spec]]
     of: Spec
-    kept: list[Any]
+    kept: list[object]
     # the findings of the rules for real servers, by the keywords of the virtual server that contains them
     findings_by_place: dict[Any, list[Finding]]
 

@@ -87,7 +87,7 @@ def _agent(indent: str, lines: list[str], start: int) -> None:
             lines.append(line)
 
 
-def _nested(kind: Any, word: str, value: Any, indent: str, lines: list[str]) -> None:
+def _nested(kind: Block, word: str, value: Any, indent: str, lines: list[str]) -> None:
     if not indent and lines:
         lines.append("")
     _line(" ".join([word, kind.write(value), "{"]).replace("  {", " {"), indent, lines)

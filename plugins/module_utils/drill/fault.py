@@ -17,6 +17,7 @@ import signal
 import socket
 import subprocess
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -118,7 +119,7 @@ def _cause(fault: Fault, report: Report) -> None:
 
 def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
     """Run all commands in order, even if one fails. Each is ended after COMMAND_LIMIT seconds."""
-    results: list[dict[str, Any]] = []
+    results: list[dict[str, object]] = []
     environment = dict(os.environ, PATH="/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin", LC_ALL="C")
     for command in commands:
         try:
@@ -140,7 +141,7 @@ def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
     return results
 
 
-def _write(name: str, value: dict[str, Any]) -> None:
+def _write(name: str, value: Mapping[str, object]) -> None:
     replace_file(_path(name), json.dumps(value).encode(), 0o644, sync=False)
 
 

@@ -84,10 +84,10 @@ def parse_addresses(text: str) -> list[LinkAddress]:
     ]
 
 
-def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict[str, Any]]:
+def at_boot(addresses: Iterable[str], places: Sequence[str] = BOOT) -> list[dict[str, object]]:
     """The lines in these files that contain one of the addresses, each with its path, line number and address."""
     patterns = {address: re.compile(rf"(?<![\w.:]){re.escape(address)}(?![\w:]|\.\d)") for address in addresses}
-    units: list[dict[str, Any]] = []
+    units: list[dict[str, object]] = []
     seen = set()
     for path in sorted({path for place in places for path in glob(place)}):
         real = os.path.realpath(path)

@@ -73,7 +73,7 @@ def compare_with(document: Document, previous: Document, page: str) -> None:
                 row["comparison"] = compare.compare(same, row["report"])
 
 
-def _subject(report: Mapping[str, Any]) -> tuple[Any, ...]:
+def _subject(report: Mapping[str, Any]) -> tuple[object, ...]:
     return report["scenario"]["name"], report["probe"]["address"], report["probe"]["port"]
 
 

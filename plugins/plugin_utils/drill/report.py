@@ -12,7 +12,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 from ...module_utils.segment import frames
 from .timeline import Attempt, Span, Timeline, gaps, longest
@@ -59,6 +59,28 @@ class Limits:
 
     max_blackout: float | None = None
     max_lost: int | None = None
+
+
+class Measured(TypedDict):
+    """The measured values of a drill, which MEANINGS explains."""
+
+    blackout: float
+    blackout_begin: float
+    blackout_end: float
+    blackout_open: bool
+    return_blackout: float
+    detection: float | None
+    vip_move: float | None
+    first_answer: float | None
+    requests: int
+    lost: int
+    held: int
+    kept: int
+    broken: int
+    silent: int
+    held_pause: float | None
+    datagrams: int
+    datagrams_lost: int
 
 
 def report(
@@ -169,7 +191,7 @@ def both_held(timeline: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
     return periods
 
 
-def _measured(timeline: Timeline, zero: float, undo: float | None) -> dict[str, Any]:
+def _measured(timeline: Timeline, zero: float, undo: float | None) -> Measured:
     end = timeline.end if undo is None else undo
     interval = float(timeline.settings.get("interval") or 0.01)
     tail = float(timeline.settings.get("timeout") or 1.0)
@@ -256,14 +278,14 @@ def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, i
     return ("unmeasured" if unsure else "passed"), unsure
 
 
-def _moments(timeline: Timeline, zero: float, measured: Mapping[str, object]) -> list[dict[str, Any]]:
+def _moments(timeline: Timeline, zero: float, measured: Mapping[str, object]) -> list[dict[str, object]]:
     rows = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in timeline.marks]
     own = ("detection", "vip_move", "first_answer")
     rows += [{"at": measured[label], "label": label, "host": ""} for label in own if measured[label] is not None]
     return sorted(rows, key=lambda row: float(str(row["at"])))
 
 
-def _span(span: Span, zero: float, host: str) -> dict[str, Any]:
+def _span(span: Span, zero: float, host: str) -> dict[str, object]:
     return {"host": host, "begin": round(span.begin - zero, 6), "end": round(span.end - zero, 6), "count": span.count}
 
 

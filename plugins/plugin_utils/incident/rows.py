@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import explain
 
@@ -46,7 +46,7 @@ _FINDING = re.compile(r"(?:error|warning)\[([a-z0-9-]+)\]: ")
 _ROUTINE = ("check", "check-failed-once", "script", "vrrp-group", "server-weight", "child-started")
 
 
-def rows(index: EventIndex) -> tuple[list[dict[str, Any]], dict[str, int]]:
+def rows(index: EventIndex) -> tuple[list[dict[str, object]], dict[str, int]]:
     """The rows in order, and the number of events without a row as {"routine": ..., "less important": ...}."""
     subjects: dict[tuple[str, ...], list[Event]] = {}
     routine = 0
@@ -105,7 +105,7 @@ def _subject(one: Event) -> tuple[str, ...]:
     return one.kind, one.text
 
 
-def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, Any]:
+def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, object]:
     text, cause = _description(one, index)
     if more and one.kind in _SERVER:
         outs = sum(each.kind == "server-down" for each in (one, *more))

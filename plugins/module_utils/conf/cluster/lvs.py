@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ipaddress import ip_address, ip_network
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ...network import SYNC_GROUP, SYNC_PORT
 from ..model import effective
@@ -137,7 +137,7 @@ def sync_daemons_agree(cluster: Cluster) -> None:
                 cluster.error("sync-daemon-differs", director, path, message, f"write {word} {expected}")
 
 
-def _sync(director: Director, daemon: LvsSyncDaemon, word: str) -> Any:
+def _sync(director: Director, daemon: LvsSyncDaemon, word: str) -> object:
     value = getattr(daemon, word)
     if value is not None:
         return value

@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..kinds.fields import Declared, head_names
-from ..model.spec import LISTED, NAMES
+from ..model.spec import LISTED, NAMES, Spec
 from ..reader.blocks import Reader
 from ..syntax.expand import Expander
 from ..syntax.positions import Positions
-from ..syntax.tree import Builder
+from ..syntax.tree import Builder, Node
 from ..syntax.words import split
 
 if TYPE_CHECKING:
@@ -94,7 +94,7 @@ def _step(block: object, rest: list[str | int]) -> tuple[Any, int]:
     return inner, 1
 
 
-def _keyword(node: Any, of: Any, attribute: str, item: Any) -> tuple[Any, int]:
+def _keyword(node: Node, of: Spec, attribute: str, item: Any) -> tuple[Node, int]:
     """The line of a keyword in a block, or of one item of its list. The first line of the block if there is none."""
     result = None
     for child in node[2] or ():

@@ -16,7 +16,7 @@ from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
 from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Keyword, head_names
 from ..kinds.items import MemberLines
-from ..kinds.scalars import Flag, HexBytes, OnOff, OptionalWord
+from ..kinds.scalars import Flag, HexBytes, Kind, OnOff, OptionalWord
 from ..model.spec import GONE, Entry, home, homes, spec
 from ..syntax.words import quoted
 from . import habits
@@ -252,11 +252,11 @@ class MappingReader:
             return self._items(kind, item, path)
         return self._one(kind, item, path)
 
-    def _items(self, kind: Any, item: Any, path: str) -> tuple[Any, ...]:
+    def _items(self, kind: Kind, item: Any, path: str) -> tuple[Any, ...]:
         values = [self._one(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
         return tuple(value for value in values if value is not None)
 
-    def _one(self, kind: Any, item: Any, path: str) -> Any:
+    def _one(self, kind: Kind, item: Any, path: str) -> Any:
         self._report_habits(kind, item, path)
         try:
             value = value_of(kind, item)
@@ -273,7 +273,7 @@ class MappingReader:
             self._report_invalid(bad, path, convert_value_help(kind, item, bad))
             return None
 
-    def _report_habits(self, kind: Any, item: Any, path: str) -> None:
+    def _report_habits(self, kind: Kind, item: Any, path: str) -> None:
         """Warn of a value that is valid, but may not be the one that was written or meant."""
         if isinstance(item, dict):
             for key, part in item.items():

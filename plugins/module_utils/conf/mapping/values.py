@@ -235,7 +235,7 @@ def _of_parts(kind: scalars.Kind, value_class: type, item: dict[Any, Any]) -> An
     return reparsed
 
 
-def _round_trip(kind: scalars.Kind, value: Any) -> tuple[Any, Any]:
+def _round_trip(kind: scalars.Kind, value: Any) -> tuple[Any, SuspectValue | None]:
     """(the value after writing and parsing it, its SuspectValue or None). Raises InvalidValue."""
     try:
         text = kind.write(value)
@@ -318,7 +318,7 @@ def _part(hint: Any, part: Any) -> Any:
     return part
 
 
-def _number(part: str, decimal: bool) -> Any:
+def _number(part: str, decimal: bool) -> float | str:
     if part == "forever":
         return part
     try:

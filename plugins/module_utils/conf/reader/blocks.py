@@ -2,10 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Converts the tree to the model, with one finding for each mistake.
-
-Repeated lines, such as the same check under thousands of real servers, are parsed once and cached. Dataclasses are
-filled without their __init__, because their defaults are class attributes.
+"""Converts the tree to the model, with one finding for each mistake. Repeated lines are parsed once and cached.
+Dataclasses are filled without their __init__, because their defaults are class attributes.
 """
 
 from __future__ import annotations
@@ -20,6 +18,7 @@ from ..syntax.words import split
 from .recovery import mentions_keyword, on_its_own_line, recovered_value, sets
 
 if TYPE_CHECKING:
+    from ..kinds.scalars import Kind
     from ..syntax.positions import Positions
     from ..syntax.tree import Node
 
@@ -39,7 +38,7 @@ class Reader:
         self.places, self.is_complete = places, is_complete
         self.written: dict[int, tuple[Node, Spec]] = {}
         # all blocks made, also those that are in no document: while they are there, no other has the id of one
-        self.kept: list[Any] = []
+        self.kept: list[object] = []
         self.broken = self.extra_brace = False
         # (a block's nodes, an attribute) -> the line it is set in first, for those that are set again
         self._first: dict[tuple[int, str], int] = {}
@@ -264,7 +263,7 @@ class Reader:
             self._report_invalid(bad, node, words[0], entry)
             return recovered_value(entry.kind, words[1:], bad, 1)  # type: ignore[no-any-return]
 
-    def _items(self, entry: Entry, kind: Any, children: list[Node]) -> list[Any]:
+    def _items(self, entry: Entry, kind: Kind, children: list[Node]) -> list[Any]:
         items = []
         for node in children:
             if node[2] is not None:

@@ -15,6 +15,7 @@ from ..model.spec import GONE, LINE, Spec, spec
 from ..syntax.words import split
 
 if TYPE_CHECKING:
+    from ..kinds.fields import Keyword
     from ..kinds.scalars import Kind
     from ..syntax.tree import Node
 
@@ -36,7 +37,7 @@ def on_its_own_line(original: SuspectValue, words: list[str], of: Spec) -> Suspe
     return suspect
 
 
-def mentions_keyword(of: Spec, node: Node, keyword: Any) -> bool:
+def mentions_keyword(of: Spec, node: Node, keyword: Keyword) -> bool:
     """Whether the block contains this keyword in some form: with an invalid value, or mistyped. For a required inner
     block, also whether its keywords are directly in the outer block."""
     children = node[2] or ()

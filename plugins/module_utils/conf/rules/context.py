@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional, Protocol, TypeVar
 
 from .. import model
 from ..findings import ERROR, NOTE, TOLERATED, WARNING, Finding
@@ -193,9 +193,18 @@ def shift_finding(finding: Finding, lines: int) -> Finding:
     return replace(finding, line=finding.line + lines) if lines else finding
 
 
-def first_of_name(blocks: Sequence[Any]) -> list[Any]:
+class _Named(Protocol):
+    @property
+    def name(self) -> str:
+        """The name on the first line of the block."""
+
+
+_NamedT = TypeVar("_NamedT", bound=_Named)
+
+
+def first_of_name(blocks: Sequence[_NamedT]) -> list[_NamedT]:
     """The first block of each name. Later ones with the same name are not used, and another rule reports them."""
-    by_name: dict[str, Any] = {}
+    by_name: dict[str, _NamedT] = {}
     for block in blocks:
         by_name.setdefault(block.name, block)
     return list(by_name.values())
