@@ -254,7 +254,7 @@ def parse(datagram: Datagram, expect: Expect) -> ValidAdvert | Discard:
     refused = _check_ip(datagram, expect) or _message(datagram, expect)
     if refused:
         return refused
-    payload, version, size = datagram.payload, expect.version, len(expect.source)
+    payload, version, size = datagram.payload, expect.version, len(datagram.source)
     end = 8 + payload[3] * size
     addresses = tuple(payload[at : at + size] for at in range(8, end, size))
     if version == 2:
@@ -308,7 +308,7 @@ def _message(datagram: Datagram, expect: Expect) -> Discard | None:
         return Discard.VRID
     if not payload[3] and expect.addresses:  # a router without addresses accepts adverts without any
         return Discard.COUNT_ZERO
-    length = 8 + payload[3] * len(expect.source) + (8 if expect.version == 2 else 0)
+    length = 8 + payload[3] * len(datagram.source) + (8 if expect.version == 2 else 0)
     if len(payload) != length:  # RFC 9568 7.1: exactly the complete packet
         return Discard.TRUNCATED if len(payload) < length else Discard.TRAILING
     return None if _has_valid_checksum(datagram, expect) else Discard.CHECKSUM

@@ -137,6 +137,12 @@ def patched(which: int, at: int, value: int) -> bytes:
 
 
 @pytest.mark.parametrize("which", [2, 3, 6])
+def test_a_router_without_an_address_does_not_blame_the_sender(which: int) -> None:
+    datagram = Datagram(OWN if which < 6 else ip(V6[0]), EXPECT[which].group, 255, GOOD[which])
+    assert packet.parse(datagram, replace(EXPECT[which], source=b"")) == heard(which)
+
+
+@pytest.mark.parametrize("which", [2, 3, 6])
 def test_a_good_packet_is_heard(which: int) -> None:
     result = heard(which)
     assert isinstance(result, ValidAdvert)
