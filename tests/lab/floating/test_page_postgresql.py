@@ -46,7 +46,10 @@ def install_databases(cluster):
         (data / "postgresql.conf").write_text(
             DATABASE_SETTINGS + f"primary_conninfo = 'host={ADDRESSES['d1']} user=postgres'\n"
         )
-        shared = (f"{PGBIN}/../lib/plpgsql.so", "/usr/share/postgresql/15/timezonesets")
+        shared = (
+            *(f"{PGBIN}/../lib/{one}.so" for one in ("plpgsql", "libpqwalreceiver")),
+            "/usr/share/postgresql/15/timezonesets",
+        )
         copy_programs(cluster, [f"{PGBIN}/postgres", f"{PGBIN}/psql"], *map(os.path.normpath, shared), data)
     for host in cluster.hosts:
         write(cluster, host, {"/etc/systemd/system/postgresql.service": UNIT.replace("NAME", host)})

@@ -62,5 +62,5 @@ def test_output_that_is_held_open(scripts, times):
 @edge_and_beyond
 def test_running_scripts(scripts, times):
     with trying(Row("Tracked scripts", "running scripts whose output is kept"), times, scripts.pid):
-        texts = run(scripts, "echo up; exec sleep 5", output.MAX_PIPES * times)
+        texts = run(scripts, "echo up; exec sleep 20", output.MAX_PIPES * times)
     assert set(texts) == ({"up"} if times == 1 else {"up", output.NO_PIPE})
