@@ -12,6 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 from netns import SLOWER, get, wait
 
 CONNECT_TIMEOUT = 0.05  # s; the kernel would repeat a lost SYN only after a second
+_SETTINGS = "password=secret dbname=postgres sslmode=disable gssencmode=disable"
+_SETTINGS += " tcp_user_timeout=3000 keepalives_idle=1 keepalives_interval=1"  # ends a session whose address has gone
 _POLLING_FAILED, _POLLING_READING, _POLLING_OK = 0, 1, 3
 _CONNECTION_STARTED, _TUPLES_OK = 2, 2
 
@@ -20,9 +22,7 @@ class Database:
     """A session of libpq, which is opened again after it broke."""
 
     def __init__(self, address, user):
-        self._settings = (
-            f"hostaddr={address} user={user} password=secret dbname=postgres sslmode=disable gssencmode=disable"
-        )
+        self._settings = f"hostaddr={address} user={user} {_SETTINGS}"
         self._library, self._session = ctypes.CDLL("libpq.so.5"), None
         self._library.PQconnectStart.restype = self._library.PQexec.restype = ctypes.c_void_p
         self._library.PQgetvalue.restype = ctypes.c_char_p

@@ -55,7 +55,7 @@ def description(check, script=None, address=VIP):
     made["vrrp_track_checks"][0].pop("unit", None)  # namespaces have no systemd; test_page_floating_address.py has
     if script:
         weight = {"weight": -120} if "weight" in made.pop("vrrp_track_checks")[0] else {}
-        made["vrrp_scripts"] = [{"name": check, "script": script, "interval": 2, "fall": 2, **weight}]
+        made["vrrp_scripts"] = [{"name": check, "script": script, "interval": 2, "timeout": 20, "fall": 2, **weight}]
         instance = made["vrrp_instances"][0]
         instance.update(track_script=instance.pop("track_check"), advert_int=1)
     return made
