@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import ctypes
+import errno
 import select
+import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 from netns import SLOWER, get, wait
+from recipes import ADDRESSES
 
 CONNECT_TIMEOUT = 0.05  # s; the kernel would repeat a lost SYN only after a second
 _SETTINGS = "password=secret dbname=postgres sslmode=disable gssencmode=disable"
@@ -67,6 +70,13 @@ def ask_proxy(address):
     return (get(address, 80, CONNECT_TIMEOUT) or "").strip()
 
 
+def is_primary_dead():
+    """Whether PostgreSQL's port on d1 is closed. On a busy machine a request can also fail while it runs."""
+    with socket.socket() as probe:
+        probe.settimeout(10)
+        return probe.connect_ex((ADDRESSES["d1"], 5432)) == errno.ECONNREFUSED
+
+
 def promote(standby):
     """Promote a standby; the seconds until it accepts writes."""
     began = time.monotonic()
@@ -78,7 +88,8 @@ def promote(standby):
 def time_failover(ask, kill, standby=None):
     """Seconds from the last request that d1 answered to the first answer of d2, and the part that the promotion took.
 
-    The standby is promoted as soon as a request fails, which stands for a failover manager that takes no time.
+    The standby is promoted as soon as a request fails and the primary refuses connections. That stands for a failover
+    manager that takes no time.
     """
     assert wait(lambda: ask() == "d1", 10) is not None
     assert standby is None or wait(lambda: standby.query("select pg_is_in_recovery()") == "t", 10) is not None
@@ -88,7 +99,7 @@ def time_failover(ask, kill, standby=None):
         while (asked := time.monotonic()) < deadline and (name := ask()) != "d2":
             if name == "d1":
                 last = asked
-            elif standby is not None and promotion is None:
+            elif standby is not None and promotion is None and is_primary_dead():
                 promotion = threads.submit(promote, standby)
             time.sleep(0.01)
         took = time.monotonic() - last
