@@ -272,6 +272,8 @@ class Checker:
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
         self.plan = plan_checks.plan(document, default_user(document), before)
+        for line in checker_status.describe_removals(before.services, self.plan.services):
+            log.info(*line)
         self.loads.configure(self.plan.services, before.services)
         self._configure_presence()
         down = self._down_by_files()

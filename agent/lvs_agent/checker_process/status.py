@@ -114,6 +114,18 @@ def _target(check: Check) -> str:
     return check.path if isinstance(check, FileCheck) else check.endpoint.name
 
 
+def describe_removals(before: Mapping[str, Service], after: Mapping[str, Service]) -> list[tuple[object, ...]]:
+    """The log events for the services and servers that a reload removes, each with its arguments."""
+    lines: list[tuple[object, ...]] = []
+    for name, service in before.items():
+        if name not in after:
+            lines.append((events.SERVICE_REMOVED, name))
+        elif after[name] is not service:
+            kept = set(after[name].real_servers)
+            lines += [(events.SERVER_REMOVED, server, name) for server in service.real_servers if server not in kept]
+    return lines
+
+
 def describe(service: Service, effect: pool_events.Effect) -> tuple[object, ...]:
     """The log event for a change of a pool, and its arguments."""
     name = service.name

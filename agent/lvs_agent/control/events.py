@@ -56,6 +56,18 @@ SERVER_DOWN = _event(
     "%s of %s is down",
     "real_server virtual_server",
 )
+SERVER_REMOVED = _event(
+    "server-removed",
+    "29343ab73d8c48f3aaf8347fc3d84836",
+    "%s of %s is no longer in the file",
+    "real_server virtual_server",
+)
+SERVICE_REMOVED = _event(
+    "service-removed",
+    "7a646bfae6524fafa460ee8aad64af38",
+    "%s is no longer in the file",
+    "virtual_server",
+)
 SERVER_HELD = _event(
     "server-held",
     "9fddb5fef12147098c1d5c6a1f99f50d",
@@ -106,6 +118,18 @@ VRRP_STATE = _event(
     "5f1bfb255eef4f8dbde54e17c7836f95",
     "(%s) %s -> %s: %s",
     "vrrp_instance from to reason",
+)
+VRRP_ADDRESSES = _event(
+    "vrrp-addresses",
+    "855071b6f3fa46a299cdced1ae843551",
+    "(%s) virtual addresses: %s",
+    "vrrp_instance virtual_addresses",
+)
+VRRP_ADDRESSES_CHANGED = _event(
+    "vrrp-addresses-changed",
+    "13c67da8461b4912841093a1f0cf7fbe",
+    "(%s) virtual addresses: %s; before the reload: %s",
+    "vrrp_instance virtual_addresses earlier_addresses",
 )
 VRRP_GROUP = _event("vrrp-group", "975d8cbac0ba4e79848fdfc9b2829097", "group (%s) %s -> %s", "vrrp_sync_group from to")
 VRRP_PRIORITY = _event(

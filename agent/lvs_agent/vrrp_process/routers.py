@@ -42,6 +42,7 @@ from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
 from ..vrrp.socket_io import Announcer
 from . import carry_over
+from .address_log import log_addresses
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
@@ -194,6 +195,7 @@ class Routers:
         changed = [name for name, router in self.routers.items() if plan.instances[name] != router.plan]
         for name in changed:
             router = self.routers[name]
+            log_addresses(plan.instances[name], router.plan)
             router.plan = plan.instances[name]
             router.place = router.read_place(self.links)
             router.prepare(self.links, is_ipv6_router)
@@ -260,6 +262,7 @@ class Routers:
         """Create the new routers and configure everything they use."""
         self.returning.wait = plan.process.peer_wait
         for name in new:
+            log_addresses(plan.instances[name])
             self.routers[name] = VirtualRouter(
                 plan.instances[name], self.netlink, self.pacer, self.clock, self.send_to_parent
             )
