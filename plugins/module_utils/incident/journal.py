@@ -27,8 +27,13 @@ ENGINES = (
     "UNIT=keepalived.service",
 )
 """The matches for journalctl: the messages of the engines, and those of systemd about them."""
-STATES = ("LVS_EVENT=vrrp-state", "SYSLOG_IDENTIFIER=Keepalived_vrrp")
-"""The matches for journalctl for the states of virtual routers."""
+STATES = (
+    "LVS_EVENT=vrrp-state",
+    "LVS_EVENT=vrrp-addresses",
+    "LVS_EVENT=vrrp-addresses-changed",
+    "SYSLOG_IDENTIFIER=Keepalived_vrrp",
+)
+"""The matches for journalctl for the states and addresses of virtual routers."""
 KERNEL = ("_TRANSPORT=kernel",)
 STOPPED = "d93fb3c9c24d451a97cea615ce59c00b"
 """The ID of journald's last message in a regular shutdown: SD_MESSAGE_JOURNAL_STOP."""

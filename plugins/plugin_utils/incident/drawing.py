@@ -76,6 +76,11 @@ def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, o
     }
 
 
+def _name_addresses(row: Mapping[str, Any]) -> str:
+    """The name of a master's addresses in a diagram: the first of them, if they are known."""
+    return str(row["addresses"][0] if row["addresses"] and not row["assumed"] else row["label"])
+
+
 def _describe_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
     """For each address of the diagram, who was its master from when to when."""
     turns: dict[str, list[tuple[float, float, str]]] = {}
@@ -83,7 +88,7 @@ def _describe_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
         begin = report["since"] if one["begin"] is None else one["begin"]
         end = report["until"] if one["end"] is None else one["end"]
         if scale.shows(begin, end):
-            turns.setdefault(one["router"], []).append((begin, end, one["host"]))
+            turns.setdefault(_name_addresses(one), []).append((begin, end, one["host"]))
     sentences = []
     for router, periods in sorted(turns.items(), key=lambda each: -len(each[1]))[:ADDRESSES]:
         texts = []
@@ -135,7 +140,7 @@ def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale
     for one in report["masters"]:
         begin = report["since"] if one["begin"] is None else one["begin"]
         end = report["until"] if one["end"] is None else one["end"]
-        spans.setdefault(one["router"], {}).setdefault(one["host"], []).append((begin, end))
+        spans.setdefault(_name_addresses(one), {}).setdefault(one["host"], []).append((begin, end))
     lanes: list[Lane] = []
     # addresses with the most changes come first
     for router, by_host in sorted(spans.items(), key=lambda each: -sum(map(len, each[1].values())))[:ADDRESSES]:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from . import holders
 
 if TYPE_CHECKING:
+    from .addresses import AddressHistory
     from .capture_events import Capture
     from .clocks import Clock
     from .events import Event, Log
@@ -42,11 +43,12 @@ class EventIndex:
         self,
         logs: Mapping[str, Log],
         clocks: Mapping[str, Clock],
-        routers: holders.Routers,
+        addresses: AddressHistory,
         missing: Collection[str],
         captures: Sequence[Capture] = (),
     ) -> None:
-        self.routers, self.missing = routers, tuple(missing)
+        routers = addresses.routers
+        self.routers, self.addresses, self.missing = routers, addresses, tuple(missing)
         self.clocks, self.captures = clocks, captures
         sources = [*(log.events for log in logs.values()), *(one.events for one in captures)]
         self.events = sorted((one for source in sources for one in source), key=lambda one: one.at)

@@ -39,7 +39,7 @@ class Event(NamedTuple):
 
 
 class Log(NamedTuple):
-    """The events of one host in order. before: the states of its virtual routers before that time."""
+    """The events of one host in order. before: the states and addresses of its virtual routers before that time."""
 
     events: list[Event]
     before: list[Event]
@@ -80,7 +80,7 @@ def of_host(host: str, log: Mapping[str, Any], clock: Clock) -> Log:
     events += [one for entry in log["entries"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
     events += [Event(date(each), host, "kernel", each["text"], {}, each["level"]) for each in log["kernel"]]
     events += [Event(date.plain(row["at"]), host, "change", "", row) for row in log["changes"]]
-    return Log(sorted(events, key=lambda one: one.at), [one for one in before if one.kind == "vrrp-state"])
+    return Log(sorted(events, key=lambda one: one.at), before)
 
 
 def _of_entry(host: str, at: float, entry: Entry, translate: Translator) -> list[Event]:
@@ -94,7 +94,10 @@ def _of_entry(host: str, at: float, entry: Entry, translate: Translator) -> list
     if entry["by"] == "systemd":
         return [Event(at, host, "unit", text, {}, level)]
     if entry["by"].startswith("Keepalived"):
-        return [Event(at, host, kind, text, fields, level) for kind, fields in translate(text, at)]
+        return [
+            Event(at, host, kind, text, {**fields, "engine": "keepalived"}, level)
+            for kind, fields in translate(text, at)
+        ]
     for kind, pattern in _LINES:
         match = pattern.match(text)
         if match:

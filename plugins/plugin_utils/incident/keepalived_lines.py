@@ -39,6 +39,8 @@ _FAILURES: tuple[tuple[re.Pattern[str], str], ...] = (
 )
 _EVENTS: tuple[tuple[str, re.Pattern[str], Mapping[str, str]], ...] = (
     ("server-down", re.compile(rf"(?:Remov|Disabl)ing service {_SERVER} (?:from|of) {_SERVICE}"), {}),
+    ("server-removed", re.compile(rf"^service {_SERVER} no longer exist"), {}),
+    ("service-removed", re.compile(r"^Removing Virtual Server (?!Group )(?P<virtual_server>.+)"), {}),
     ("server-up", re.compile(rf"(?:Add|Enabl)ing service {_SERVER} (?:to|of) {_SERVICE}"), {}),
     (
         "check",

@@ -21,6 +21,14 @@ RELEASE_DELAY = 30.0
 _EXIT = re.compile(
     r"(?P<engine>lvs-agent|keepalived)\.service: Main process exited, code=(?:killed|dumped), status=\d+/(\w+)"
 )
+_CAUSES = (
+    (re.compile(r"Watchdog timeout \(limit (.+?)\)"), "it did not answer systemd's watchdog for {0}"),
+    (re.compile(r"killed by the OOM killer"), "the host or the unit was out of memory"),
+    (re.compile(r"State 'stop[\w-]*' timed out\. (?:Killing|Aborting)"), "it did not stop in time"),
+)
+"""systemd's lines before a kill, each with the cause that it proves."""
+CAUSE_DELAY = 30.0
+"""The longest time in seconds from such a line to the end of the process, which may dump core first."""
 _RELEASED, _SURVIVED = "nothing of it is left on this host", "a process of the agent serves on"
 
 
@@ -34,8 +42,9 @@ def mark_kills(before: Sequence[Event], events: Sequence[Event]) -> list[Event]:
         if match:
             killed_at, signal = event.at, f"SIG{match[2]}"
             is_whole = match["engine"] == "keepalived" or not _has_survivor(event, events[position + 1 :])
+            kill = {"engine": match["engine"], "signal": signal, "whole": is_whole}
             marked.append(
-                event._replace(kind="killed", fields={"engine": match["engine"], "signal": signal, "whole": is_whole})
+                event._replace(kind="killed", fields={**kill, "why": _find_cause(event, match["engine"], marked)})
             )
             for name in [name for name, state in states.items() if state == "MASTER" and is_whole]:
                 fields = {"vrrp_instance": name, "from": "MASTER", "to": "INIT", "reason": f"{KILLED} ({signal})"}
@@ -53,6 +62,19 @@ def mark_kills(before: Sequence[Event], events: Sequence[Event]) -> list[Event]:
             states = {} if event.kind == "start" else states
             marked.append(event)
     return marked
+
+
+def _find_cause(kill: Event, engine: str, earlier: Sequence[Event]) -> str:
+    """Why an engine was killed, '' unless systemd has logged it."""
+    for event in reversed(earlier):
+        if kill.at - event.at > CAUSE_DELAY or event.kind == "killed":
+            break
+        if event.kind == "unit" and event.text.startswith(f"{engine}.service: "):
+            for pattern, cause in _CAUSES:
+                match = pattern.search(event.text)
+                if match:
+                    return cause.format(*match.groups())
+    return ""
 
 
 def _has_survivor(kill: Event, later: Sequence[Event]) -> bool:

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import bisect
+import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from .addresses import LOGGED
 from .events import REVERTED
 
 if TYPE_CHECKING:
@@ -18,8 +20,11 @@ RELOAD_TIME = 3.0
 """The time in seconds around the line about a reload in which its effects are logged."""
 REVERT_TIME = 15.0
 """The longest time in seconds between the reload of a revert and the guard's record of it."""
+RESTORE_TIME = 60.0
+"""The longest time in seconds from the line that announces a revert to its reload."""
 CHECK_TIME = 5.0
 """The longest time in seconds from a failed check to the line about its server."""
+_ENGINE_START = re.compile(r"Starting Keepalived|lvs-agent \S+, Python ")
 
 
 def mark_reverts(events: Sequence[Event]) -> list[Event]:
@@ -37,16 +42,56 @@ def mark_reverts(events: Sequence[Event]) -> list[Event]:
             continue
         candidates = range(position + 1, len(events)) if event.text else range(position - 1, -1, -1)
         for other in candidates:
-            if abs(events[other].at - event.at) > REVERT_TIME:
+            if abs(events[other].at - event.at) > (RESTORE_TIME if event.text else REVERT_TIME):
+                break
+            if event.text and _begins_anew(events[other]):
                 break
             if events[other].kind == "reloaded":
-                marked[position], marked[other] = None, event._replace(at=events[other].at)
+                fields = {**event.fields, "reload": events[other]}
+                marked[position], marked[other] = None, event._replace(at=events[other].at, fields=fields)
                 break
     return [event for event in marked if event is not None]
 
 
-def mark_removals(events: Sequence[Event]) -> list[Event]:
+def _begins_anew(event: Event) -> bool:
+    """Whether a later reload cannot be that of an earlier revert: the engine has started, or another revert began."""
+    if event.kind == "change":
+        return bool(event.text)
+    return _ENGINE_START.match(event.text) is not None
+
+
+def mark_removals(before: Sequence[Event], events: Sequence[Event]) -> list[Event]:
     """The events of one host, with the kind `server-removed` for a server that a reload took out of the file."""
+    return _infer_removals(_merge_removals(events), is_logged=any(one.kind in LOGGED for one in before))
+
+
+def _merge_removals(events: Sequence[Event]) -> list[Event]:
+    """The events without the lines `is down` and `has no quorum` that follow the line about a removal."""
+    merged: list[Event] = []
+    removals: dict[tuple[str, str], int] = {}
+    for event in events:
+        service, server = event.fields.get("virtual_server", ""), event.fields.get("real_server", "")
+        if event.kind in ("server-removed", "service-removed"):
+            removals[service, server] = len(merged)
+        elif event.kind in ("server-up", "quorum-up"):  # it is in the file again
+            removals.pop((service, server), None)
+        elif event.kind in ("server-down", "quorum-down"):
+            keys = [key for key in ((service, server), (service, ""), ("", server)) if key in removals]
+            key = next((key for key in keys if event.at - merged[removals[key]].at <= RELOAD_TIME), None)
+            if key is not None:
+                if not key[0]:  # keepalived names the service only in this line
+                    position = removals.pop(key)
+                    merged[position] = merged[position]._replace(fields=event.fields)
+                continue
+        merged.append(event)
+    return merged
+
+
+def _infer_removals(events: Sequence[Event], *, is_logged: bool) -> list[Event]:
+    """Older agents log a removal only as `is down`, at a reload and without a failed check.
+
+    is_logged: the agent logs removals, as any does that logs addresses.
+    """
     reloads = [one.at for one in events if one.kind == "reloaded"]
     marked = list(events)
     failures: dict[str, float] = {}
@@ -54,10 +99,11 @@ def mark_removals(events: Sequence[Event]) -> list[Event]:
     for position, event in enumerate(events):
         server = event.fields.get("real_server", "")
         key = (event.fields.get("virtual_server", ""), server)
-        if event.kind == "check":
+        is_logged = event.kind in LOGGED or (is_logged and event.fields.get("engine") != "keepalived")
+        if event.kind == "check" and event.fields.get("result") != "succeeded":
             failures[server] = event.at
         elif event.kind == "server-down" and event.at - failures.get(server, float("-inf")) > CHECK_TIME:
-            if _has_between(reloads, event.at - RELOAD_TIME, event.at + RELOAD_TIME):
+            if not is_logged and _has_between(reloads, event.at - RELOAD_TIME, event.at + RELOAD_TIME):
                 marked[position], removed[key] = event._replace(kind="server-removed"), position
         elif event.kind == "server-up" and key in removed:
             earlier = removed.pop(key)

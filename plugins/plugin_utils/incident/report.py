@@ -15,9 +15,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from . import capture_events, causes, events, holders, kills, packets, reloads, rows
+from .addresses import AddressHistory
 from .clocks import Clock
 from .event_index import EventIndex
-from .times import clock, format_duration
+from .outages import find_outages, sum_by_server
+from .summary import summary
 
 FORMAT = "lvs.cluster incident report"
 VERSION = 1
@@ -26,8 +28,6 @@ MIN_ANOMALY_TIME = 0.3
 less."""
 MAX_SPANS = 1000
 """The largest number of rows in each table, except that of the events."""
-_NOTABLE = ("killed", "server-removed", "drain", "quorum-down", "vrrp-addresses-taken", "table-refused")
-"""The further kinds of events without which the summary would claim that nothing happened."""
 
 
 def unpacked(log: str) -> dict[str, Any]:
@@ -87,16 +87,19 @@ def report(
     logs = {host: unpacked(answer["log"]) for host, answer in answers.items()}
     clocks = {host: Clock(**answer["clock"]) for host, answer in answers.items()}
     routers = holders.Routers({host: log["routers"] for host, log in logs.items()})
-    read = {host: _within(_read_events(host, log, clocks[host]), since, until) for host, log in logs.items()}
+    whole = {host: _read_events(host, log, clocks[host]) for host, log in logs.items()}
+    history = AddressHistory(whole, routers)
+    read = {host: _within(log, since, until) for host, log in whole.items()}
     files = [*files, *(one for host, log in logs.items() for one in _on_host(host, log, clocks[host]))]
     names = capture_events.Names({host: log.get("addresses", ()) for host, log in logs.items()}, routers)
     captures, captured = _captures(files, since, until, names)
-    index = EventIndex(read, clocks, routers, tuple(missing), captures)
+    index = EventIndex(read, clocks, history, tuple(missing), captures)
     doubt = MIN_ANOMALY_TIME + sum(each.uncertainty for each in clocks.values())
     table, less = rows.rows(index)
     spans = sorted((one for one in index.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
     anomalies = holders.find_anomalies(spans, since, until, doubt, index.known_since)
-    outages, missed = _outages(index.events), _missed(index)
+    outages, missed = find_outages(index), _missed(index)
+    masters = _masters(spans, history, since, until)
     spells = [spell for one in captures for spell in one.advert_runs]
     document = {
         "format": FORMAT,
@@ -107,17 +110,20 @@ def report(
             *(_director(host, logs[host], read[host], clocks[host]) for host in sorted(logs)),
             *({"host": host, "asked": False, "why": reason} for host, reason in sorted(missing.items())),
         ],
-        "masters": [_span(span, index) for span in spans[:MAX_SPANS]],
-        "odd": [{**one._asdict(), "addresses": list(routers.addresses(one.router))} for one in anomalies[:MAX_SPANS]],
+        "masters": masters[:MAX_SPANS],
+        "odd": [
+            {**one._asdict(), **history.describe(one.router, history.find_common(one.hosts, one.router, one.begin))}
+            for one in anomalies[:MAX_SPANS]
+        ],
         "missed": missed[:MAX_SPANS],
         "captures": captured[:MAX_SPANS],
         "adverts": [spell._asdict() for spell in spells[:MAX_SPANS]],
         "outages": outages[:MAX_SPANS],
-        "servers": _servers(outages, until)[:MAX_SPANS],
+        "servers": sum_by_server(outages, until)[:MAX_SPANS],
         "events": table,
         "left_out": {
             **less,
-            "masters": max(0, len(spans) - MAX_SPANS),
+            "masters": max(0, len(masters) - MAX_SPANS),
             "missed": max(0, len(missed) - MAX_SPANS),
             "odd": max(0, len(anomalies) - MAX_SPANS),
             "outages": max(0, len(outages) - MAX_SPANS),
@@ -131,7 +137,9 @@ def report(
 def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> events.Log:
     """The events of one host, with those that only several lines together prove."""
     host_events, before = events.of_host(host, log, clock_of)
-    return events.Log(reloads.mark_reverts(reloads.mark_removals(kills.mark_kills(before, host_events))), before)
+    states = [one for one in before if one.kind == "vrrp-state"]
+    marked = reloads.mark_removals(before, kills.mark_kills(states, host_events))
+    return events.Log(reloads.mark_reverts(marked), before)
 
 
 def _on_host(host: str, log: Mapping[str, Any], clock_of: Clock) -> list[CaptureFile]:
@@ -163,8 +171,9 @@ def _captures(
 
 def _within(log: events.Log, since: float, until: float) -> events.Log:
     """The part of the log in the requested time. More was read because clocks can be wrong. Earlier states are kept."""
-    earlier = [one for one in log.events if one.at < since and one.kind == "vrrp-state"]
-    return events.Log([one for one in log.events if since <= one.at <= until], [*log.before, *earlier])
+    earlier = [*log.before, *(one for one in log.events if one.at < since)]
+    states = [one for one in earlier if one.kind == "vrrp-state"]
+    return events.Log([one for one in log.events if since <= one.at <= until], states)
 
 
 def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clock) -> dict[str, Any]:
@@ -179,38 +188,19 @@ def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clo
     }
 
 
-def _span(span: holders.Span, index: EventIndex) -> dict[str, Any]:
-    return {**span._asdict(), "addresses": list(index.routers.addresses(span.router))}
-
-
-def _outages(host_events: Iterable[events.Event]) -> list[dict[str, Any]]:
-    """The times in which each director had a server of a service down. end: None if that lasted until the end."""
-    out: dict[tuple[str, str, str], dict[str, Any]] = {}
-    outages: list[dict[str, Any]] = []
-    for one in host_events:
-        if one.kind not in ("server-up", "server-down", "server-removed"):
-            continue
-        service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
-        key = (one.host, service, server)
-        if one.kind == "server-down" and key not in out:
-            out[key] = {"service": service, "server": server, "host": one.host, "begin": round(one.at, 3), "end": None}
-            outages.append(out[key])
-        elif one.kind != "server-down" and key in out:
-            out.pop(key)["end"] = round(one.at, 3)
-    return outages
-
-
-def _servers(outages: Iterable[Mapping[str, Any]], until: float) -> list[dict[str, Any]]:
-    """For each director, how often and for how many seconds in total it had a server of a service down."""
-    servers: dict[tuple[str, str, str], dict[str, Any]] = {}
-    for one in outages:
-        names = {name: one[name] for name in ("server", "service", "host")}
-        row = servers.setdefault(
-            (one["server"], one["service"], one["host"]), {**names, "times": 0, "seconds": 0.0, "begin": one["begin"]}
-        )
-        seconds = (until if one["end"] is None else one["end"]) - one["begin"]
-        row.update(times=row["times"] + 1, seconds=round(row["seconds"] + seconds, 3), end=one["end"])
-    return list(servers.values())
+def _masters(
+    spans: Iterable[holders.Span], history: AddressHistory, since: float, until: float
+) -> list[dict[str, Any]]:
+    """A row for each time in which a host was master of the same addresses."""
+    parts = [(part, found) for span in spans for part, found in history.split(span, since) if part.within(since, until)]
+    return [
+        {
+            **part._asdict(),
+            "end": None if part.end is None or part.end > until else part.end,
+            **history.describe(part.router, found),
+        }
+        for part, found in sorted(parts, key=lambda each: each[0].begin or 0.0)
+    ]
 
 
 def _missed(index: EventIndex) -> list[dict[str, Any]]:
@@ -222,11 +212,11 @@ def _missed(index: EventIndex) -> list[dict[str, Any]]:
         change = holders.move(one, index.routers)
         missed = causes.missed(change, one.fields.get("vrrp_instance", ""), index)
         if missed:
-            addresses = list(index.routers.addresses(change.router))
+            addresses = index.addresses.find(missed[0], change.router, one.at)
             rows.append(
                 {
                     "router": change.router,
-                    "addresses": addresses,
+                    **index.addresses.describe(change.router, addresses),
                     "sender": missed[0],
                     "host": one.host,
                     "begin": round(missed[1], 3),
@@ -234,39 +224,3 @@ def _missed(index: EventIndex) -> list[dict[str, Any]]:
                 }
             )
     return rows
-
-
-def summary(document: Mapping[str, Any]) -> list[str]:
-    """What the page begins with: the same that its picture shows, in sentences."""
-    lines = [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
-    for one in document["directors"]:
-        if one["asked"] and abs(one["clock"]["offset"]) >= 1:
-            way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
-            length = format_duration(abs(one["clock"]["offset"]))
-            lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
-    for one in document["odd"][:10]:
-        subject = ", ".join(one["addresses"][:3]) or one["router"]
-        holders_text = f"{' and '.join(one['hosts'])} were both master of" if one["hosts"] else "nobody was master of"
-        length = format_duration(one["end"] - one["begin"])
-        lines.append(f"{holders_text} {subject} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
-    if len(document["odd"]) > 10:
-        lines.append(f"that happened {len(document['odd']) - 10} more times")
-    takeovers = [one for one in document["events"] if one["kind"] == "vrrp-state" and "became master" in one["what"]]
-    lines += [
-        f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in takeovers[:5]
-    ]
-    broken = [one for one in document["events"] if one["kind"] in ("reload-refused", "child-died")]
-    lines += [f"{one['host']} at {clock(one['at'])}: {one['cause'] or one['what']}" for one in broken[:5]]
-    notable = [one for one in document["events"] if one["kind"] in _NOTABLE or one["what"].endswith(" was reverted")]
-    if not takeovers:  # then no other line would say that a master was lost
-        notable += [
-            one for one in document["events"] if one["kind"] == "vrrp-state" and "no longer master" in one["what"]
-        ]
-    lines += [
-        f"{one['what']} at {clock(one['at'])}{': ' if one['cause'] else ''}{one['cause']}" for one in notable[:10]
-    ]
-    servers = sorted({one["server"] for one in document["outages"]})
-    if servers:
-        server_list = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
-        lines.append(f"real servers that were down: {server_list}")
-    return lines or ["nothing happened to an address or a server in this time, as far as the logs show"]

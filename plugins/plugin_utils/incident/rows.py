@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import explain
 
 from . import causes, holders
+from .addresses import CHANGED, Addresses, parse_addresses
 from .events import REVERTED, WARNING, Event
 from .times import clock, format_duration
 
@@ -26,11 +27,11 @@ _QUORUM = ("quorum-up", "quorum-down")
 _RANKS: tuple[tuple[str, ...], ...] = (
     (
         *("vrrp-state", "start", "clock", "change", "reloaded", "reload-refused", "child-died", "bug", "stopped"),
-        *("killed", "released"),
+        *("killed", "released", CHANGED),
     ),
     (
         *_SERVER,
-        "server-removed",
+        *("server-removed", "service-removed"),
         *(*_QUORUM, "server-held", "server-free", "sorry-server", "drain", "mastership-request"),
         *("mastership-request-over", "mastership-request-ended", "segment-finding", "vrrp-addresses-taken"),
         *("advert-refused", "timer-late", "table-repaired", "table-refused"),
@@ -59,14 +60,21 @@ def rows(index: EventIndex) -> tuple[list[dict[str, object]], dict[str, int]]:
     selected: list[tuple[int, float, Event, list[Event]]] = []
     for (rank_text, *_subject_of), group in subjects.items():
         rank = int(rank_text)
-        if len(group) > _REPEATED[rank]:
-            selected.append((rank, group[0].at, group[0], group[1:]))
-        else:
-            selected += [(rank, one.at, one, []) for one in group]
+        first = next((position for position, one in enumerate(group) if _is_counted(one)), 0)
+        for part in (group[:first], group[first:]):  # a shared row has the time of the first event that it counts
+            if len(part) > _REPEATED[rank]:
+                selected.append((rank, part[0].at, part[0], part[1:]))
+            else:
+                selected += [(rank, one.at, one, []) for one in part]
     selected.sort(key=lambda each: each[:2])
     visible, rest = selected[:MAX_ROWS], selected[MAX_ROWS:]
     result = [_row(one, more, index) for _rank_of, _at, one, more in sorted(visible, key=lambda each: each[1])]
     return result, {"routine": routine, "less important": sum(1 + len(more) for *_ignored, more in rest)}
+
+
+def _is_counted(one: Event) -> bool:
+    """Whether a shared row says how often this happened."""
+    return one.kind in ("server-down", "quorum-down") or (one.kind == "vrrp-state" and one.fields.get("to") == "MASTER")
 
 
 def _is_reported(one: Event, index: EventIndex) -> bool:
@@ -98,7 +106,7 @@ def _subject(one: Event) -> tuple[str, ...]:
         return "quorum", fields.get("virtual_server", "")
     if one.kind == "vrrp-state":
         return one.kind, fields.get("vrrp_instance", "")
-    if one.kind in ("start", "clock", "change", "killed"):
+    if one.kind in ("start", "clock", "change", "killed", CHANGED):
         return one.kind, str(one.at)
     if one.kind in ("advert-refused", "timer-late"):
         return one.kind, fields.get("vrrp_instance", "")
@@ -107,12 +115,13 @@ def _subject(one: Event) -> tuple[str, ...]:
 
 def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, object]:
     text, cause = _description(one, index)
-    if more and one.kind in _SERVER:
-        outs = sum(each.kind == "server-down" for each in (one, *more))
-        text = f"{one.fields.get('real_server')} of {one.fields.get('virtual_server')} went down {outs} times"
-    if more and one.kind in _QUORUM:
-        losses = sum(each.kind == "quorum-down" for each in (one, *more))
-        text = f"{one.fields.get('virtual_server')} lost its quorum {losses} times"
+    times = sum(_is_counted(each) for each in (one, *more))
+    if times > 1 and one.kind in _SERVER:
+        text = f"{one.fields.get('real_server')} of {one.fields.get('virtual_server')} went down {times} times"
+    elif times > 1 and one.kind in _QUORUM:
+        text = f"{one.fields.get('virtual_server')} lost its quorum {times} times"
+    elif times > 1:
+        text = f"{text} {times} times"
     row = {
         "at": round(one.at, 3),
         "host": one.host,
@@ -141,14 +150,11 @@ def _description(one: Event, index: EventIndex) -> tuple[str, str]:
     if one.kind in _SERVER:
         word = "is up" if one.kind == "server-up" else "is down"
         return f"{fields.get('real_server')} of {fields.get('virtual_server')} {word}", causes.of_server(one, index)
-    if one.kind == "server-removed":
-        return (
-            f"{fields.get('real_server')} was removed from {fields.get('virtual_server')}",
-            "the new file does not have it",
-        )
+    if one.kind in ("server-removed", "service-removed", CHANGED):
+        return _describe_reload(one)
     if one.kind == "killed":
         process = fields["engine"] if fields["whole"] else f"the parent process of {fields['engine']}"
-        return f"{process} on {one.host} was killed ({fields['signal']})", ""
+        return f"{process} on {one.host} was killed ({fields['signal']})", fields["why"]
     if one.kind == "released":
         return f"{one.host} released the addresses of its killed engine", ""
     if one.kind == "start":
@@ -177,13 +183,30 @@ def _description(one: Event, index: EventIndex) -> tuple[str, str]:
     return one.text, explanation.text if explanation else ""
 
 
+def _describe_reload(one: Event) -> tuple[str, str]:
+    """(the event, its cause) for what a reload removed or replaced."""
+    fields = one.fields
+    if one.kind == CHANGED:
+        after, before = (parse_addresses(fields.get(name, "")) for name in ("virtual_addresses", "earlier_addresses"))
+        if after is None or before is None:
+            return f"{fields.get('vrrp_instance')} got other addresses", ""
+        lost = Addresses(tuple(each for each in before if each not in after))
+        new = Addresses(tuple(each for each in after if each not in before))
+        changes = [f"{verb} {each}" for verb, each in (("lost", lost), ("got", new)) if each.addresses]
+        return f"{fields.get('vrrp_instance')} {' and '.join(changes)}", "its file was changed"
+    service = fields.get("virtual_server") or "a virtual server"
+    server = fields.get("real_server")
+    return (
+        f"{server} was removed from {service}" if server else f"{service} was removed",
+        "the new file does not have it",
+    )
+
+
 def _state(one: Event, index: EventIndex) -> tuple[str, str]:
     change = holders.move(one, index.routers)
     instance = one.fields.get("vrrp_instance", "")
-    addresses = index.routers.addresses(change.router)
-    router_text = (
-        f"{instance} ({', '.join(addresses[:3])}{', …' if len(addresses) > 3 else ''})" if addresses else instance
-    )
+    found = index.addresses.find(one.host, change.router, one.at)
+    router_text = f"{instance} ({found})" if found.addresses else instance
     if change.after == "MASTER":
         text = f"{one.host} became master of {router_text}"
     elif change.before == "MASTER":

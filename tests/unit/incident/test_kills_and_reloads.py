@@ -52,7 +52,7 @@ def test_a_killed_keepalived_is_not_master_until_its_next_start():
 def test_a_removed_server_is_no_outage():
     made = told(d1=Host().log(100.0, events.RELOADED, "f").log(100.1, events.SERVER_DOWN, SERVER, SERVICE))
     assert made["outages"] == []
-    assert made["summary"] == [f"{SERVER} was removed from {SERVICE} at {at(100.1)}: the new file does not have it"]
+    assert made["summary"] == [f"d1: {SERVER} was removed from {SERVICE} at {at(100.1)}: the new file does not have it"]
 
 
 def test_a_server_that_fails_at_a_reload_is_down():

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the times in which a director had a real server down; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from .event_index import EventIndex
+    from .events import Event
+
+_ENDS = {
+    "server-up": "up",
+    "server-removed": "removed",
+    "service-removed": "removed",
+    "stopped": "engine ended",
+    "killed": "engine ended",
+    "start": "engine ended",
+}
+"""By the kind of an event, how it ends an outage. An engine that starts does not log the servers that are up."""
+_Open = dict[tuple[str, str], dict[str, Any]]
+"""The outages of a host that have not ended, by service and server."""
+
+
+def find_outages(index: EventIndex) -> list[dict[str, Any]]:
+    """The outages in order. end: None if one lasted until the end. ended: how it ended. perhaps_removed: the time of
+    the first reload that may have removed the server of such an outage without a line that says so."""
+    outages: list[dict[str, Any]] = []
+    by_host: dict[str, _Open] = {}
+    for event in index.events:
+        down = by_host.setdefault(event.host, {})
+        service, server = key = (event.fields.get("virtual_server", ""), event.fields.get("real_server", ""))
+        if event.kind == "server-down" and key not in down:
+            down[key] = {"service": service, "server": server, "host": event.host, "begin": round(event.at, 3)}
+            down[key].update(end=None, ended="", perhaps_removed=None)
+            outages.append(down[key])
+        elif event.kind in _ENDS:
+            ended = _find_ended(event, down)
+            if event.kind == "server-removed" and len(ended) > 1:
+                _mark_doubt((down[each] for each in ended), event)
+                continue
+            for each in ended:
+                down.pop(each).update(end=round(event.at, 3), ended=_ENDS[event.kind], perhaps_removed=None)
+        elif down and _hides_removals(event, index):
+            _mark_doubt(down.values(), event)
+    return outages
+
+
+def _find_ended(event: Event, down: _Open) -> list[tuple[str, str]]:
+    """The outages that an event is about. keepalived does not name the service of a removed server."""
+    service, server = event.fields.get("virtual_server", ""), event.fields.get("real_server", "")
+    if event.kind == "server-up" or (service and server):
+        return [(service, server)] if (service, server) in down else []
+    if event.kind == "killed" and not event.fields["whole"]:
+        return []
+    return [key for key in down if service in ("", key[0]) and server in ("", key[1])]
+
+
+def _hides_removals(event: Event, index: EventIndex) -> bool:
+    """Whether this is a reload by an older agent, which logs nothing when it removes a server that is down."""
+    reload = event.fields.get("reload") if event.kind == "change" else event
+    if reload is None or reload.kind != "reloaded" or reload.fields.get("engine") == "keepalived":
+        return False
+    return not index.addresses.is_logged(event.host, event.at)
+
+
+def _mark_doubt(outages: Iterable[dict[str, Any]], event: Event) -> None:
+    for outage in outages:
+        outage["perhaps_removed"] = outage["perhaps_removed"] or round(event.at, 3)
+
+
+def sum_by_server(outages: Iterable[Mapping[str, Any]], until: float) -> list[dict[str, Any]]:
+    """For each director, how often and for how many seconds in total it had a server of a service down."""
+    servers: dict[tuple[str, str, str], dict[str, Any]] = {}
+    for one in outages:
+        names = {name: one[name] for name in ("server", "service", "host")}
+        row = servers.setdefault(
+            (one["server"], one["service"], one["host"]), {**names, "times": 0, "seconds": 0.0, "begin": one["begin"]}
+        )
+        seconds = (until if one["end"] is None else one["end"]) - one["begin"]
+        row.update(times=row["times"] + 1, seconds=round(row["seconds"] + seconds, 3))
+        row.update({name: one[name] for name in ("end", "ended", "perhaps_removed")})
+    return list(servers.values())

@@ -1,0 +1,103 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the sentences that the page begins with, from the report's tables only; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .addresses import CHANGED
+from .times import clock, format_duration
+
+_Row = Mapping[str, Any]
+_LIMITS = {
+    "takeovers": 5,
+    "lost masterships": 5,
+    "kills": 10,
+    "reverts": 10,
+    "failures of an engine": 5,
+    "changes of addresses": 5,
+    "lost quorums": 5,
+    "removals": 5,
+    "drains": 5,
+}
+"""The largest number of lines about each topic, so that no topic displaces another."""
+_TOPICS = {
+    "killed": "kills",
+    **dict.fromkeys(("reload-refused", "child-died", "vrrp-addresses-taken", "table-refused"), "failures of an engine"),
+    CHANGED: "changes of addresses",
+    "quorum-down": "lost quorums",
+    **dict.fromkeys(("server-removed", "service-removed"), "removals"),
+    "drain": "drains",
+}
+_NAMING_HOST = ("vrrp-state", "killed", "change")
+"""The kinds of events whose text names the director."""
+
+
+def summary(document: _Row) -> list[str]:
+    """What the page begins with: the same that its tables show, in sentences."""
+    lines = [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
+    for one in document["directors"]:
+        if one["asked"] and abs(one["clock"]["offset"]) >= 1:
+            way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
+            length = format_duration(abs(one["clock"]["offset"]))
+            lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
+    for one in document["odd"][:10]:
+        holders_text = f"{' and '.join(one['hosts'])} were both master of" if one["hosts"] else "nobody was master of"
+        length = format_duration(one["end"] - one["begin"])
+        lines.append(f"{holders_text} {one['label']} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
+    if len(document["odd"]) > 10:
+        lines.append(f"that happened {len(document['odd']) + document['left_out']['odd'] - 10} more times")
+    lines += _describe_events(document["events"])
+    servers = sorted({one["server"] for one in document["outages"]})
+    if servers:
+        server_list = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
+        lines.append(f"real servers that were down: {server_list}")
+    lines = lines or ["nothing happened to an address or a server in this time, as far as the logs show"]
+    hosts = sorted({one["host"] for one in document["masters"] if one["assumed"]})
+    if hosts:
+        lines.append(
+            f"the virtual addresses of that time are not in the log of {' and '.join(hosts)}, and the file may have"
+            ' changed since: "now" marks those of the present file'
+        )
+    return lines
+
+
+def _describe_events(rows: Sequence[_Row]) -> list[str]:
+    """The first rows of each topic in the order of time, then the number of the others."""
+    by_topic: dict[str, list[_Row]] = {topic: [] for topic in _LIMITS}
+    for row in rows:
+        topic = _find_topic(row)
+        if topic:
+            by_topic[topic].append(row)
+    if by_topic["takeovers"]:  # a step back to BACKUP is the other half of a takeover
+        by_topic["lost masterships"] = [row for row in by_topic["lost masterships"] if "in BACKUP" not in row["what"]]
+    shown = [row for topic, limit in _LIMITS.items() for row in by_topic[topic][:limit]]
+    lines = [_describe_row(row) for row in sorted(shown, key=lambda row: row["at"])]
+    for topic, limit in _LIMITS.items():
+        rest = by_topic[topic][limit:]
+        if rest:
+            lines.append(
+                f"{topic}: {len(rest)} more in the table, the last on {rest[-1]['host']} at {clock(rest[-1]['at'])}"
+            )
+    return lines
+
+
+def _find_topic(row: _Row) -> str:
+    if row["kind"] == "vrrp-state":
+        if "became master" in row["what"]:
+            return "takeovers"
+        return "lost masterships" if "no longer master" in row["what"] else ""
+    if row["kind"] == "change":
+        return "reverts" if row["what"].endswith(" was reverted") else ""
+    return _TOPICS.get(row["kind"], "")
+
+
+def _describe_row(row: _Row) -> str:
+    when = f"{', first' if 'count' in row else ''} at {clock(row['at'])}"
+    if row["kind"] in ("reload-refused", "child-died"):
+        return f"{row['host']}{when}: {row['cause'] or row['what']}"
+    host = "" if row["kind"] in _NAMING_HOST else f"{row['host']}: "
+    return f"{host}{row['what']}{when}{': ' if row['cause'] else ''}{row['cause']}"
