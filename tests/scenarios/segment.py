@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+import bisect
 import functools
-import heapq
 import ipaddress
 import itertools
 import random
@@ -65,8 +65,9 @@ class World:
         self.two_masters: dict[str, float] = {}
         self.no_master: dict[str, float] = {}
         self.no_holder: dict[str, float] = {}  # nobody has the addresses
-        self._queue: list[tuple[float, int, Callable[[], None]]] = []
-        self._count = itertools.count()
+        # the next action is the last one, and its time is negated; with so few, that is faster than a heap of tuples
+        self._times: list[float] = []
+        self._actions: list[Callable[[], None]] = []
 
     # building
 
@@ -81,7 +82,10 @@ class World:
             self.nodes[name].settings = replace(self.nodes[name].settings, sync=True)
 
     def at(self, when: float, action: Callable[[], None]) -> None:
-        heapq.heappush(self._queue, (when, next(self._count), action))
+        times, negated = self._times, -float(when)
+        index = bisect.bisect_left(times, negated) if times and negated <= times[-1] else len(times)
+        times.insert(index, negated)
+        self._actions.insert(index, action)
 
     # what can be done to it
 
@@ -127,8 +131,8 @@ class World:
             self._execute(each, effect)
 
     def run(self, until: float) -> None:
-        while self._queue and self._queue[0][0] <= until:
-            when, _, action = heapq.heappop(self._queue)
+        while self._times and -self._times[-1] <= until:
+            when, action = -self._times.pop(), self._actions.pop()
             self._measure(when)
             self.now = when
             action()
@@ -164,7 +168,7 @@ class World:
     def _send(self, name: str, node: Node, priority: int) -> None:
         if not node.linked:
             return
-        datagram = self._sealed(name, _datagram(self.routers[name].settings, priority))
+        datagram = self._sealed(name, self._encode(name, priority))
         for other, listener in self.nodes.items():
             if other == name or listener.segment != node.segment or self.random.random() < self.loss:
                 continue
@@ -182,9 +186,18 @@ class World:
             node.waiting.append(datagram)
             return
         opened = self._opened(name, datagram)
-        heard = opened and packet.parse(opened, _expect(router.settings))
-        if isinstance(heard, packet.ValidAdvert):
-            self.give(name, AdvertReceived(heard.advert.priority, heard.advert.interval / 100, heard.source))
+        advert = opened and self._parse(name, opened)
+        if advert:
+            self.give(name, advert)
+
+    def _parse(self, name: str, datagram: packet.Datagram) -> AdvertReceived | None:
+        heard = packet.parse(datagram, _expect(self.routers[name].settings))
+        if not isinstance(heard, packet.ValidAdvert):
+            return None
+        return AdvertReceived(heard.advert.priority, heard.advert.interval / 100, heard.source)
+
+    def _encode(self, name: str, priority: int) -> packet.Datagram:
+        return _datagram(self.routers[name].settings, priority)
 
     def _sealed(self, name: str, datagram: packet.Datagram) -> packet.Datagram:
         """What leaves for `datagram`; here, nothing is signed."""

@@ -8,10 +8,11 @@ import pytest
 
 from .cluster import guarantees, schedule
 from .cluster.defects import DEFECTS
+from .cluster.regressions import REGRESSIONS
 from .cluster.schedule import Fault, Schedule
+from .cluster.world import simulated_sockets
 
-SEEDS = (*range(300), 486, 589, 702, 717, 2779)
-"""The last ones have each revealed a fault."""
+SEEDS = range(300)
 
 
 def one_fault(kind, director="d1", count=2, duration=12.0, **options):
@@ -23,9 +24,14 @@ REVEALED_BY = {
     "no-fallback": one_fault("dead_peers", shared=True),
     "no-fetch-after-partition": one_fault("partition", keeps_connections=True),
     "no-partition-guard": one_fault("partition", duration=11.6, keeps_connections=True, advert_int=0.5),
-    "unlinked-claims-are-ignored": one_fault("link_cut", shared=True),
+    "unlinked-claims-are-ignored": one_fault("other_key", shared=True),
     "backup-without-link-takes-all": one_fault("power_cut", count=3, shared=True, advert_int=2.0),
     "keyless-director-serves-nobody": one_fault("missing_key", duration=80.0, shared=True),
+    "no-ipvs-takes-address": one_fault("no_ipvs", duration=25.0),
+    "stopped-vrrp-is-not-replaced": one_fault("stopped_vrrp"),
+    "reload-loses-route": one_fault("reload"),
+    "no-announcement-after-pause": Schedule(1, 2, (Fault(10.0, 5.0, "freeze", "d1"),), linked=False),
+    "lone-master-keeps-shared-mac": REGRESSIONS["a master without a link, and no flooding"],
     "shared-mac-is-not-announced": one_fault("dead_peers", shared=True),
 }
 
@@ -33,6 +39,22 @@ REVEALED_BY = {
 @pytest.mark.parametrize("seed", SEEDS)
 def test_no_guarantee_is_broken(seed):
     guarantees.run(schedule.draw(seed))
+
+
+@pytest.mark.parametrize("name", REGRESSIONS)
+def test_a_schedule_that_revealed_a_fault(name):
+    guarantees.run(REGRESSIONS[name])
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_the_shortcuts_change_no_result(seed):
+    def summarize(*, fast):
+        with simulated_sockets(fast=fast):
+            run = guarantees.run_simulated(schedule.draw(seed))
+        shares = [len(machine.kernel.accepted) for machine in run.world.machines.values()]
+        return run.longest_outage, run.world.random.random(), run.world.routers, shares
+
+    assert summarize(fast=True) == summarize(fast=False)
 
 
 @pytest.mark.parametrize("defect", DEFECTS)

@@ -307,6 +307,9 @@ class Directors:
 
     def _compare_masters(self, name: str, identities: frozenset[str]) -> None:
         now, ours = self.loop.now(), self._find_masters()
+        if not ours and not self.both_master.get(name):
+            self.both_master[name] = {}
+            return
         theirs = {router for router, identity in ours.items() if identity in identities}
         silent, before = name not in self.both_master, self.both_master.get(name, {})
         comparison = two_masters.compare(before, ours.keys(), theirs, now, was_silent=silent)

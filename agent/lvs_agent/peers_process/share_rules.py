@@ -43,16 +43,20 @@ class ShareRules:
         self._kernel, self._on_result = kernel, on_result
         self.state = State.ABSENT
         self.cells: frozenset[int] = frozenset()
+        self.has_own_mac = False
+        """Whether ARP replies name this director's own MAC address."""
         self._began_at, self._filled_at = math.inf, -math.inf
 
     def is_slow(self, now: float) -> bool:
         """Whether nft has been running for SLOW_INSTALLATION."""
         return now - self._began_at >= SLOW_INSTALLATION
 
-    def apply(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool) -> str:
+    def apply(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool, own_mac: bool) -> str:
         """Accept exactly these cells, or none while the rules are being installed. Return an error, or ''."""
         if self.state in (State.INSTALLED, State.WORKING):
-            error = self._fill(plan, cells, now, renew=renew or self.state is State.INSTALLED)
+            error = self._select_mac(plan, own=own_mac) or self._fill(
+                plan, cells, now, renew=renew or self.state is State.INSTALLED
+            )
             if not error:
                 self.state = State.WORKING
             elif self.state is State.INSTALLED or not error.endswith(os.strerror(errno.ENOENT)):
@@ -70,7 +74,14 @@ class ShareRules:
         """Remove the rules, and these of the addresses."""
         self._kernel.leave(plan, addresses)
         self.state = State.CANCELLED if self.state in (State.INSTALLING, State.CANCELLED) else State.ABSENT
-        self.cells = frozenset()
+        self.cells, self.has_own_mac = frozenset(), False
+
+    def _select_mac(self, plan: Shared, *, own: bool) -> str:
+        if own is self.has_own_mac:
+            return ""
+        log.info("%s: answers with %s MAC address", plan.key, "this director's own" if own else "the shared")
+        self.has_own_mac = own
+        return self._kernel.select_mac(plan, own=own)
 
     def _fill(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool) -> str:
         moved = cells is not self.cells and cells != self.cells

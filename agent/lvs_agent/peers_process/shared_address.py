@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..peers.returning import SILENCE
 from ..shares import machine
+from ..shares.agreement import CELLS
 from ..shares.beacon import Beacon
 from ..shares.fallback import Election
 from ..shares.machine import Inputs, Phase, Share
@@ -75,6 +76,8 @@ class SharedAddress:
         """Why the kernel cannot be set."""
         self.leader_at = self._resumed_at = -math.inf
         self._beacons: dict[bytes, tuple[Beacon, float]] = {}
+        self._claimed_at: dict[str, float] = {}
+        """By director: when it last took part over the link, unless its beacon has since denied any claim."""
         self._sent = Beacon(plan.key)
         self._dirty = True
         """Whether an earlier process may have left rules or addresses."""
@@ -99,7 +102,7 @@ class SharedAddress:
             self.reset()  # the others may have taken the cells of a process that was stuck
         if due:
             self._check_kernel(now)
-        before = self.share
+        before, had_own_mac = self.share, self.rules.has_own_mac
         inputs = self._collect(context, others, now, willing=willing)
         self.share = machine.step(before, inputs, now)
         if not self._apply(before, others, now, renew=due):
@@ -113,7 +116,7 @@ class SharedAddress:
         was_leading = self._is_leading
         self._is_leading = self.share.phase is Phase.LEADING and self.share.agreed and self._is_established
         if self._is_leading:
-            self._announce(now, due=due, changed=not was_leading)
+            self._announce(now, due=due, changed=not was_leading or had_own_mac is not self.rules.has_own_mac)
 
     def is_served(self, now: float) -> bool:
         """Whether all clients are served, or will be in a moment."""
@@ -137,9 +140,18 @@ class SharedAddress:
 
     # inputs
 
+    def hear(self, name: str, report: ShareState) -> None:
+        """Take a director's report. If its link ends, it may keep its clients, whether or not its beacons arrive."""
+        if report.master:
+            self.leader_at = self._loop.now()
+        if report.weight and report.proposal and (name in self._claimed_at or len(self._claimed_at) < MAX_SENDERS):
+            self._claimed_at[name] = self._loop.now()
+
     def _on_beacon(self, sender: bytes, beacon: Beacon) -> None:
         if beacon.address != self.plan.key:
             return
+        if not beacon.claims:
+            self._claimed_at.pop(beacon.name, None)
         before, _at = self._beacons.pop(sender, (None, 0.0))
         self._heard_at = self._loop.now()
         self._beacons[sender] = (beacon, self._heard_at)
@@ -178,7 +190,6 @@ class SharedAddress:
         if self.leader_at < self._resumed_at + BACKLOG_PERIOD and any(each.master for each in others.values()):
             # the leader may have given this director's cells to others since it wrote that all agree
             others, willing = {name: replace(each, agreed=False) for name, each in others.items()}, False
-        unlinked = [each for each in self.find_beacons(SILENCE) if each.name not in others]
         # a director that is stuck sends no beacon, and accepts its clients until its lease ends
         starting = now - self._listening_since < LEASE and not context.complete
         # while the master serves alone no client waits, and each new proposal would cancel all installations
@@ -195,12 +206,18 @@ class SharedAddress:
             willing=willing and now - self._active_since >= STEADY_PERIOD and not waits_for_nft,
             others=others,
             leader_at=self.leader_at,
-            unlinked_claim=starting or any(each.claims for each in unlinked),
+            unlinked_claim=starting or self._has_unlinked_claim(others, now),
             unlinked_master=any(each.master and each.name not in others for each in self.find_beacons(BEACON_TTL)),
             election_timeout=self.plan.master_timeout,
             broken=bool(self.error),
             starting=starting,
         )
+
+    def _has_unlinked_claim(self, others: Collection[str], now: float) -> bool:
+        for name, at in self._claimed_at.items():
+            if now - at < SILENCE and name not in others:
+                return True
+        return any(each.claims and each.name not in others for each in self.find_beacons(SILENCE))
 
     def _is_deaf(self, now: float) -> bool:
         return now - self._heard_at >= DEAF_TIMEOUT
@@ -216,7 +233,11 @@ class SharedAddress:
             self.share = replace(share, phase=Phase.ABSENT)
             return True
         cells = self._select_cells(now, alone=not others)
-        error = self.rules.apply(self.plan, cells, now, renew=renew)
+        # Without beacons nothing shows that the switch delivers frames to the shared MAC address, and one director
+        # alone does not need it.
+        serves_all = share.phase is Phase.LEADING and len(cells) == CELLS
+        own_mac = serves_all and not self.find_beacons(DEAF_TIMEOUT)
+        error = self.rules.apply(self.plan, cells, now, renew=renew, own_mac=own_mac)
         self._is_established = self.rules.state is State.WORKING and (self._is_established or cells is share.cells)
         self._set_error(error)
         return not error and self._loop.now() - now < LEASE  # else the decision is out of date
@@ -263,7 +284,7 @@ class SharedAddress:
             self._changed_at, due = now, True
         if due and (now - self._changed_at < ANNOUNCE_PERIOD or now - self._announced_at >= ANNOUNCE_INTERVAL):
             self._announced_at = now
-            self._kernel.announce(self.plan)
+            self._kernel.announce(self.plan, own_mac=self.rules.has_own_mac)
 
     def explain_trouble(self) -> str:
         """Why this director does not take its part of the clients; '' if it does, or need not."""

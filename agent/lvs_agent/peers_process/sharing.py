@@ -100,13 +100,17 @@ class Sharing:
 
     def hear(self, peer: str, name: str, reports: Mapping[str, ShareState]) -> None:
         """Take another director's reports."""
-        before = self._others.get(peer, (name, {}))[1]  # a master that withdraws has led until now
-        for key, report in (*before.items(), *reports.items()):
-            if report.master and key in self.addresses:
+        before = self._others.get(peer)
+        for key, report in reports.items():
+            if key in self.addresses:
+                self.addresses[key].hear(name, report)
+        if before == (name, reports):
+            return
+        for key, report in before[1].items() if before else ():
+            if report.master and key in self.addresses:  # a master that withdraws has led until now
                 self.addresses[key].leader_at = self._loop.now()
-        if self._others.get(peer) != (name, reports):
-            self._others[peer] = (name, reports)
-            self.request_update()
+        self._others[peer] = (name, reports)
+        self.request_update()
 
     def on_impaired(self, reason: str) -> None:
         """Take why this director cannot forward, or ''. It then accepts clients only if no other director does."""

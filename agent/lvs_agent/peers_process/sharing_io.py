@@ -75,10 +75,12 @@ class Kernel:
         """Send a frame to the shared MAC address, which all other directors should receive."""
         self._send(one, shared_mac(one.rules.vrid), beacon.ETHERTYPE.to_bytes(2, "big") + beacon.encode(sent))
 
-    def announce(self, one: Shared) -> None:
-        """Announce the addresses with the shared MAC address."""
+    def announce(self, one: Shared, *, own_mac: bool) -> None:
+        """Announce the addresses with the shared MAC address, or with this director's own."""
+        sock = self._sockets.get(one.key)
+        mac = sock.getsockname()[4] if own_mac and sock is not None else shared_mac(one.rules.vrid)
         for address in one.addresses:
-            frame = announce.garp(shared_mac(one.rules.vrid), address.address)
+            frame = announce.garp(mac, address.address)
             self._send(one, frame[:6], frame[12:])
 
     def _send(self, one: Shared, destination: bytes, rest: bytes) -> None:
@@ -99,6 +101,11 @@ class Kernel:
     def accept(self, one: Shared, cells: frozenset[int]) -> str:
         """Accept exactly the clients of these cells."""
         error = lease_io.send_batch(one.rules.accept(cells))
+        return error and f"nftables: {error}"
+
+    def select_mac(self, one: Shared, *, own: bool) -> str:
+        """Answer ARP with this director's own MAC address, or with the shared one. Frames to both are accepted."""
+        error = lease_io.send_batch(one.rules.select_mac(own=own))
         return error and f"nftables: {error}"
 
     def renew(self, one: Shared) -> str:

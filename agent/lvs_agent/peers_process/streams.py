@@ -90,7 +90,10 @@ class Streams:
         return self.malformed.get(peer) or caller.trouble or "no answer yet"
 
     def _find_caller(self, peer: str) -> Caller | None:
-        return next((caller for place, caller in self._callers.items() if place[0] == peer), None)
+        for place, caller in self._callers.items():
+            if place[0] == peer:
+                return caller
+        return None
 
     def _listen(self, _now: float = 0.0) -> None:
         """Open the port; retry if it fails, because the previous process may still have it."""

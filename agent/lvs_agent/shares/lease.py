@@ -28,10 +28,11 @@ _ELEMENTS_PER_MESSAGE = 1024
 
 def renewal(table: str, name: str, keys: Iterable[bytes], seconds: float) -> bytes:
     """Replace all elements of the set `name` by these keys, which run out after so many seconds: in one transaction."""
-    return replacement(table, name, list(keys), attribute(_TIMEOUT, struct.pack("!Q", round(1000 * seconds))))
+    timeout = attribute(_TIMEOUT, struct.pack("!Q", round(1000 * seconds)))
+    return replacement(FAMILY, table, name, list(keys), timeout)
 
 
-def replacement(table: str, name: str, keys: Sequence[bytes], options: bytes = b"") -> bytes:
+def replacement(family: int, table: str, name: str, keys: Sequence[bytes], options: bytes = b"") -> bytes:
     """Replace all elements of the set `name` by these keys, in one transaction. options: attributes of each element."""
     which = attribute(_TABLE, table.encode() + b"\0") + attribute(_SET, name.encode() + b"\0")
     elements = [nested(_ELEMENT, nested(_KEY, attribute(_VALUE, key)), options) for key in keys]
@@ -40,7 +41,7 @@ def replacement(table: str, name: str, keys: Sequence[bytes], options: bytes = b
         for first in range(0, len(elements), _ELEMENTS_PER_MESSAGE)
     ]
     body = b"".join(
-        _message(kind, flags | (ACK if number == len(requests) else 0), FAMILY, 0, attributes)
+        _message(kind, flags | (ACK if number == len(requests) else 0), family, 0, attributes)
         for number, (kind, flags, attributes) in enumerate(requests, 1)
     )
     return _message(_BEGIN, REQUEST, 0, _SUBSYSTEM) + body + _message(_END, REQUEST, 0, _SUBSYSTEM)

@@ -19,6 +19,7 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Callable
 
 from .agreement import ShareState, digest_weights, divide
+from .rules import LEASE
 
 if TYPE_CHECKING:
     from .fallback import Election
@@ -27,6 +28,8 @@ AGREEMENT_TIMEOUT = 4.0
 """Seconds without an agreement after which the clients count as not served: more than a dead director's silence."""
 MASTER_EVIDENCE_DELAY = 1.5
 """A master that is heard so many seconds after the leader's last message has outlived the link."""
+BEACON_EVIDENCE_DELAY = 1.0
+"""The same for its beacon. That of a restarted leader can overtake its first report on the link."""
 
 
 class Phase(enum.Enum):
@@ -121,10 +124,13 @@ def _assess(before: Share, inputs: Inputs, now: float) -> tuple[Situation, Share
     leader = max((name for name, each in inputs.others.items() if each.master), default=None)
     if own.master and (leader is None or inputs.name >= leader):
         return _lead(before, inputs, own, now)
-    if leader is not None:
+    # the leader gives away the cells of a silent director, which must have dropped them by then without any beacon
+    unlinked = now - inputs.leader_at >= LEASE and inputs.election.advert_at > inputs.leader_at + MASTER_EVIDENCE_DELAY
+    if leader is not None and not unlinked:
         return _follow(before, inputs, own, inputs.others[leader])
     led_at = max(before.led_at, inputs.leader_at)
-    outlived = inputs.unlinked_master or inputs.election.advert_at > led_at + MASTER_EVIDENCE_DELAY
+    heard = inputs.unlinked_master and now - inputs.leader_at >= BEACON_EVIDENCE_DELAY
+    outlived = heard or inputs.election.advert_at > led_at + MASTER_EVIDENCE_DELAY
     holds = not outlived and now - led_at < inputs.election_timeout
     return Situation.ELECTION if holds else Situation.UNSHARED, replace(before, report=own, agreed=False)
 

@@ -4,7 +4,8 @@
 
 All directors answer ARP for the address with the same MAC address, which no frame ever has as its source. So no switch
 learns where it is, and sends the frames to all ports. Each director drops the clients of the others before any
-other part of the kernel sees them.
+other part of the kernel sees them. For the addresses in `unshared`, a director that serves alone answers ARP with its
+own MAC address.
 
 If this process ends without removing the rules, `served` runs out and the director accepts nobody, because the others
 take its clients then.
@@ -17,8 +18,8 @@ import struct
 from dataclasses import dataclass
 from ipaddress import ip_address
 
+from . import lease
 from .agreement import CELLS
-from .lease import renewal, replacement
 
 LEASE = 2.5
 """Seconds for which the rules accept clients without being renewed: less than the silence after which the others take
@@ -35,7 +36,7 @@ def shared_mac(vrid: int) -> bytes:
 @functools.lru_cache(maxsize=16)
 def _encode_cells(table: str, cells: frozenset[int]) -> bytes:
     """A mark has the host's byte order."""
-    return replacement(table, "cells", [struct.pack("=I", cell) for cell in sorted(cells)])
+    return lease.replacement(lease.FAMILY, table, "cells", [struct.pack("=I", cell) for cell in sorted(cells)])
 
 
 @dataclass(frozen=True)
@@ -85,8 +86,9 @@ class Rules:
                 f"{chain} meta mark @cells meta mark set 0 accept",
                 f"{chain} drop",
                 f"add table {arp}",
+                f"add set {arp} unshared {{ type ipv4_addr; }}",
                 f"add chain {arp} replies {{ type filter hook output priority 0; policy accept; }}",
-                f"add rule {arp} replies {answers} arp saddr ether set {self.mac}",
+                f"add rule {arp} replies {answers} arp saddr ip != @unshared arp saddr ether set {self.mac}",
             )
         )
 
@@ -94,6 +96,11 @@ class Rules:
         """The netlink message to accept exactly the clients of these cells."""
         return _encode_cells(self.table, cells)
 
+    def select_mac(self, *, own: bool) -> bytes:
+        """The netlink message to answer ARP with the director's own MAC address, or with the shared one."""
+        keys = [ip_address(address).packed for address in self.addresses if own]
+        return lease.replacement(lease.ARP_FAMILY, self.table, "unshared", keys)
+
     def renew(self) -> bytes:
         """The netlink message to accept clients for another LEASE seconds."""
-        return renewal(self.table, "served", [ip_address(address).packed for address in self.addresses], LEASE)
+        return lease.renewal(self.table, "served", [ip_address(address).packed for address in self.addresses], LEASE)

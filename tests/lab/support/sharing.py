@@ -52,8 +52,9 @@ vrrp_instance VI_1 {{
 {services}"""
 FOR_BRIDGES = """import runpy
 from lvs_agent.shares import lease
-lease.FAMILY, delete = 7, lease.deletion
-lease.deletion = lambda family, table: delete(7, "arp_" + table if family == lease.ARP_FAMILY else table)
+def in_bridge(encode):
+    return lambda family, table, *rest: encode(7, "arp_" + table if family == lease.ARP_FAMILY else table, *rest)
+lease.deletion, lease.replacement = in_bridge(lease.deletion), in_bridge(lease.replacement)
 runpy.run_module("lvs_agent", run_name="__main__", alter_sys=True)"""
 
 

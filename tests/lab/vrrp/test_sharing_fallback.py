@@ -19,6 +19,7 @@ from lvs_agent.control import unix
 
 pytestmark = pytest.mark.netns(limit=300)
 CLIENTS = 12
+SHARED_MAC = "02:4c:56:53:04:33"
 KEY = "0123456789abcdef0123456789abcdef"
 
 
@@ -138,6 +139,21 @@ def test_the_switch_floods_to_nobody(segment: Segment) -> None:
     await_problem(segment.directors["d1"], "share-fallback")
     segment.restore("d1", "d2")
     segment.await_answers(CLIENTS, "d1", "d2")
+
+
+def test_the_last_director_needs_no_flooding(segment: Segment) -> None:
+    def ask_arp() -> str:
+        segment.client.run("ip", "neigh", "flush", "all")
+        segment.ask(1, timeout=0.3)
+        return segment.client.run("ip", "neigh", "show", VIP)
+
+    segment.cut("d2")
+    segment.flood("d1", "off")
+    segment.await_answers(CLIENTS, "d1")
+    assert SHARED_MAC not in ask_arp()
+    segment.restore("d1", "d2")
+    segment.await_answers(CLIENTS, "d1", "d2")
+    assert wait(lambda: SHARED_MAC in ask_arp(), 20) is not None
 
 
 def test_the_preferred_director_starts_without_its_key_file(segment: Segment) -> None:

@@ -11,7 +11,7 @@ import time
 
 from . import guarantees, schedule
 from .defects import DEFECTS
-from .world import BrokenGuaranteeError
+from .world import BrokenGuaranteeError, simulated_sockets
 
 PROGRESS_INTERVAL = 500
 
@@ -24,10 +24,10 @@ def main() -> int:
     parser.add_argument("--failures", type=int, default=1, help="stop after so many failing seeds (1)")
     options = parser.parse_args()
     began, longest, failures = time.process_time(), 0.0, 0
-    with DEFECTS[options.defect]() if options.defect else contextlib.nullcontext():
+    with simulated_sockets(), DEFECTS[options.defect]() if options.defect else contextlib.nullcontext():
         for done, seed in enumerate(range(options.first, options.first + options.count), 1):
             try:
-                longest = max(longest, guarantees.run(schedule.draw(seed)).longest_outage)
+                longest = max(longest, guarantees.run_simulated(schedule.draw(seed)).longest_outage)
             except BrokenGuaranteeError as error:
                 small = _shrink(seed, str(error).split()[0])
                 print(

@@ -9,8 +9,14 @@ from unittest import mock
 
 from lvs_agent.peers import returning
 from lvs_agent.peers_process.handover import Handover
+from lvs_agent.peers_process.share_rules import ShareRules
 from lvs_agent.peers_process.shared_address import SharedAddress
 from lvs_agent.shares import fallback, machine
+from lvs_agent.system import liveness
+from lvs_agent.vrrp import machine as vrrp_machine
+from lvs_agent.vrrp.events import ConfigChanged, SetAddresses
+from lvs_agent.vrrp.router import State
+from lvs_agent.vrrp_process.last_resort import LastResort
 
 
 def _wait_for_idle_directors():
@@ -39,6 +45,27 @@ def _serve_nobody_without_key():
     )
 
 
+def _set_only_new_addresses():
+    configure = vrrp_machine.TABLE[State.MASTER, ConfigChanged]
+
+    def wrong(router, event, now):
+        added = SetAddresses(tuple(set(event.settings.addresses) - set(router.settings.addresses)))
+        after, effects = configure(router, event, now)
+        return after, tuple(added if isinstance(effect, SetAddresses) else effect for effect in effects)
+
+    return mock.patch.dict(vrrp_machine.TABLE, {(State.MASTER, ConfigChanged): wrong})
+
+
+def _stay_silent_after_pause():
+    """The master announces nothing, and the director that replaced it steps down without an advert."""
+    step = vrrp_machine.step
+    return mock.patch.multiple(
+        vrrp_machine,
+        _was_silent=lambda _router, _now: False,
+        step=lambda router, event, now: step(replace(router, lost_master=False), event, now),
+    )
+
+
 def _skip(owner, name):
     return mock.patch.object(owner, name, return_value=None)
 
@@ -53,6 +80,11 @@ DEFECTS = {
         machine.TABLE, {(machine.Phase.HOLDING, machine.Situation.ELECTION): (machine.Phase.HOLDING, _take_all)}
     ),
     "keyless-director-serves-nobody": _serve_nobody_without_key,
+    "no-ipvs-takes-address": lambda: _skip(LastResort, "report"),
+    "stopped-vrrp-is-not-replaced": lambda: _skip(liveness, "diagnose"),
+    "reload-loses-route": _set_only_new_addresses,
+    "no-announcement-after-pause": _stay_silent_after_pause,
+    "lone-master-keeps-shared-mac": lambda: _skip(ShareRules, "_select_mac"),
     "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),
 }
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
 
 from .machine import KEY, NFT_SECONDS
+from .world import BrokenGuaranteeError
 
 SPLIT_DURATION = 5.0
 """Seconds after a fault of the segment in which two masters, and two groups of directors, find each other."""
@@ -106,9 +107,39 @@ def stuck_vrrp(world, name, _other):
     return lambda: process.alive and (world.resume(name), resume())
 
 
+def stopped_vrrp(world, name, other):
+    """Unlike `stuck_vrrp`, the parent can kill it."""
+    machine, end = world.machines[name], stuck_vrrp(world, name, other)
+    process = machine.vrrp
+    machine.parent.run(lambda: machine.watch_vrrp(process))
+    world.watched.add(process)
+    return end
+
+
 def pause(world, name, other):
     ends = [fault(world, name, other) for fault in (stuck_vrrp, stuck_parent, stuck_peers)]
     return lambda: [end() for end in ends]
+
+
+def freeze(world, name, other):
+    """A paused virtual machine: what arrives meanwhile is lost."""
+    ends = [fault(world, name, other) for fault in (partition, pause)]
+    return lambda: [end() for end in ends]
+
+
+def no_ipvs(world, name, _other):
+    machine = world.machines[name]
+    machine.set_ipvs(present=False)
+    return lambda: machine.set_ipvs(present=True)
+
+
+def reload(world, name, _other):
+    def apply():
+        if not machine.reload_vrrp():
+            raise BrokenGuaranteeError(f"reload: it changes the state of {name} at {world.now:.1f}")
+
+    machine = world.machines[name]
+    machine.parent.run(lambda: machine.vrrp.run(apply))
 
 
 def killed_peers(world, name, _other):
@@ -188,6 +219,7 @@ def takeover(world, name, _other):
 RETURNS = (power_cut, stop, cable, partition, pause, standby, takeover, restart)
 """One of these at a time loses no connection that another director has."""
 LINK = (link_cut, one_link_cut, other_key, missing_key, stuck_peers, dead_peers, killed_peers, stuck_parent)
-OTHERS = (one_way_loss, loss, delay, stuck_vrrp, killed_vrrp, lost_ping_node, slow_nft)
+PROCESSES = (stuck_vrrp, stopped_vrrp, killed_vrrp, freeze, no_ipvs, reload)
+OTHERS = (*PROCESSES, one_way_loss, loss, delay, lost_ping_node, slow_nft)
 SHARES = (no_flooding, no_flooding_to_one, no_nft, flushed_rules, other_weight)
 BY_NAME = {fault.__name__: fault for fault in (*RETURNS, *LINK, *OTHERS, *SHARES)}

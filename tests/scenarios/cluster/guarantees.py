@@ -8,6 +8,7 @@ import functools
 from dataclasses import dataclass
 
 from lvs_agent.peers_process import status
+from lvs_agent.vrrp.planned import TAKEOVER
 from lvs_agent.vrrp.router import State
 
 from . import faults
@@ -16,6 +17,8 @@ from .world import CLIENTS, STEP, BrokenGuaranteeError, Cluster, simulated_socke
 
 SERVICE_BOUND = 10.0
 """Seconds after a fault began or ended in which all clients are served again, even if faults last."""
+YIELD_BOUND = 20.0
+"""Seconds in which a director that cannot forward has yielded; with nopreempt that takes its next offer."""
 CONVERGENCE_BOUND = 15.0
 """Seconds after the last fault ended in which the cluster is as configured."""
 
@@ -29,7 +32,13 @@ class Run:
 
 def run(schedule) -> Run:
     """Raises BrokenGuaranteeError."""
-    options = {word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int")}
+    with simulated_sockets():
+        return run_simulated(schedule)
+
+
+def run_simulated(schedule) -> Run:
+    """As `run`, inside `simulated_sockets`."""
+    options = {word: getattr(schedule, word) for word in ("shared", "preempt", "pings", "advert_int", "linked")}
     world = Cluster(schedule.seed, schedule.directors, **options)
     state, active = Run(world), set()
 
@@ -45,21 +54,21 @@ def run(schedule) -> Run:
         active.remove(identity)
         state.changed_at = world.now
         undo()
+        world.check_answers()
 
-    with simulated_sockets():
-        for name in world.nodes:
-            world.boot(name)
-        for fault in schedule.faults:
-            world.at(fault.at, functools.partial(begin, fault))
-        until = max((fault.at + fault.duration for fault in schedule.faults), default=0.0) + CONVERGENCE_BOUND
-        while world.now < until:
-            world.run(world.now + STEP)
-            world.check_answers()
-            _check_service(state)
-            if schedule.keeps_connections:
-                world.use_connections()
-                _require(not world.lost, f"connections: reset by {world.lost[:1]}")
-        _check_convergence(world)
+    for name in world.nodes:
+        world.boot(name)
+    for fault in schedule.faults:
+        world.at(fault.at, functools.partial(begin, fault))
+    until = max((fault.at + fault.duration for fault in schedule.faults), default=0.0) + CONVERGENCE_BOUND
+    while world.now < until:
+        world.run(world.now + STEP)
+        world.check_answers()
+        _check_service(state)
+        if schedule.keeps_connections:
+            world.use_connections()
+            _require(not world.lost, f"connections: reset by {world.lost[:1]}")
+    _check_convergence(world)
     return state
 
 
@@ -81,14 +90,17 @@ def _find_unserved(world):
     holders = [
         each.kernel for name, each in world.machines.items() if world.is_reachable(name) and each.kernel.has_address
     ]
-    macs = {world.neighbour} | {kernel.name if kernel.cells is None else SHARED_MAC for kernel in holders}
-    return sorted(str(mac) for mac in macs if not all(world.find_answering(cell, mac) for cell in CLIENTS))
+    macs = {world.neighbour} | {kernel.mac for kernel in holders}
+    return sorted(str(mac) for mac in macs if not world.are_all_answered(mac))
 
 
 def _check_service(state):
-    """Wherever plain VRRP would serve. A stuck VRRP process is the parent's to replace."""
+    """Wherever plain VRRP would serve, and where the parent can replace a stopped VRRP process."""
     world = state.world
-    stuck = any(node.paused for node in world.nodes.values())
+    stuck = any(
+        world.nodes[name].paused and (machine.parent.stopped or machine.vrrp not in world.watched)
+        for name, machine in world.machines.items()
+    )
     if world.loss or world.deaf or stuck or not any(map(world.is_reachable, world.machines)):
         state.changed_at = world.now
         return
@@ -97,7 +109,31 @@ def _check_service(state):
         state.longest_outage = elapsed
         _require(elapsed < SERVICE_BOUND, f"service: clients of {unserved} are not answered at {world.now:.1f}")
     if elapsed >= SERVICE_BOUND:
+        _check_holders(world)
         _check_status(world)
+    if elapsed >= YIELD_BOUND:
+        _check_ability(world)
+
+
+def _check_holders(world):
+    """One director has the address, and each master its route."""
+    kernels = {name: each.kernel for name, each in world.machines.items() if world.is_reachable(name)}
+    holders = [name for name, kernel in kernels.items() if kernel.has_address]
+    _require(world.shared or len(holders) == 1, f"holders: {holders} at {world.now:.1f}")
+    for name, kernel in kernels.items():
+        is_master = world.routers[name].state is State.MASTER
+        _require(kernel.has_route is is_master, f"kernel: the route of {name} is wrong at {world.now:.1f}")
+
+
+def _check_ability(world):
+    """No client goes to a director without ip_vs while another could serve it, unless the operator wants that."""
+    machines = [each for name, each in world.machines.items() if world.is_reachable(name)]
+    unable = {each.name for each in machines if not (each.kernel.has_ipvs or each.parent.stopped)}
+    if not unable or not any(each.kernel.has_ipvs and not each.is_requested(each.name) for each in machines):
+        return
+    if not any(each.router.planned == TAKEOVER for each in machines):
+        answering = {name for cell in CLIENTS for name in world.find_answering(cell, world.neighbour)}
+        _require(not answering & unable, f"ability: {sorted(answering & unable)} cannot forward at {world.now:.1f}")
 
 
 def _check_status(world):
@@ -113,6 +149,7 @@ def _check_status(world):
         if world.shared and not machine.kernel.accepted:
             share = report["shares"][VIP]
             shown = share["trouble"] or share["drained"] or machine.shared.status() or report["waits_for"]
+            shown = shown or machine.last_resort.list_problems()
             silent = any(director["trouble"] for director in report["directors"].values())
             _require(shown or silent, f"status: {name} accepts nobody and is clean at {world.now:.1f}")
 

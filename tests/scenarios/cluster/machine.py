@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 from lvs_agent.ipc import messages
 from lvs_agent.link.state import Address
+from lvs_agent.parent import watchdog
 from lvs_agent.peers.partition_guard import PartitionGuard
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import nodes_io, wire
@@ -21,8 +22,10 @@ from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.process import PEER_WAIT
 from lvs_agent.plan.shares import Shared
 from lvs_agent.shares.rules import LEASE, Rules
-from lvs_agent.vrrp.events import Resume, Shutdown, Startup
+from lvs_agent.system import liveness
+from lvs_agent.vrrp.events import ConfigChanged, PriorityChanged, Resume, Shutdown, Startup
 from lvs_agent.vrrp.router import State, create
+from lvs_agent.vrrp_process.last_resort import LastResort
 from lvs_agent.vrrp_process.mastership import Mastership, Ports
 from lvs_agent.vrrp_process.returning import Returning
 from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
@@ -30,7 +33,11 @@ from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
 from .network import Line, Process
 
 VIP, SHARED_MAC, KEY = "192.0.2.80", "shared", b"key"
+ROUTE, ROUTE_SOURCES = "a route", ("an address", "another address")
+"""A virtual route, and the virtual addresses of which it needs one: the kernel removes it with the address."""
 NFT_SECONDS = 0.02
+START_SECONDS = 0.3
+"""From the death of the VRRP process until the next one serves."""
 
 
 class Kernel:
@@ -39,7 +46,7 @@ class Kernel:
     def __init__(self, world, name):
         self.world, self.name = world, name
         self.has_address, self.cells, self.lease = False, None, -math.inf
-        self.nft_seconds = NFT_SECONDS
+        self.nft_seconds, self.has_own_mac, self.has_route, self.has_ipvs = NFT_SECONDS, False, False, True
         self.listener, self.nft_error, self.connections, self.filters = None, "", set(), set()
 
     @property
@@ -49,6 +56,11 @@ class Kernel:
         return (
             self.cells if self.cells and listens and self.has_address and self.lease > self.world.now else frozenset()
         )
+
+    @property
+    def mac(self):
+        """What its ARP replies name."""
+        return self.name if self.cells is None or self.has_own_mac else SHARED_MAC
 
     def listen(self, _one, on_beacon):
         self.listener = self.world.machines[self.name].peers.loop, on_beacon
@@ -60,8 +72,12 @@ class Kernel:
     def send_beacon(self, _one, beacon):
         self.world.send_beacon(self.name, beacon)
 
-    def announce(self, _one):
-        self.world.announce(self.name, SHARED_MAC)
+    def announce(self, _one, *, own_mac):
+        self.world.announce(self.name, self.name if own_mac else SHARED_MAC)
+
+    def select_mac(self, _one, *, own):
+        self.has_own_mac = own
+        return "nftables: No such file or directory" if self.cells is None else ""
 
     def probe(self, _one, done):
         self.worker.run(lambda: self.nft_error, done)
@@ -69,7 +85,7 @@ class Kernel:
     def install(self, _one, done):
         def work():
             if not self.nft_error:
-                self.cells, self.lease = frozenset(), -math.inf
+                self.cells, self.lease, self.has_own_mac = frozenset(), -math.inf, False
             return self.nft_error
 
         self.worker.run(work, done)
@@ -80,15 +96,17 @@ class Kernel:
     def accept(self, one, cells):
         if self.cells is None:
             return "nftables: No such file or directory"
-        self.cells = cells
-        self.world.check_answers()
+        before, self.cells = self.cells, cells
+        if cells is not before:
+            self.world.check_answers()
         return ""
 
     def renew(self, _one):
         if self.cells is None:
             return "nftables: No such file or directory"
-        self.lease, self.has_address = self.world.now + LEASE, True
-        self.world.check_answers()
+        before, self.lease, self.has_address = self.accepted, self.world.now + LEASE, True
+        if self.accepted is not before:
+            self.world.check_answers()
         return ""
 
     def leave(self, one, addresses):
@@ -103,6 +121,7 @@ class Kernel:
 
     def serve(self, _one, _router):
         self.has_address = True
+        self.world.check_answers()
         self.world.announce(self.name, self.name)
         return ""
 
@@ -188,7 +207,9 @@ class Machine:
     def __init__(self, world, name):
         self.world, self.name, self.kernel = world, name, Kernel(world, name)
         self.vrrp = self.peers = None
-        self.counters, self.place, self.plan = Counter(), SimpleNamespace(index=1), SimpleNamespace(addresses=())
+        self.counters, self.place = Counter(), SimpleNamespace(index=1)
+        self.plan = SimpleNamespace(addresses=(), settings=world.nodes[name].settings)
+        self._requests, self._impairment = {}, ""
         self.lines = Line(), Line()
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
         self.parent = self._make_process()
@@ -218,18 +239,62 @@ class Machine:
         if self.vrrp:
             self.vrrp.alive = False
         self.vrrp, node = self._make_process(), world.nodes[self.name]
-        node.alive, node.paused, node.waiting = True, False, []
+        node.alive, node.paused, node.waiting, self.heard = True, False, [], set()
         world.routers[self.name] = replace(create(node.settings), faults=frozenset(() if node.linked else {"link"}))
         self.returning = Returning(self.vrrp, routers, world.give, self.send)
-        self.returning.wait = PEER_WAIT
+        self.returning.wait = PEER_WAIT if world.linked else 0.0
         ports = Ports(routers, dict, lambda name: (name,), world.give, self.send, self.returning.asked)
         self.mastership = Mastership(self.vrrp, ports)
-        self.send(messages.MastershipRequests({}))
+        self.mastership.resume(self._requests)
+        self.last_resort = LastResort(
+            self.vrrp, routers, ports.members, world.give, self.is_requested, self._on_ability_changed
+        )
+        self.last_resort.report("checker", self._impairment)
         self.shared = SharedAddresses(self.vrrp, routers, self.lines[0], self.kernel)
         self.shared.configure(self._plan_shares())
+        self.mastership.begin(self.name)
         if not resumes:
             self.returning.hold(self.name)
         world.give(self.name, Resume() if resumes else Startup())
+
+    def is_requested(self, name):
+        return name in self.mastership.mastership_requests
+
+    def _find_priority(self):
+        return self.last_resort.limit(self, self.plan.settings.priority)
+
+    def _on_ability_changed(self):
+        if self._find_priority() != self.router.own:
+            self.world.give(self.name, PriorityChanged(self._find_priority()))
+        if not self.last_resort.reasons and self.router.state is State.BACKUP:
+            self.returning.hold(self.name)
+
+    def set_ipvs(self, *, present):
+        """The checker finds it out, and the parent tells the other processes."""
+        self.kernel.has_ipvs = present
+        self.send(messages.Impaired("" if present else "no ip_vs"))
+
+    def reload_vrrp(self):
+        """A reload replaces the address that the route needs. Guarantee 6: it moves nothing."""
+        node = self.world.nodes[self.name]
+        source = next(each for each in ROUTE_SOURCES if each not in node.settings.addresses)
+        node.settings = replace(node.settings, addresses=(VIP, source, ROUTE))
+        before = self.router.state
+        self.world.give(self.name, ConfigChanged(node.settings, self._find_priority()))
+        return self.router.state is before
+
+    def watch_vrrp(self, process, silence=liveness.Silence()):  # noqa: B008 - immutable
+        """The parent's watchdog, from the ping that this process leaves unanswered."""
+        if process is not self.vrrp or not (process.alive and process.stopped):
+            return
+        child = SimpleNamespace(leaving=False, is_loading=False, kind=SimpleNamespace(advertises=True))
+        silence = liveness.observe(silence, liveness.Sample("T", 0.0), watchdog.SAMPLE_INTERVAL)
+        if liveness.diagnose(silence, watchdog.choose_limits(child, self.plan.settings.advert_int)):
+            process.alive = False
+            self.parent.wake("respawn", self.world.now + START_SECONDS, lambda _now: self.start_vrrp())
+        else:
+            due = self.world.now + watchdog.SAMPLE_INTERVAL
+            self.parent.wake("watchdog", due, lambda _now: self.watch_vrrp(process, silence))
 
     def start_peers(self):
         """Start the process, or replace it."""
@@ -242,6 +307,7 @@ class Machine:
         host = Host(Streams(loop), Transfer(loop, kernel), nodes, kernel, lambda: Filter(kernel), Worker(loop, kernel))
         self.peers = Directors(loop, self.send, self.lines[1], host, self._plan_link())
         self.reload()
+        self.peers.sharing.on_impaired(self._impairment)
         if self.name in world.routers:
             self.send(messages.VrrpStates({self.name: self.router.state.value}))
             self.send(messages.MastershipRequests(dict(self.mastership.mastership_requests)))
@@ -268,7 +334,7 @@ class Machine:
     def _plan_link(self):
         world = self.world
         return Plan(
-            tuple((other, 1) for other in world.nodes if other != self.name),
+            tuple((other, 1) for other in world.nodes if other != self.name and world.linked),
             1,
             world.keys[self.name],
             "same",
@@ -291,6 +357,11 @@ class Machine:
 
     def _relay(self, message):
         peers, kind = self.peers, type(message)
+        if kind is messages.MastershipRequests:
+            self._requests = message.requests
+        elif kind is messages.Impaired:
+            self._impairment = message.reason
+            peers.loop.soon(lambda: peers.sharing.on_impaired(message.reason))
         to_peers = {
             messages.VrrpStates: lambda: peers.on_states(message.states),
             messages.Returning: peers.on_returning,
@@ -305,6 +376,7 @@ class Machine:
             messages.Advertise: lambda: self.world.advertise(self.name),
             messages.Announce: lambda: self.router.state is State.MASTER and self.world.announce(self.name, self.name),
             messages.Answer: tuple,
+            messages.Impaired: lambda: self.last_resort.report("checker", message.reason),
         }
         if kind in to_peers:
             peers.loop.soon(to_peers[kind])

@@ -4,9 +4,22 @@
 
 from __future__ import annotations
 
-import collections
+import functools
 
 from lvs_agent.peers.stream_io import AGAIN, PROVE
+
+
+class _Timer:
+    def __init__(self, loop, due, replaced):
+        self._loop, self._due, self.is_set = loop, due, True
+        if replaced is not None:
+            replaced.is_set = False
+
+    def expire(self):
+        if self.is_set and self._loop.stopped:
+            self._loop.run(self.expire)
+        elif self.is_set and self._loop.alive:
+            self._due(self._loop.now())
 
 
 class Process:
@@ -20,11 +33,9 @@ class Process:
         return self.world.now
 
     def wake(self, key, when, due):
-        self._timers[key] = token = object()
+        self._timers[key] = timer = _Timer(self, due, self._timers.get(key))
         if when is not None:
-            self.world.at(
-                max(when, self.now()), lambda: self.run(lambda: self._timers[key] is token and due(self.now()))
-            )
+            self.world.at(max(when, self.now()), timer.expire)
 
     def soon(self, call):
         self.world.at(self.now() + 0.0005, lambda: self.run(call))
@@ -66,12 +77,14 @@ class Stream:
     def __init__(self, loop):
         self.loop, self.other, self.open = loop, None, True
         self.on_message = self.on_gone = lambda _stream, _what: None
-        self._queue, self._arrival = collections.deque(), 0.0
+        self._unsent, self._queued_at = [], 0.0
+        self._last_sent, self._arrival = [], 0.0
 
     def send(self, body):
         if self.open:
-            self._queue.append((self.loop.now(), body))
-            if len(self._queue) == 1:
+            self._unsent.append(body)
+            if len(self._unsent) == 1:
+                self._queued_at = self.loop.now()
                 self._transmit(0.2)
 
     def close(self):
@@ -81,10 +94,14 @@ class Stream:
     def _transmit(self, backoff):
         world = self.loop.world
         if world.is_link_open(self.loop.host, self.other.loop.host) and world.random.random() >= world.loss:
-            self._arrival = max(self._arrival, world.now + world.delay * world.random.uniform(1, 2))
-            bodies, self._queue = [body for _at, body in self._queue], collections.deque()
-            world.at(self._arrival, lambda: self._deliver(bodies))
-        elif world.now - self._queue[0][0] >= PROVE:
+            arrival = world.now + world.delay * (1 + world.random.random())
+            bodies, self._unsent = self._unsent, []
+            if arrival <= self._arrival:
+                self._last_sent += bodies
+            else:
+                self._last_sent, self._arrival = bodies, arrival
+                world.at(arrival, lambda: self._deliver(bodies))
+        elif world.now - self._queued_at >= PROVE:
             self.loop.soon(lambda: self._end("Connection timed out"))
         else:
             world.at(world.now + backoff, lambda: self._transmit(2 * backoff))
@@ -94,7 +111,10 @@ class Stream:
             self.loop.soon(lambda: self._end("Connection reset by peer"))
             return
         for body in bodies:
-            self.other.loop.run(lambda body=body: self.other._receive(body))
+            if self.other.loop.stopped:
+                self.other.loop.run(functools.partial(self.other._receive, body))
+            else:
+                self.other._receive(body)
 
     def _receive(self, body):
         if body is None:

@@ -11,6 +11,8 @@ from typing import Callable, NamedTuple
 from . import faults
 
 WARM_UP = 8.0
+LONG_DURATION = 80.0
+"""Seconds of a fault that outlasts peer_wait."""
 
 
 class Fault(NamedTuple):
@@ -35,12 +37,15 @@ class Schedule:
     pings: bool = False
     advert_int: float = 1.0
     keeps_connections: bool = False
+    linked: bool = True
 
 
 def draw(seed: int) -> Schedule:
     rng = random.Random(seed)
     count, shared, returns = rng.choice((2, 2, 2, 3, 3, 3, 4, 5)), rng.random() < 0.6, rng.random() < 0.3
-    kinds = faults.RETURNS if returns else (*faults.RETURNS, *faults.LINK * 2, *faults.OTHERS, *faults.SHARES * shared)
+    linked = shared or returns or rng.random() < 0.8
+    others = (*faults.LINK * 2 * linked, *faults.OTHERS, *faults.SHARES * shared)
+    kinds = faults.RETURNS if returns else (*faults.RETURNS, *others)
     names, drawn, at = (
         [f"d{number}" for number in range(1, count + 1)],
         [],
@@ -52,8 +57,10 @@ def draw(seed: int) -> Schedule:
         other = rng.choice([each for each in names if each != name])
         drawn.append(Fault(round(at, 2), duration, rng.choice(kinds).__name__, name, other))
         at += duration + 12 if returns else rng.choice((0.02, 0.5, 2.0, 5.0)) * rng.uniform(0.5, 1.5)
+    if not returns and rng.random() < 0.05:
+        drawn[0] = drawn[0]._replace(duration=LONG_DURATION)
     preempt, pings, advert_int = rng.random() < 0.8, rng.random() < 0.2, rng.choice((0.5, 1.0, 1.0))
-    return Schedule(seed, count, tuple(drawn), shared, preempt, pings, advert_int, returns)
+    return Schedule(seed, count, tuple(drawn), shared, preempt, pings, advert_int, returns, linked)
 
 
 def shrink(schedule: Schedule, fails: Callable[[Schedule], bool]) -> Schedule:

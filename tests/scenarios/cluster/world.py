@@ -8,28 +8,30 @@ import contextlib
 import functools
 import logging
 import math
+from dataclasses import replace
 from unittest import mock
 
 from lvs_agent.ipc import messages
 from lvs_agent.peers.partition_guard import DELAY, PartitionGuard
 from lvs_agent.peers.takeover_filter import TakeoverFilter
 from lvs_agent.peers_process import streams, wire
-from lvs_agent.shares import agreement
 from lvs_agent.vrrp.events import AdvertReceived, Announce, RemoveAddresses, SetAddresses, TimerExpired
 from lvs_agent.vrrp.router import Settings, State
 
 from ..segment import World, packed
-from . import network
-from .machine import KEY, NFT_SECONDS, SHARED_MAC, VIP, Machine
+from . import network, shortcuts
+from .machine import KEY, NFT_SECONDS, ROUTE, ROUTE_SOURCES, SHARED_MAC, VIP, Machine
 
 CLIENTS = range(0, 8192, 331)
 """The cells of the clients that are watched."""
 STEP = 0.5
 """Seconds between two looks of the clients."""
 SYNC_DELAY = 1.0
-_are_disjoint = functools.lru_cache(maxsize=256)(frozenset.isdisjoint)
-_divide = functools.lru_cache(maxsize=256)(agreement._divide.__wrapped__)
-"""The agent remembers the divisions of one cluster; this, those of all schedules."""
+
+
+@functools.lru_cache(maxsize=4096)
+def _cover_clients(*parts):
+    return all(any(cell in part for part in parts) for cell in CLIENTS)
 
 
 class BrokenGuaranteeError(AssertionError):
@@ -37,29 +39,33 @@ class BrokenGuaranteeError(AssertionError):
 
 
 @contextlib.contextmanager
-def simulated_sockets():
+def simulated_sockets(*, fast=True):
     """Messages travel as values: tests/unit/peers/test_wire.py has their encoding."""
     with contextlib.ExitStack() as stack:
         stack.enter_context(mock.patch.multiple(streams, Caller=network.Caller, Listener=network.Listener))
         stack.enter_context(mock.patch.multiple(wire, encode=lambda one: one, decode=lambda one: one, GREETING=()))
-        stack.enter_context(mock.patch.object(agreement, "_divide", _divide))
+        for patch in shortcuts.list_patches() if fast else ():
+            stack.enter_context(patch)
+        stack.callback(logging.disable, logging.root.manager.disable)
         logging.disable(logging.CRITICAL)
-        stack.callback(logging.disable, logging.NOTSET)
         yield
 
 
 class Cluster(World):
     """Directors d1, d2, ... with falling priorities, all off."""
 
-    def __init__(self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0):
+    def __init__(self, seed, count, *, shared=False, preempt=True, pings=False, advert_int=1.0, linked=True):
         super().__init__(seed)
-        self.shared, self.preempt, self.pings = shared, preempt, pings
+        self.shared, self.preempt, self.pings, self.linked = shared, preempt, pings, linked
         for number in range(1, count + 1):
             own = {"name": f"d{number}", "priority": 220 - 40 * number, "source": packed(f"192.0.2.{number}")}
-            common = {"version": 3, "vrid": 51, "addresses": (VIP,), "linked": True, "preempt": preempt}
+            addresses = (VIP, ROUTE_SOURCES[0], ROUTE)
+            common = {"version": 3, "vrid": 51, "addresses": addresses, "linked": linked, "preempt": preempt}
             self.add(own["name"], Settings(advert_int=advert_int, **own, **common))
         self.keys, self.weights, self.reached = (dict.fromkeys(self.nodes, value) for value in (KEY, 1, 2))
         self.machines, self.listeners = {}, {}
+        self.watched = set()
+        """The stopped VRRP processes that their parent can replace."""
         self.cut_off, self.deaf, self.unflooded, self.cut_links = set(), set(), set(), set()
         """Directors in another partition than the gateway; that receive nothing; that get no frames to the shared MAC
         address; pairs without a link."""
@@ -83,11 +89,14 @@ class Cluster(World):
 
     def give(self, name, event):
         machine = self.machines[name]
+        if isinstance(event, AdvertReceived) and not event.priority:
+            event = replace(event, priority=machine.last_resort.interpret(machine.router, event.priority))
         if isinstance(event, (AdvertReceived, TimerExpired)):
             machine.returning.check_pause(name, self.now)
         before = self.routers[name].state
         super().give(name, event)
         if isinstance(event, AdvertReceived):
+            self._excuse_stale_entry(machine, event.source, before)
             machine.counters["advert_received"] += 1
             if event.priority < machine.router.priority:
                 machine.returning.heard_lower(name)
@@ -95,6 +104,20 @@ class Cluster(World):
             machine.returning.moved({name: before})
             machine.shared.request_update()
             machine.send(messages.VrrpStates({name: machine.router.state.value}))
+
+    def _excuse_stale_entry(self, machine, source, before):
+        """A limit in docs/guarantees.md. Without the link, a master that has never heard the winner of a partition
+        steps down in silence, as with plain VRRP. The gateway then has to ask again.
+        """
+        is_stranger = source not in machine.heard
+        machine.heard.add(source)
+        stepped_down = before is State.MASTER and machine.router.state is State.BACKUP
+        if is_stranger and stepped_down and not self.linked and self.neighbour == machine.name:
+            winner = next(name for name, node in self.nodes.items() if node.settings.source == source)
+            if (
+                winner in self.routers and self.now - self.routers[winner].since > 2 * self.delay
+            ):  # else it is a preemption, with announcements
+                self.neighbour = winner
 
     def advertise(self, name):
         router = self.routers[name]
@@ -105,10 +128,21 @@ class Cluster(World):
         if not isinstance(effect, (SetAddresses, RemoveAddresses, Announce)):
             super()._execute(name, effect)
         elif isinstance(effect, Announce):
-            if not self.shared:
-                self.announce(name, name)
-        elif not self.shared:
-            self.machines[name].kernel.has_address = isinstance(effect, SetAddresses)
+            if not self.shared and VIP in effect.addresses:
+                self.announce(name, name, effect.repeat)
+        else:
+            kernel, sets = self.machines[name].kernel, isinstance(effect, SetAddresses)
+            kernel.has_route = sets and (kernel.has_route or ROUTE in effect.addresses)
+            if not self.shared and VIP in effect.addresses:
+                kernel.has_address = sets
+
+    def _encode(self, name, priority):
+        """Adverts travel as values: test_scenarios.py has their bytes."""
+        settings = self.routers[name].settings
+        return AdvertReceived(priority, settings.advert_int, settings.source)
+
+    def _parse(self, _name, datagram):
+        return datagram
 
     def _measure(self, until):
         """guarantees.py judges instead."""
@@ -125,15 +159,15 @@ class Cluster(World):
             powered
             and self._hears(one, other)
             and self._hears(other, one)
-            and frozenset((one, other)) not in self.cut_links
+            and not (self.cut_links and frozenset((one, other)) in self.cut_links)
         )
 
     def is_reachable(self, name):
         """From the gateway."""
         return name in self.machines and self.nodes[name].linked and name not in self.cut_off
 
-    def announce(self, name, mac):
-        if self.is_reachable(name) and self.random.random() >= self.loss:
+    def announce(self, name, mac, repeat=1):
+        if self.is_reachable(name) and self.random.random() >= self.loss**repeat:
             self.neighbour = mac
 
     def send_beacon(self, sender, beacon):
@@ -152,15 +186,21 @@ class Cluster(World):
         flooded = (name for name in self.machines if self.is_reachable(name) and name not in self.unflooded)
         return [name for name in flooded if cell in self.machines[name].kernel.accepted]
 
+    def are_all_answered(self, mac):
+        if mac != SHARED_MAC:
+            return bool(self.find_answering(0, mac))
+        flooded = (name for name in self.machines if self.is_reachable(name) and name not in self.unflooded)
+        return _cover_clients(*(self.machines[name].kernel.accepted for name in flooded))
+
     def check_answers(self):
         """No client is answered twice, unless plain VRRP could have two masters too."""
-        if self.loss or self.deaf or self.now < self.split_until:
+        if not self.shared or self.loss or self.deaf or self.now < self.split_until:
             return
         taken = {}
         for name, machine in self.machines.items():
             if self.is_reachable(name) and name not in self.unflooded:
                 for other, cells in taken.items():
-                    if not _are_disjoint(cells, machine.kernel.accepted):
+                    if cells & machine.kernel.accepted:
                         raise BrokenGuaranteeError(f"twice: {name} and {other} answer a client at {self.now:.3f}")
                 taken[name] = machine.kernel.accepted
 
@@ -175,13 +215,19 @@ class Cluster(World):
             kernel.connections.add(opened)
             self.at(self.now + SYNC_DELAY, lambda kernel=kernel: self._sync(kernel, opened))
         self.connections.pop(opened - 60, None)
-        answering = {cell: self.find_answering(cell, self.neighbour) for cell in set(self.connections.values())}
         for number, cell in list(self.connections.items()):
-            for name in answering[cell]:
+            for name in self._find_receivers(number, cell):
                 reset = self._is_reset(name, number) and self.connections.pop(number, None) is not None
                 known = reset and any(number in each.kernel.connections for each in self.machines.values())
                 if known and not self._is_unprotected(name, number):
                     self.lost.append((self.now, name))
+
+    def _find_receivers(self, number, cell):
+        """The directors that get a connection's packet; none if all know it."""
+        for machine in self.machines.values():
+            if number not in machine.kernel.connections:
+                return self.find_answering(cell, self.neighbour)
+        return ()
 
     def _is_unprotected(self, name, number):
         """A limit in docs/guarantees.md: the sync daemon has not sent it yet, and nft is still setting the filter."""
