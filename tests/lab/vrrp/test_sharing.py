@@ -97,7 +97,7 @@ def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segme
     expected = judge.Expected("agent", (VIP,))
     with segment.directors["d1"]:
         watching = observer.Observer(expected, ["eth0"])
-        after = watching.look(2)
+        after = watching.observe(2)
         watching.close()
     assert judge.holders(after, VIP) == {judge.SELF, "02:4c:56:53:04:33"}
     assert judge.complaints(judge.View(), after, after, expected) == ()
