@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Returns all directors of each cluster, and its real servers, to one revision that all of them have confirmed: the last one if
 # they differ, otherwise the one before. It is a change like any other: watched, and reverted if service gets worse.
+# It ends with the verdict.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
 
@@ -71,3 +72,35 @@
 
 - name: Finish the change
   ansible.builtin.import_playbook: plays/finish.yml
+
+# The description is that of the revision that was left, so the verdict goes by the directors' files.
+- name: Read what the directors run now
+  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  gather_facts: false
+  tags: [directors, real_servers]
+  tasks:
+    - name: Read the file of the director
+      lvs.cluster.director_info:
+      register: lvs_running
+
+    - name: Describe the clusters
+      ansible.builtin.set_fact:
+        lvs_running_clusters: "{{ hostvars | lvs.cluster.change_plan(groups, 'running') }}"
+      run_once: true
+
+- name: Report whether the clusters serve
+  hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
+    + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
+  gather_facts: false
+  ignore_unreachable: true
+  tags: [directors, real_servers]
+  vars_files: [vars/health.yml]
+  tasks:
+    - name: Examine the hosts and report
+      ansible.builtin.import_tasks: tasks/examine.yml
+      vars:
+        health_changed: true
+        health_expected: >-
+          {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('lvs_running_clusters', 'defined')
+          | map(attribute='lvs_running_clusters') | first | default({}) }}
+      when: not ansible_check_mode

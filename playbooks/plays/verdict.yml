@@ -9,6 +9,7 @@
   tags: [directors, real_servers]
   vars_files: [../vars/health.yml]
   vars:
+    health_advice: "{{ hostvars | lvs.cluster.change_plan(groups, 'advice') }}"
     health_changed: >-
       {% set hosts = ansible_play_hosts | map('extract', hostvars) | list
       %}{{ hosts | selectattr('director_looked.settled', 'defined') | rejectattr('director_looked.settled') | list | length

@@ -11,6 +11,6 @@
 
 - name: Show the verdict
   ansible.builtin.debug:
-    msg: "{{ health_verdict.lines }}"
+    msg: "{{ health_verdict.lines + (health_advice | default([]) if health_verdict.dark else []) }}"
   failed_when: health_required | bool or (health_strict | default(false) and not health_verdict.serves)
   run_once: true

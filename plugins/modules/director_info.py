@@ -41,6 +41,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+expected:
+  description: What the director's file needs, for M(lvs.cluster.cluster_probe). Its keys are internal.
+  type: dict
+  returned: success
 director:
   description: The state of the director.
   type: dict
@@ -107,6 +111,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ServiceError, ask_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError, has_systemd
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record
@@ -143,6 +148,7 @@ def main() -> None:
     module.exit_json(
         changed=False,
         standing=standing.dump(),
+        expected=expectations.derive(document) if document else None,
         director=readable(
             {
                 "engine": engine,

@@ -120,11 +120,12 @@ def settle(*, release: bool) -> str:
         if time.monotonic() > ends:
             raise ChangeError(f"an earlier change is still pending after {SETTLE_TIMEOUT:.0f} s: {_JOURNAL}")
         state = read_state()
-        order = CONFIRM if release and state.get("hold") else REVERT
-        token = str(state.get("token", "")).encode()
-        if token and file_io.content(order) != token:
-            write_private(order, token)
-        message = "" if order == CONFIRM else "an earlier change was not confirmed: it was ended first"
+        if state.get("state") != watch.CONFIRMED:  # otherwise the guard is about to end
+            order = CONFIRM if release and state.get("hold") else REVERT
+            token = str(state.get("token", "")).encode()
+            if token and file_io.content(order) != token:
+                write_private(order, token)
+            message = "" if order == CONFIRM else "an earlier change was not confirmed: it was ended first"
         time.sleep(0.1)
     if undo.armed():
         undo.take_back()

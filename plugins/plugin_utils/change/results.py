@@ -12,9 +12,10 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import Standing, load_routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.progress import Director, Progress, Step
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
 
 Variables = Mapping[str, Any]
 NOBODY = ["ungrouped", "!ungrouped"]
@@ -177,3 +178,25 @@ class Plan:
     def report(self) -> str:
         """Why the change failed, and where each host stands."""
         return self._progress.format_report()
+
+    def advice(self) -> list[str]:
+        """The lines to add to the verdict on a cluster that does not serve."""
+        directors = self._progress.directors.values()
+        has_replaced = any(one.has_finished and one.initial and one.initial.engine for one in directors)
+        return ["The change stays in force; lvs.cluster.rollback undoes it."] if has_replaced else []
+
+    def running(self) -> dict[str, Description]:
+        """The clusters as the directors' own files describe them, for the verdict after a rollback.
+
+        A director that was not reached is described like another one, so that the verdict names it.
+        """
+        clusters: dict[str, Description] = {}
+        for name, hosts in self._known.clusters().items():
+            files = {host: (self._known.variables(host).get("lvs_running") or {}).get("expected") for host in hosts}
+            sample = next(filter(None, files.values()), None)
+            if sample:
+                clusters[name] = {
+                    "directors": {host: inventory.plain(files[host] or sample) for host in hosts},
+                    "addresses": {host: self._known.addresses(host) for host in hosts},
+                }
+        return clusters

@@ -144,8 +144,8 @@ def _check_way_back(survey: Survey, host: str, path: Path, server: Server, servi
     way = f"go to {gateway}{', an address of its own,' if is_own else ''}" if gateway else "have no gateway"
     cause = f"its answers {way} and do not pass {' or '.join(serving)}, as NAT needs"
     remedy = (
-        f"give the directors a virtual address in the network of {server['address']} as the gateway, list"
-        f" {server['address']} in this host's lvs_address, and run lvs.cluster.site"
+        f"the directors need a virtual address without services in the network of {server['address']} as the gateway,"
+        f" and this host needs {server['address']} in its lvs_address; then run lvs.cluster.site"
     )
     return [Finding(ERROR, "no-way-back", cause, remedy)]
 

@@ -48,6 +48,7 @@ def test_a_joint_change_loses_no_request(site):
         output = site.change(instance=JOINT, servers=["r1", "r2"])
     assert "d2 (held), then d1" in output
     assert "s3cr3t" not in output
+    assert "an earlier change" not in output
     assert all("virtual_router_id 52" in text for text in site.read("/etc/keepalived/keepalived.conf"))
     site.revision()
 
@@ -58,6 +59,7 @@ def test_a_rollback_is_joint_too_and_includes_the_real_servers(site):
     with site.undisturbed(lost=IN_FLIGHT):
         play = site.start("rollback")
         assert play.good, play.output + site.journals()
+    assert "1 of 1 servers up; clients'' path OK on r1" in play.output, play.output
     site.variables.update(instance={}, servers=["r1"])
     assert site.revision() != before
     assert site.prepared() == ["r1"]

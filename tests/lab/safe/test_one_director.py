@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent's files outlast a power cut right after the play, and a play repairs them: `make safe`."""
+"""What needs only one director: a power cut right after the play, a damaged agent, a rollback's verdict. `make safe`."""
 
 from __future__ import annotations
 
@@ -45,3 +45,12 @@ def test_a_play_replaces_an_agent_that_cannot_start(site):
     site.cluster.ssh("d1", "systemctl stop lvs-agent; rm -r /usr/local/lib/lvs-agent/current/lvs_agent/parent")
     site.change()
     site.wait_for_holder("d1")
+
+
+def test_neither_a_change_nor_a_rollback_is_green_on_a_dark_site(site):
+    closed = {"lvs_verify_ports": [81], "lvs_require_serving": True}
+    for play in ("site", "rollback"):
+        run = site.start(play, director_sysctls={"net.ipv4.ip_nonlocal_bind": 1}, **closed)
+        assert not run.good, run.output
+        assert "the cluster DOES NOT SERVE: d1: error[no-listener]" in run.output, run.output
+        assert ("lvs.cluster.rollback undoes it" in run.output) == (play == "site")
