@@ -72,6 +72,7 @@ class ActionModule(ActionBase):
         if out.errors:
             result.update(failed=True, msg="\n".join([*out.errors, *warnings]))
         else:
+            digests = {host: one["digest"] for host, one in directors.items()}
             result.update(
                 changed=False,
                 findings=out.warnings,
@@ -81,7 +82,7 @@ class ActionModule(ActionBase):
                 directors=directors,
                 local_nodes=check.local_nodes(out.documents, known),
                 real_servers=memberships,
-                expected=survey.describe_clusters(out.documents, known) if args["directors"] is None else {},
+                expected=survey.describe_clusters(out.documents, known, digests) if directors else {},
             )
         return result
 

@@ -77,4 +77,7 @@ def read_standing(director: DirectorState, path: str) -> Standing:
     """Where this director stands."""
     history = read_history(path)
     present = capture(director, history, Revision("", path, None, {path: original_state.read_file_state(path)}))
-    return state_io.make_standing(present, history, own_addresses())
+    standing = state_io.make_standing(present, history, own_addresses())
+    if not director.engine and history and history_io.is_in_place(history[0], history[0].engine):
+        return replace(standing, stopped=history[0].id)
+    return standing

@@ -76,7 +76,8 @@ def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None
 def find_previous(options: Options, director: DirectorState) -> Revision:
     """The stored revision with the id in `change`, or else the last one that is not in place. Raises ChangeError."""
     history, name = present_io.read_history(options["path"]), options["change"].get("revision")
-    present = present_io.read_standing(director, options["path"]).revision
+    standing = present_io.read_standing(director, options["path"])
+    present = standing.stopped or standing.revision
     for revision in history:
         if revision.id == name if name else revision.id != present and revision.entry.runs:
             return revision

@@ -96,7 +96,8 @@ class Standing:
     """Where a director stands.
 
     revision: the id of what it runs. holds: its virtual addresses at the moment. pending: whether a change is neither
-    confirmed nor reverted. history: the confirmed revisions, the one that was in use last comes first.
+    confirmed nor reverted. history: the confirmed revisions, the one that was in use last comes first. stopped: if no
+    engine runs, the id of the confirmed revision whose files are in place.
     """
 
     revision: str = ""
@@ -106,6 +107,7 @@ class Standing:
     pending: bool = False
     hold: Hold | None = None
     history: tuple[Entry, ...] = ()
+    stopped: str = ""
 
     @classmethod
     def load(cls, data: Mapping[str, Any]) -> Standing:
@@ -115,8 +117,8 @@ class Standing:
             for row in data["history"]
         )
         routers, hold = load_routers(data["routers"]), Hold.load(data["hold"])
-        holds = tuple(data["holds"])
-        return cls(str(data["revision"]), str(data["engine"]), holds, routers, bool(data["pending"]), hold, history)
+        revision, engine, holds = str(data["revision"]), str(data["engine"]), tuple(data["holds"])
+        return cls(revision, engine, holds, routers, bool(data["pending"]), hold, history, str(data["stopped"]))
 
     def dump(self) -> dict[str, Any]:
         """The JSON document that `load` reads."""

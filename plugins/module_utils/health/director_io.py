@@ -56,11 +56,12 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
     instances, findings, messages = _read_engine(engine, expected)
     findings += director_checks.check_director(expected, facts)
     findings += _check_ports(expected, options.ports, facts)
-    revision, _space, digest = host_io.read_text(REVISION_FILE).partition(" ")
+    revision, _space, confirmed = host_io.read_text(REVISION_FILE).partition(" ")
+    digest = file_io.digest(file_io.content(options.path) or b"")
     if undo.armed():
         cause = "a change is not confirmed, and will be reverted unless a play finishes it"
         findings.append(Finding(WARNING, "change-pending", cause, "run lvs.cluster.site"))
-    elif revision and digest != file_io.digest(file_io.content(options.path) or b""):
+    elif revision and digest != confirmed:
         cause = f"{options.path} was changed after revision {revision}, and the next play will overwrite it"
         findings.append(Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it"))
         revision = ""
@@ -70,6 +71,7 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
     return links, {
         "engine": engine,
         "revision": revision,
+        "digest": digest,
         "holds": holds,
         "configured": configured,
         "local": [] if is_floating else host_io.read_local_networks(),

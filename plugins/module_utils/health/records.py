@@ -102,10 +102,12 @@ class Expected(TypedDict):
 
 
 class Description(TypedDict):
-    """One cluster. directors: what each expects, in the inventory's order. addresses: their own addresses."""
+    """One cluster. directors: what each expects, in the inventory's order. addresses: their own addresses. digests:
+    those of the files that the description gives them, if known."""
 
     directors: dict[str, Expected]
     addresses: dict[str, list[str]]
+    digests: dict[str, str]
 
 
 class Link(TypedDict):
@@ -137,12 +139,14 @@ class Neighbours(TypedDict):
 class DirectorReport(TypedDict):
     """The state of a director.
 
-    configured: the virtual addresses that its present file has. local: networks that it accepts by a route. table: the
-    weights in the kernel, by service and server address. reasons: why a server fails, by `service address`.
+    digest: that of its present file. configured: the virtual addresses that this file has. local: networks that it
+    accepts by a route. table: the weights in the kernel, by service and server address. reasons: why a server fails, by
+    `service address`.
     """
 
     engine: str
     revision: str
+    digest: str
     holds: list[str]
     configured: list[str]
     local: list[str]

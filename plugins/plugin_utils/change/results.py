@@ -198,5 +198,6 @@ class Plan:
                 clusters[name] = {
                     "directors": {host: inventory.plain(files[host] or sample) for host in hosts},
                     "addresses": {host: self._known.addresses(host) for host in hosts},
+                    "digests": {},
                 }
         return clusters

@@ -138,12 +138,12 @@ def choose_rollback(standings: Standings) -> str:
     """The id of the revision that a rollback goes to. Raises RefusalError.
 
     If the directors run different revisions or files that were changed by hand, it is the last one that all have
-    confirmed. Otherwise it is the one that was in use before.
+    confirmed. Otherwise it is the one that was in use before. An engine that does not run is no difference.
     """
     known = {host: standing for host, standing in standings.items() if standing and standing.history}
     histories = [{entry.id: entry for entry in one.history if entry.runs} for one in known.values()]
     common = [name for name in (histories[0] if histories else ()) if all(name in other for other in histories)]
-    running = {one.revision for one in known.values()}
+    running = {one.stopped or one.revision for one in known.values()}
     if len(running) == 1:
         common = [name for name in common if name not in running]
     elif running & set(common):

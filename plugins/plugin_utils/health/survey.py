@@ -45,12 +45,15 @@ class Owner(NamedTuple):
     name: str
 
 
-def describe_clusters(documents: Mapping[str, model.Document], inventory: Inventory) -> dict[str, Description]:
-    """The description of each cluster by its name."""
+def describe_clusters(
+    documents: Mapping[str, model.Document], inventory: Inventory, digests: Mapping[str, str] | None = None
+) -> dict[str, Description]:
+    """The description of each cluster by its name. digests: those of the directors' files."""
     return {
         name: {
             "directors": {host: expectations.derive(documents[host]) for host in hosts},
             "addresses": {host: inventory.addresses(host) for host in hosts},
+            "digests": {host: digests[host] for host in hosts} if digests else {},
         }
         for name, hosts in inventory.clusters().items()
         if all(host in documents for host in hosts)
@@ -65,6 +68,7 @@ class Survey:
     ) -> None:
         self.name, self.reports, self.ignored = name, reports, ignored
         self.expected, self.addresses = description["directors"], description["addresses"]
+        self.digests = description.get("digests", {})
         examined = {host: reports[host]["director"] for host in self.expected if host in reports}
         self.directors: dict[str, DirectorReport] = {host: report for host, report in examined.items() if report}
         self.missing = [host for host in self.expected if host not in self.directors]

@@ -57,7 +57,7 @@ def judge_cluster(survey: Survey, *, after_change: bool = False) -> Verdict:
     lines += [result.text for _receivers, result in results.values()]
     problems += [problem for _receivers, result in results.values() for problem in result.problems]
     unchecked = list(dict.fromkeys(name for _receivers, result in results.values() for name in result.unchecked))
-    problems += [*_list_director_problems(survey, serving), *_compare_revisions(survey)]
+    problems += [*_list_director_problems(survey, serving), *_compare_revisions(survey), *_compare_files(survey)]
     problems = [problem for problem in dict.fromkeys(problems) if problem.finding.code not in survey.ignored]
     serves = not any(problem.finding.level == ERROR for problem in problems)
     lines += [f"not examined: {', '.join(survey.missing)}"] if survey.missing else []
@@ -91,6 +91,15 @@ def _compare_revisions(survey: Survey) -> Iterator[Problem]:
         listed = ", ".join(f"{host} {revision}" for host, revision in revisions.items())
         cause = f"the directors run different revisions: {listed}"
         yield Problem("", Finding(WARNING, "revisions-differ", cause, "run lvs.cluster.site for all directors"))
+
+
+def _compare_files(survey: Survey) -> Iterator[Problem]:
+    """The verdict goes by the description, which directors may not run, as after a rollback."""
+    for host, report in survey.directors.items():
+        if report["revision"] and host in survey.digests and report["digest"] != survey.digests[host]:
+            cause = f"revision {report['revision']} has another file than the description, by which this verdict goes"
+            remedy = "run lvs.cluster.site, or restore the description of that revision"
+            yield Problem(host, Finding(WARNING, "not-applied", cause, remedy))
 
 
 def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) -> Iterator[Problem]:

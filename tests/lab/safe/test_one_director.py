@@ -41,6 +41,14 @@ def test_the_agent_starts_after_a_power_cut(site):
     site.wait_for_holder("d1")
 
 
+def test_verify_says_that_the_description_was_not_applied(site):
+    assert "not-applied" not in site.start("verify").output
+    assert (
+        "d1: warning[not-applied]"
+        in site.start("verify", lvs_cluster={"vrrp_instances": [{**INSTANCE, "priority": 9}]}).output
+    )
+
+
 def test_a_play_replaces_an_agent_that_cannot_start(site):
     site.cluster.ssh("d1", "systemctl stop lvs-agent; rm -r /usr/local/lib/lvs-agent/current/lvs_agent/parent")
     site.change()
@@ -50,7 +58,9 @@ def test_a_play_replaces_an_agent_that_cannot_start(site):
 def test_neither_a_change_nor_a_rollback_is_green_on_a_dark_site(site):
     closed = {"lvs_verify_ports": [81], "lvs_require_serving": True}
     for play in ("site", "rollback"):
+        site.run("systemctl stop lvs-agent" if play == "rollback" else "true")
         run = site.start(play, director_sysctls={"net.ipv4.ip_nonlocal_bind": 1}, **closed)
         assert not run.good, run.output
         assert "the cluster DOES NOT SERVE: d1: error[no-listener]" in run.output, run.output
         assert ("lvs.cluster.rollback undoes it" in run.output) == (play == "site")
+    assert site.read("/proc/sys/net/ipv4/ip_nonlocal_bind") == ["0\n"]

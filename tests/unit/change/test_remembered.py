@@ -72,3 +72,13 @@ def test_where_a_rollback_goes(directors, revision):
             choose_rollback(standings)
     else:
         assert choose_rollback(standings) == revision
+
+
+@pytest.mark.parametrize(("stopped", "revision"), [("bad", "good"), ("", "bad")])
+def test_a_stopped_engine_makes_a_rollback_go_no_less_far_unless_its_file_was_edited(stopped, revision):
+    history = (Entry("bad", 2.0, True, (), None), Entry("good", 1.0, True, (), None))
+    standings = {
+        "d1": Standing("bad", "agent", history=history),
+        "d2": Standing("none", history=history, stopped=stopped),
+    }
+    assert choose_rollback(standings) == revision
