@@ -73,21 +73,6 @@
 - name: Finish the change
   ansible.builtin.import_playbook: plays/finish.yml
 
-# The description is that of the revision that was left, so the verdict goes by the directors' files.
-- name: Read what the directors run now
-  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
-  gather_facts: false
-  tags: [directors, real_servers]
-  tasks:
-    - name: Read the file of the director
-      lvs.cluster.director_info:
-      register: lvs_running
-
-    - name: Describe the clusters
-      ansible.builtin.set_fact:
-        lvs_running_clusters: "{{ hostvars | lvs.cluster.change_plan(groups, 'running') }}"
-      run_once: true
-
 - name: Report whether the clusters serve
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
@@ -95,12 +80,9 @@
   ignore_unreachable: true
   tags: [directors, real_servers]
   vars_files: [vars/health.yml]
+  vars:
+    health_changed: true
   tasks:
-    - name: Examine the hosts and report
-      ansible.builtin.import_tasks: tasks/examine.yml
-      vars:
-        health_changed: true
-        health_expected: >-
-          {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('lvs_running_clusters', 'defined')
-          | map(attribute='lvs_running_clusters') | first | default({}) }}
+    - name: Judge what the directors run now
+      ansible.builtin.import_tasks: tasks/running.yml
       when: not ansible_check_mode

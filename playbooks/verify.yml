@@ -22,5 +22,13 @@
     health_strict: true
     health_changed: false
   tasks:
-    - name: Examine the hosts and report
-      ansible.builtin.import_tasks: tasks/examine.yml
+    - name: Examine the hosts
+      ansible.builtin.import_tasks: tasks/probe.yml
+
+    - name: Judge the description, or the revision that runs instead
+      ansible.builtin.include_tasks: "tasks/{{ 'running' if health_others | length > 0 else 'verdict' }}.yml"
+      vars:
+        health_others: >-
+          {{ site_check.directors | map('extract', hostvars) | selectattr('health_probed.report.director.revision', 'defined')
+          | map(attribute='health_probed.report.director') | selectattr('revision')
+          | rejectattr('digest', 'in', site_check.directors.values() | map(attribute='digest') | list) | list }}

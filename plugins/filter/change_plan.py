@@ -9,7 +9,7 @@ name: change_plan
 short_description: Decide the next step of a change of directors
 version_added: 0.1.0
 description:
-  - This filter is internal to the playbooks C(lvs.cluster.site) and C(lvs.cluster.rollback), and may change.
+  - This filter is internal to the playbooks C(site), C(rollback) and C(verify), and may change.
   - It reads the results that their earlier plays have registered.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -49,7 +49,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import invento
 
 
 def change_plan(
-    hostvars: Mapping[str, Any] | None, groups: Mapping[str, Sequence[str]], question: str, *arguments: str
+    hostvars: Mapping[str, Any] | None, groups: Mapping[str, Sequence[str]], question: str, *arguments: object
 ) -> object:
     """The answer of the method `question` of results.Plan. --syntax-check and --list-hosts have no hostvars."""
     if hostvars is None:

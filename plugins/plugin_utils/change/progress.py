@@ -213,7 +213,8 @@ class Progress:
         for host, director in self.directors.items():
             now, before = director.latest, director.initial
             if now is None or before is None:
-                lines.append(f"{host}: not reached; it reverts an unconfirmed change by itself")
+                state = "lost; it reverts an unconfirmed change by itself" if before else "not reached, and not changed"
+                lines.append(f"{host}: {state}")
                 continue
             revision = "no engine" if not now.engine else f"revision {now.revision}"
             since = "reverted" if director.reverted else "as before" if now.revision == before.revision else "CHANGED"

@@ -185,19 +185,30 @@ class Plan:
         has_replaced = any(one.has_finished and one.initial and one.initial.engine for one in directors)
         return ["The change stays in force; lvs.cluster.rollback undoes it."] if has_replaced else []
 
-    def running(self) -> dict[str, Description]:
-        """The clusters as the directors' own files describe them, for the verdict after a rollback.
+    def running(self, results: Sequence[Variables]) -> dict[str, Description]:
+        """The clusters as the directors run them. results: those of director_info, in a loop over directors.
 
-        A director that was not reached is described like another one, so that the verdict names it.
+        A file counts if it is a confirmed revision. An edit by hand may be the fault, so other directors are described
+        like one that has such a file, or else as in the inventory.
         """
+        files = {one["item"]: one["expected"] for one in results if _runs_confirmed(one)}
         clusters: dict[str, Description] = {}
         for name, hosts in self._known.clusters().items():
-            files = {host: (self._known.variables(host).get("lvs_running") or {}).get("expected") for host in hosts}
-            sample = next(filter(None, files.values()), None)
-            if sample:
+            checks = (self._known.variables(host).get("site_check") or {} for host in hosts)
+            described = next((one["expected"][name] for one in checks if name in one.get("expected", ())), {})
+            known = {host: files[host] for host in hosts if host in files} or described.get("directors")
+            if known:
+                sample = next(iter(known.values()))
                 clusters[name] = {
-                    "directors": {host: inventory.plain(files[host] or sample) for host in hosts},
+                    "directors": {host: inventory.plain(known.get(host, sample)) for host in hosts},
                     "addresses": {host: self._known.addresses(host) for host in hosts},
-                    "digests": {},
+                    "digests": inventory.plain(described.get("digests", {})),
                 }
         return clusters
+
+
+def _runs_confirmed(result: Variables) -> bool:
+    if not result.get("expected"):
+        return False
+    standing = Standing.load(result["standing"])
+    return bool(standing.history) and standing.history[0].id in (standing.revision, standing.stopped)

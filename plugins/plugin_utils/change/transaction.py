@@ -60,7 +60,10 @@ def plan_turns(
                   if any(old.matches(router) for router in routers)}  # fmt: skip
     # Of two holders, the one that needs no joint change is the one that the others catch up with.
     holder = max(known, key=lambda host: (len(addresses & set(known[host].holds)), not changes.get(host)), default="")
-    if not changes.get(holder) or not addresses & set(known[holder].holds):
+    is_held = bool(known) and bool(addresses & set(known[holder].holds))
+    if not force and (changes.get(holder) or not is_held):  # otherwise they catch up with the holder
+        _check_reached(standings, sorted({word for one in changes.values() for each in one.values() for word in each}))
+    if not changes.get(holder) or not is_held:
         return tuple(Turn(host) for host in order)
     held = {
         host: tuple(one.name for one in targets[host] if any(one.matches(router) for router in routers))
@@ -68,26 +71,23 @@ def plan_turns(
         if host != holder
     }
     if not force:
-        _check_joint(standings, targets, holder, held, sorted({w for one in changes[holder].values() for w in one}))
+        _check_holder(targets, holder, held)
     expects = digest_routers(targets[holder])
     turns = [Turn(host, Hold(names, holder, expects) if names else None) for host, names in held.items()]
     return (*turns, Turn(holder))
 
 
-def _check_joint(
-    standings: Standings,
-    targets: Mapping[str, Sequence[Router]],
-    holder: str,
-    held: Mapping[str, Sequence[str]],
-    words: Sequence[str],
-) -> None:
+def _check_reached(standings: Standings, words: Sequence[str]) -> None:
     missing = [host for host, standing in standings.items() if standing is None]
-    if missing:
+    if missing and words:
         raise RefusalError(
             f"{', '.join(words)} must change on all directors together, but this play does not reach"
             f" {', '.join(missing)}, which would become a second master. Run it when all directors can be reached, and"
             f" without --limit; or keep {', '.join(missing)} off the network until a later play and set {FORCE}=true"
         )
+
+
+def _check_holder(targets: Mapping[str, Sequence[Router]], holder: str, held: Mapping[str, Sequence[str]]) -> None:
     for host, names in held.items():
         for router in targets[host]:
             if router.name in names and not any(router.matches(one) for one in targets[holder]):

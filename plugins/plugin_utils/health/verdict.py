@@ -94,11 +94,11 @@ def _compare_revisions(survey: Survey) -> Iterator[Problem]:
 
 
 def _compare_files(survey: Survey) -> Iterator[Problem]:
-    """The verdict goes by the description, which directors may not run, as after a rollback."""
+    """Directors may not run the description, as after a rollback."""
     for host, report in survey.directors.items():
         if report["revision"] and host in survey.digests and report["digest"] != survey.digests[host]:
-            cause = f"revision {report['revision']} has another file than the description, by which this verdict goes"
-            remedy = "run lvs.cluster.site, or restore the description of that revision"
+            cause = f"it runs revision {report['revision']}, whose file is not that of the description"
+            remedy = "after a rollback, restore the description of that revision; otherwise run lvs.cluster.site"
             yield Problem(host, Finding(WARNING, "not-applied", cause, remedy))
 
 

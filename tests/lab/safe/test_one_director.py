@@ -41,12 +41,12 @@ def test_the_agent_starts_after_a_power_cut(site):
     site.wait_for_holder("d1")
 
 
-def test_verify_says_that_the_description_was_not_applied(site):
+def test_verify_judges_what_runs_if_the_description_was_not_applied(site):
     assert "not-applied" not in site.start("verify").output
-    assert (
-        "d1: warning[not-applied]"
-        in site.start("verify", lvs_cluster={"vrrp_instances": [{**INSTANCE, "priority": 9}]}).output
-    )
+    run = site.start("verify", lvs_cluster={"vrrp_instances": [{**INSTANCE, "virtual_ipaddress": ["10.8.0.90/24"]}]})
+    assert run.good, run.output
+    assert "10.8.0.80: held by d1" in run.output
+    assert "d1: warning[not-applied]" in run.output
 
 
 def test_a_play_replaces_an_agent_that_cannot_start(site):

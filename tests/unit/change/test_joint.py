@@ -112,9 +112,10 @@ def test_a_director_whose_engine_stopped_on_the_new_revision_is_reverted_jointly
     assert [(turn.host, bool(turn.hold)) for turn in turns] == [("d2", True), ("d1", False)]
 
 
-def test_a_joint_change_needs_all_directors():
+@pytest.mark.parametrize("standing", [MASTER, Standing("r", "agent", (), OLD)], ids=["holder", "backup"])
+def test_a_joint_change_needs_all_directors(standing):
     with pytest.raises(RefusalError, match=r"virtual_router_id must change on all .* reach d2.*director_force=true"):
-        plan_turns({"d1": MASTER, "d2": None}, {"d1": NEW}, [], force=False)
+        plan_turns({"d1": standing, "d2": None}, {"d1": NEW}, [], force=False)
 
 
 def test_an_instance_is_not_held_on_all_its_directors():
