@@ -195,7 +195,9 @@ class Plan:
         clusters: dict[str, Description] = {}
         for name, hosts in self._known.clusters().items():
             checks = (self._known.variables(host).get("site_check") or {} for host in hosts)
-            described = next((one["expected"][name] for one in checks if name in one.get("expected", ())), {})
+            described: Variables = next(
+                (one["expected"][name] for one in checks if name in one.get("expected", ())), {}
+            )
             known = {host: files[host] for host in hosts if host in files} or described.get("directors")
             if known:
                 sample = next(iter(known.values()))
