@@ -17,6 +17,8 @@ from netns import wait
 
 pytestmark = pytest.mark.hosts
 
+NO_SHARED_CONNECTION = "ansible_ssh_args=-o BatchMode=yes\n"  # by default the preview would use that of `adopt`
+
 
 @pytest.fixture(scope="module")
 def cluster():
@@ -37,7 +39,7 @@ def test_adopt_fails_if_its_preview_reaches_no_host(cluster):
     """The preview does not get the options of the command, and without this one ssh fails."""
     folder = cluster.folder.parent
     inventory = (folder / "lab/inventory.ini").read_text()
-    (folder / "closed.ini").write_text(inventory.partition("ansible_ssh_args=")[0])
+    (folder / "closed.ini").write_text(inventory.partition("ansible_ssh_args=")[0] + NO_SHARED_CONNECTION)
     options = f"-e adopt_dest=unseen --ssh-extra-args='-F {cluster.folder}/ssh_config'"
     done = run(cluster, folder, f"ansible-playbook -i closed.ini lvs.cluster.adopt {options}")
     assert done.returncode == 2, done.stdout
