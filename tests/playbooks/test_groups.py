@@ -83,7 +83,7 @@ def test_groups_with_names_of_their_own(tmp_path):
     status, said = run(tmp_path, tmp_path / "play.yml", "lbs", **names)
     assert status == 0, said
     assert [f"<{part.split('>')[0]}>" for part in said.split("<")[1:]] == expected
-    assert len(expected) == len(NAMES) + 1, "upgrade has a second play, for its verdict"
+    assert len(expected) == len(NAMES) + 2, "upgrade and rollback have a second play, for the verdict"
 
 
 DEAD = {

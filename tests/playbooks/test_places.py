@@ -38,12 +38,10 @@ def test_a_description_with_facts_that_nobody_gathered(tmp_path):
         "all": {"vars": {"lvs_cluster": {"vrrp_instances": [router]}}, "children": {"directors": {"hosts": hosts}}}
     }
     check = next(one for one in yaml.safe_load((ROOT / "playbooks/site.yml").read_text()) if one["hosts"] == "all")
-    facts, checked = check["tasks"]
-    facts = {"ansible.builtin.import_tasks": str(ROOT / "playbooks" / facts["ansible.builtin.import_tasks"])}
+    (task,) = check["tasks"]
+    checked = {"ansible.builtin.import_tasks": str(ROOT / "playbooks" / task["ansible.builtin.import_tasks"])}
     say = {"ansible.builtin.debug": {"msg": "{{ site_check.directors.d2.needs.firewall.routers[0].interface }}"}}
-    assert '"msg": "eth7"' in play(
-        tmp_path, groups, {"hosts": "all", "tasks": [facts, checked, {**say, "run_once": True}]}
-    )
+    assert '"msg": "eth7"' in play(tmp_path, groups, {"hosts": "all", "tasks": [checked, {**say, "run_once": True}]})
 
 
 def test_a_drill_s_report_goes_to_the_folder_that_it_was_started_from(tmp_path):
