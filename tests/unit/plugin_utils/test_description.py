@@ -255,7 +255,7 @@ def test_a_text_stays_as_it_is():
     assert of_host("anything", "d1", inventory(), "x").text == "anything"
 
 
-CODES = sorted(set(re.findall(r'_wrong\("([a-z-]+)"', Path(source.__file__).read_text())))
+CODES = sorted(set(re.findall(r'_report_error\("([a-z-]+)"', Path(source.__file__).read_text())))
 
 
 @pytest.mark.parametrize("code", CODES)
