@@ -101,13 +101,13 @@ class StreamTask(Task[StreamCheckT_co]):
             return
         if error_code and error_code != errno.EINPROGRESS:
             sock.close()
-            self.started = now
+            self.started = now  # pylint: disable=assigning-non-slot  # a slot of the generic base class
             if error_code in _SERVER_ERRORS:
                 self.end(Outcome(False, os.strerror(error_code)))
             else:
                 self.postpone(OSError(error_code, os.strerror(error_code)))
             return
-        self.started = now
+        self.started = now  # pylint: disable=assigning-non-slot  # a slot of the generic base class
         self.sock = sock
         self.deadline = now + self.timeout
         self.context.connecting.add(self)
