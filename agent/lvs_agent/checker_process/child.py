@@ -17,7 +17,7 @@ import logging
 import random
 import select
 import time
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import (
     TYPE_CHECKING,
@@ -144,6 +144,11 @@ def run(
         response = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
         channel.send(messages.Answer(request.number, response))
 
+    def answer_settled(question: messages.AskSettled) -> None:
+        if question.repeat:
+            checker.runner.repeat_failed()
+        channel.send(messages.Settled(checker.settled() and not checker.runner.context.repeating))
+
     checker.send_event = send_event if has_snmp(document) else None
     checker.runner.context.paths.changed = checker.timeouts.changed = lambda: channel.send(
         messages.States(checker.handover())
@@ -153,12 +158,12 @@ def run(
         loop,
         reload,
         checker.status,
-        problems=lambda: list_problems(checker.runner.context, len(checker.plan.checks)),
+        problems=lambda: list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
         handlers={
             messages.Journal: lambda message: checker.drains.open(message.path),
             messages.Request: answer,
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
-            messages.AskSettled: lambda _message: channel.send(messages.Settled(checker.settled())),
+            messages.AskSettled: answer_settled,
             messages.AskQuorums: lambda message: channel.send(
                 messages.Quorums({n: n in checker.states and checker.states[n].quorum_up for n in message.services})
             ),
@@ -449,6 +454,17 @@ class Checker:
             return {**answer, "drains": self.drains.status()}
         return {**answer, "drains": self.drains.status(self.table.ipvs.connections(), self.table.ipvs.stats)}
 
+    def list_drained(self) -> list[str]:
+        """The virtual servers that could take new connections, but do not because of drains."""
+        if not self.drains.drains and not self.drains.files:
+            return []
+        return [
+            name
+            for name, service in self.plan.services.items()
+            if not _takes_connections(self._entries(service))
+            and _takes_connections(plan_checks.entries_of(service, self.states[name], self.weights_time))
+        ]
+
     def _on_drains_changed(self, is_restored: IsRestored) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""
         self._apply_verdicts()
@@ -654,6 +670,10 @@ class Checker:
         now = self.loop.now()
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
         return change_count
+
+
+def _takes_connections(entries: Iterable[Entry]) -> bool:
+    return any(destination.weight for entry in entries for destination in entry.destinations)
 
 
 def _known_verdict(state: pool_state.State | None, server: str) -> bool | None:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from ..problem import CRITICAL, WARNING, Problem
@@ -13,8 +13,11 @@ if TYPE_CHECKING:
     from ..checks.context_io import Context
 
 
-def list_problems(context: Context, checks: int) -> Iterator[Problem]:
-    """checks: how many the file has."""
+def list_problems(context: Context, checks: int, drained: Iterable[str]) -> Iterator[Problem]:
+    """checks: how many the file has. drained: the virtual servers in which every server that is up is drained."""
+    for name in drained:
+        text = f"{name}: every server that is up is drained, so new connections are refused; see lvs-agent undrain"
+        yield Problem("all-servers-drained", CRITICAL, name, text)
     slots = context.slots
     if checks > slots.capacity:
         text = (

@@ -47,6 +47,8 @@ class Context:
         self.runs = 0
         self.local_errors: dict[str, int] = {}
         """The attempts that could not be made, by errno name; they gave no verdict."""
+        self.repeating: set[Key] = set()
+        """Failed checks that are run again at once, until they fail again or are up."""
         self.failing: dict[Key, str] = {}
         """The checks whose last attempt could not be made, and why."""
         self.slots = Slots(open_files_io.read_limit())

@@ -33,6 +33,7 @@ TASKS: dict[type, type[Task[Any]]] = {
     FileCheck: FileTask,
     BfdCheck: BfdTask,
 }
+REPEATS_PER_SECOND = 5000
 
 
 class Runner:
@@ -83,6 +84,18 @@ class Runner:
         for key, task in self._tasks.items():
             if is_selected(key):
                 task.resume()
+
+    def repeat_failed(self) -> None:
+        """Run the checks that have failed again now, because this host may have been cut off from the servers."""
+        now, repeating = self.loop.now(), self.context.repeating
+        for key, task in self._tasks.items():
+            if task.state.up or key in repeating or isinstance(task, (FileTask, BfdTask)):
+                continue
+            if task.started is None or not isinstance(task, ScriptTask):  # a user's script is not killed for this
+                task.abandon()
+                task.state = task.state._replace(due=min(task.state.due, now + len(repeating) / REPEATS_PER_SECOND))
+                task.wait()
+            repeating.add(key)
 
     def set_bfd_states(self, bfd_sessions: Mapping[str, int]) -> None:
         """Take new states of BFD sessions."""

@@ -81,6 +81,7 @@ class Task(Generic[CheckT_co]):
     def _on_due(self, now: float) -> None:
         suspended = self.context.suspended
         if suspended is not None and suspended(self.key):
+            self.context.repeating.discard(self.key)
             self.state = postpone(self.schedule, self.state, now)
             self.wait()
         elif self.context.slots.acquire(self, self._on_slot_free):
@@ -104,6 +105,11 @@ class Task(Generic[CheckT_co]):
         self.context.runs += 1
         if self.context.failing:
             self.context.failing.pop(self.key, None)
+        if self.context.repeating and self.key in self.context.repeating:
+            if outcome.ok and not after.up:  # HTTP_GET needs a run for each url
+                after = self.state = after._replace(due=now)
+            else:
+                self.context.repeating.discard(self.key)
         self.wait()
         if self.context.on_attempt is not None:
             self.context.on_attempt(self.key, after, outcome)
@@ -118,6 +124,7 @@ class Task(Generic[CheckT_co]):
 
     def postpone(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
+        self.context.repeating.discard(self.key)
         self.context.count_local_error(self.check.name, error)
         self.context.failing[self.key] = f"{self.check.name}: {error}"
         self.state = postpone(self.schedule, self.state, self.loop.now())
@@ -126,5 +133,6 @@ class Task(Generic[CheckT_co]):
     def retire(self) -> None:
         """Remove the check."""
         self.abandon()
+        self.context.repeating.discard(self.key)
         self.context.slots.release(self)
         self.loop.wake(self, None, self.start)

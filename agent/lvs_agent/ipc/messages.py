@@ -241,7 +241,9 @@ class GiveWay(Message):
 
 @dataclass(frozen=True)
 class AskSettled(Message):
-    """The checker answers Settled."""
+    """The checker answers Settled. repeat: it first runs the failed checks again, whose results may be out of date."""
+
+    repeat: bool = False
 
 
 @dataclass(frozen=True)

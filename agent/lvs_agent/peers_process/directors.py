@@ -150,7 +150,7 @@ class Directors:
 
     def on_settled(self, *, settled: bool) -> None:
         """Take the checker's answer whether every check has a result."""
-        self.cluster.here = replace(self.cluster.here, settled=settled)
+        self.cluster.here = replace(self.cluster.here, settled=self.cluster.here.settled or settled)
 
     def on_revision(self, revision: str) -> None:
         """Take the id of the cluster's revision that this director's file belongs to."""
@@ -299,11 +299,19 @@ class Directors:
             self.both_master.pop(name, None)
             if accepted and interrupted:  # ours may be waiting for a retransmission
                 self.host.streams.reconnect(name)
+        if interrupted and self.cluster.plan.checked:
+            self._repeat_checks()
         if interrupted and not report.state.returning:
             self.handover.catch_up(name)
         self.sharing.hear(name, report.name, report.shares)
         if interrupted or report.state != before.said:
             self._check_return()
+
+    def _repeat_checks(self) -> None:
+        """Check failed servers again, as this director may be the one that was cut off. A return waits for that."""
+        if self.handover.gate.is_closed:
+            self.cluster.here = replace(self.cluster.here, settled=False)
+        self._send(messages.AskSettled(repeat=True))
 
     def _compare_masters(self, name: str, identities: frozenset[str]) -> None:
         now, ours = self.loop.now(), self._find_masters()

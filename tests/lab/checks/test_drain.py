@@ -143,3 +143,20 @@ def test_maintenance_directory(pair) -> None:
     assert wait(lambda: weights(pair, "d1") == [1, 0], 30, 0.1) is not None
     (folder / f"{RS1}:8080").unlink()
     assert wait(lambda: weights(pair, "d1") == [1, 1], 30, 0.1) is not None
+
+
+def test_a_service_with_only_drained_servers_is_a_problem(pair) -> None:
+    """As when the last server that is not drained fails. It follows the test above, which sets the folder."""
+
+    def subjects() -> list:
+        return [one["subject"] for one in pair.status("d1")["problems"] if one["code"] == "all-servers-drained"]
+
+    files = [pair.directors["d1"].folder / "maintenance" / f"{server}:8080" for server in (RS1, "192.168.140.139")]
+    files[0].write_text("")
+    assert wait(lambda: weights(pair, "d1") == [1, 0], 30, 0.1) is not None
+    assert subjects() == []
+    files[1].write_text("")
+    assert wait(lambda: subjects() == [f"[{VIP}]:tcp:8080"], 30, 0.1) is not None, pair.status("d1")["problems"]
+    for file in files:
+        file.unlink()
+    assert wait(lambda: subjects() == [], 30, 0.1) is not None

@@ -95,6 +95,40 @@ def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop):
     runner.stop()
 
 
+@pytest.mark.parametrize("listens", [True, False])
+def test_a_failed_check_is_repeated_at_once_until_it_has_a_verdict(loop, listens):
+    """HTTP_GET needs several runs to be up again, which are otherwise a delay_loop apart."""
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+
+        def answer(_bits: int) -> None:
+            peers.append(server.accept()[0])
+            peers[-1].sendall(b"HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n")
+            peers[-1].shutdown(socket.SHUT_WR)
+
+        def stop_at_verdict(_key, _after, _outcome) -> None:
+            if not runner.context.repeating:
+                loop.stop()
+
+        peers, runner = [], Runner(loop, lambda *_news: None, lambda: 0.0)
+        check = HttpCheck(Endpoint("127.0.0.1", server.getsockname()[1]), (Url("/"),))
+        runner.context.on_attempt = stop_at_verdict
+        runner.load({"check": (Schedule(600.0, retry=0, warmup=0.0, urls=1), check)}, lambda _key: None)
+        loop.run()
+        assert not runner.state("check").up
+        if listens:
+            server.listen()
+            loop.watch(server.fileno(), select.EPOLLIN, answer)
+        runner.repeat_failed()
+        assert runner.context.repeating
+        loop.run()
+        assert (runner.state("check").up, runner.context.runs) == ((True, 3) if listens else (False, 2))
+        assert runner.state("check").due > loop.now() + 500
+        runner.stop()
+        for peer in peers:
+            peer.close()
+
+
 def wait_for_the_end_of(loop: Loop, pid: int) -> bool:
     """Whether the loop reaped this child (a zombie is still in /proc)."""
 

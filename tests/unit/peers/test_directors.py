@@ -159,6 +159,21 @@ def test_a_return_that_begins_while_an_answer_is_entered(
     until(loop, may_take_over)
 
 
+def test_a_return_after_an_interruption_waits_for_new_results_of_failed_checks(pair: Callable[..., Any]) -> None:
+    loop, (serves, _told, _kernel, plan), (returns, told, _other_kernel, other) = pair(5)
+    serves.on_states({"VI_1": "MASTER"})
+    returns.configure(replace(other, checked=True))
+    returns.on_settled(settled=True)
+    until(loop, lambda: loop.now() > returns._expect_report("127.0.0.1"))
+    serves.configure(plan)
+    returns.on_returning()
+    until(loop, lambda: messages.AskSettled(repeat=True) in told)
+    until(loop, lambda: returns.cluster.peers["127.0.0.1"].given)
+    assert list(report(returns)["waits_for"]) == ["the first results of all checks"]
+    returns.on_settled(settled=True)
+    until(loop, lambda: messages.Returned(switch=True) in told)
+
+
 @pytest.mark.parametrize("loses", [0, 2])
 def test_one_that_returns_gets_everything(pair: Callable[..., Any], loses: int) -> None:
     loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500, loses)
