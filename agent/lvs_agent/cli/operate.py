@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
 import gc
 import json
 import os
@@ -29,6 +30,8 @@ _STATUS = '{"ok":true,"status":'
 _T = TypeVar("_T")
 SWITCH_TIMEOUT = 1800.0
 """Seconds to wait for the end of a switch: three adverts with priority 0 at the longest possible advert_int."""
+RESTART_TIMEOUT = 120.0
+"""Seconds to wait for the processes of a restarted agent: as long as the parent lets a child compute at its start."""
 
 
 def request_parser(name: str, text: str) -> argparse.ArgumentParser:
@@ -150,7 +153,7 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
 
 
 def reload(kind: str, arguments: list[str]) -> int:
-    """Run reload or restart; exit status 2 and the findings if the file is refused."""
+    """Run reload or restart; exit status 2 and the findings if the file is refused, 3 if the agent does not return."""
     text, success_text = {
         "reload": ("Read the file again; a file with errors changes nothing.", "reloaded"),
         "restart": (
@@ -158,13 +161,31 @@ def reload(kind: str, arguments: list[str]) -> int:
             "restarting",
         ),
     }[kind]
-    answer = send_request({"command": kind}, request_parser(kind, text).parse_args(arguments).socket)
+    path = request_parser(kind, text).parse_args(arguments).socket
+    answer = send_request({"command": kind}, path)
     if answer is None:
         return UNREADABLE
     for line in answer["findings"]:
         print(line, file=sys.stderr)
-    print(success_text if answer["ok"] else "refused: the running configuration stays")
-    return DONE if answer["ok"] else REFUSED
+    if not answer["ok"]:
+        print(f"refused: the running {'program' if 'error' in answer else 'configuration'} stays")
+        return REFUSED
+    print(success_text, flush=True)
+    if kind == "restart" and not _await_readiness(path):
+        print(f"lvs-agent: not ready after {RESTART_TIMEOUT:g} s; see journalctl -u lvs-agent", file=sys.stderr)
+        return UNREADABLE
+    return DONE
+
+
+def _await_readiness(path: str) -> bool:
+    """Wait for the processes of the new program. The old one answers no request after that for the restart."""
+    deadline = time.monotonic() + RESTART_TIMEOUT
+    while time.monotonic() < deadline:
+        with contextlib.suppress(OSError, ValueError, LookupError):
+            if all(each.get("ready") for each in unix.ask({"command": "status"}, path)["status"]["processes"].values()):
+                return True
+        time.sleep(0.2)
+    return False
 
 
 def mastership(kind: str, arguments: list[str]) -> int:

@@ -39,6 +39,7 @@ def main(arguments: list[str]) -> int:
     if reason or config is None:
         return UNREADABLE
     _release_vrrp(config.document, handover_file.path_of(options.socket))
+    _delete_share_rules(config.document, handover_file.path_of(options.socket))
     print("nothing of it is left on this host")
     return DONE
 
@@ -66,3 +67,13 @@ def _release_vrrp(document: model.Document, path: str) -> None:
 
     vrrp_child.release(document)
     sysctls.restore(handover_file.last_report("vrrp", path))
+
+
+def _delete_share_rules(document: model.Document, path: str) -> None:
+    """Delete the nftables tables of active_active, unless the peers process lives to do it. path: the handover file."""
+    from ..plan import shares as plan_shares  # noqa: PLC0415 - see main
+    from ..shares import lease_io  # noqa: PLC0415 - see main
+
+    if not handover_file.serves("peers", path):
+        for shared in plan_shares.plan(document):
+            lease_io.delete_tables(shared.rules.table)

@@ -145,7 +145,8 @@ def _share(address: str, share: Share) -> list[object]:
     parts = ", ".join(f"{name} {100 * part:.0f} %" for name, part in share["directors"].items())
     local_share = (f"{100 * share['share']:.1f} % of the clients here", "good" if share["share"] else "doubt")
     moving = "" if share["agreed"] else ("moving", "doubt")
-    return [address, local_share, parts or "nobody", ("drained", "doubt") if share["drained"] else moving]
+    note = ("this director stands by", "doubt") if share["drained"] else moving
+    return [address, local_share, parts or "no agreement known", note]
 
 
 def _request_text(request: Request) -> str:

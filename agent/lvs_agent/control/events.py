@@ -153,7 +153,7 @@ REQUEST = _event(
 REQUEST_ENDED = _event(
     "mastership-request-ended",
     "71cc128fb45b49009ede424776790f49",
-    "(%s) the end of what was asked, as asked",
+    "(%s) the takeover or standby is cancelled, as asked",
     "vrrp_instance",
 )
 REQUEST_OVER = _event(

@@ -46,7 +46,8 @@ def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
         if process.get("silent") or not process["pid"]:
             yield Problem("process-down", CRITICAL, name, f"the {name} child does not answer")
         elif process["deaths"]:
-            text = f"the {name} child died {process['deaths']} times; journalctl -u lvs-agent says why"
+            times = "once" if process["deaths"] == 1 else f"{process['deaths']} times"
+            text = f"the {name} child died {times}; journalctl -u lvs-agent says why"
             yield Problem("process-died", WARNING, name, text)
     for name, watcher in (status.get("watchers") or {}).items():
         if watcher.get("trouble"):

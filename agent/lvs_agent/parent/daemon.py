@@ -417,6 +417,9 @@ class Parent:
 
     def _list_problems(self) -> list[Problem]:
         problems = []
+        if not any(child.needed for child in self.children.values()) and not self.stopping:
+            text = f"{self.options.file} has nothing to run, so this director serves nothing"
+            problems.append(Problem("nothing-configured", WARNING, "", text))
         if self.handover.error:
             text = f"{self.handover.error}; lvs-agent restart is refused until there is room"
             problems.append(Problem("state-not-saved", WARNING, self.handover.path, text))

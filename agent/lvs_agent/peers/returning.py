@@ -61,21 +61,21 @@ def takeover_blockers(
     for name, peer in peers.items():
         if not is_alive(peer, now):
             if now - since < LOOK:
-                found.append(f"a word of {name}")
+                found.append(f"an answer from {name}")
         elif peer.said.master:
             if peer.said.services != here.services:
                 found.append(f"the same virtual services as {name} has")
             elif not peer.given and not peer.refused and here.syncid >= 0:
                 found.append(f"the connections of {name}")
         elif not (serving or here.master or peer.said.returning):
-            found.append(f"{name} to become MASTER, or this one")
+            found.append("the election of a MASTER")
     if serving and pings:
         found.append("the answers of the ping nodes")
     if serving and syncs and here.syncid < 0:
         found.insert(0, "the sync daemon of this host")
     if serving and not here.settled:
         found.insert(0, "the first results of all checks")
-    return tuple(found)
+    return tuple(dict.fromkeys(found))
 
 
 def wanted(here: PeerState, peer: Peer, now: float) -> bool:

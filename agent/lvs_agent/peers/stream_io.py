@@ -87,7 +87,9 @@ class Stream:
 
     def _check_authenticated(self) -> None:
         if not self.proved:
-            self._end("it did not prove in time that it has the key")
+            self._end(
+                "it did not prove in time that it has the key" if self._session.open else "it sent nothing in time"
+            )
 
     def _ended(self, why: str) -> str:
         """Add a hint to the reason: a peer with another key often closes before its first message is read here."""

@@ -39,7 +39,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
     stops: list[messages.Stop] = []
 
     def configure(document: model.Document, plan: plan_peers.Plan) -> None:
-        if plan.key_error:
+        if plan.key_error and plan_peers.is_configured(document):  # else the link has just been removed from the file
             log.error("no link to other directors: %s", plan.key_error)
         directors.configure(plan)
         loop.wake("key", loop.now() + KEY_RETRY_INTERVAL if plan.key_error else None, lambda _now: retry(document))

@@ -71,6 +71,7 @@ class VirtualRouter:
         self.identification = 0  # of IP packets that are signed with their header
         self.signed = 0  # auth_hmac's last sequence
         self.marks: trailer.Marks = ()
+        self.last_advert: packet.ValidAdvert | None = None
         self._accepted: tuple[packet.Expect, packet.Datagram, packet.ValidAdvert] | None = None
         self._adverts: dict[tuple[int, bytes], bytes] = {}
         self._batches: dict[tuple[Hashable, bool], Batch] = {}
@@ -326,6 +327,7 @@ class VirtualRouter:
                 self._log_limited(heard.value, f"discarded an advert from {text(datagram.source)}", now)
             return None
         self.counters["advert_received"] += 1
+        self.last_advert = heard
         self.reasons.heard(heard.advert.priority, datagram.source)
         if heard.advert.priority == 0:
             self.counters["pri_zero_received"] += 1

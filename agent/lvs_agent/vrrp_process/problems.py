@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING
 
 from ..link.netlink_io import describe
 from ..problem import CRITICAL, WARNING, Problem
+from ..vrrp.packet import Note
 from ..vrrp.router import State
+from . import interface
 from .static_objects import present_addresses
 
 if TYPE_CHECKING:
@@ -28,7 +30,17 @@ def find(routers: Routers) -> list[Problem]:
         if one.router.state is State.MASTER:
             unsent = (*one.sending.problems(), *one.announcements.problems())
             problems += [Problem("vrrp-cannot-send", WARNING, name, f"({name}) {text}") for text in unsent]
-    return [*problems, *_stray_addresses(routers)]
+    return [*problems, *_stray_addresses(routers), *_differing_addresses(routers)]
+
+
+def _differing_addresses(routers: Routers) -> Iterator[Problem]:
+    """A failover would lose the addresses that only the master's file has."""
+    for name, one in routers.routers.items():
+        if one.router.state is State.BACKUP and one.last_advert and Note.ADDRESSES in one.last_advert.notes:
+            master = interface.text(one.reasons.heard_from)
+            theirs = ", ".join(map(interface.text, one.last_advert.advert.addresses))
+            text = f"({name}) the master {master} has {theirs}, and this file has another list; compare the files"
+            yield Problem("vrrp-addresses-differ", WARNING, name, text)
 
 
 def _stray_addresses(routers: Routers) -> Iterator[Problem]:

@@ -429,7 +429,7 @@ class Routers:
         """Send gratuitous ARPs on request, if the router is MASTER."""
         router = self.routers.get(name)
         if router is not None and router.router.state is State.MASTER:
-            log.info("(%s) announces its addresses, as was asked", name)
+            log.info("(%s) announces its addresses again", name)
             router.execute(Announce(router.plan.settings.addresses, 1), functools.partial(self._notify, name))
 
     def advertise(self, name: str) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ..vrrp import group
+from ..vrrp.router import State
 from .interface import text
 
 if TYPE_CHECKING:
@@ -50,7 +51,7 @@ def instance(one: VirtualRouter, tracked: list[dict[str, object]], now: float) -
         "state": router.state.value,
         "wants_master": router.wants_master,
         "since": round(one.since, 3),
-        "since_seconds": round(now - router.since, 3),
+        "since_seconds": 0.0 if router.state is State.INIT else round(now - router.since, 3),
         "reason": router.reason,
         "interface": one.plan.interface,
         "virtual_router_id": settings.vrid,

@@ -87,10 +87,48 @@ def test_a_restart_with_a_changed_file_moves_nothing(segment) -> None:
         before = master.pid("vrrp")
         master.conf.write_text(instance(150, f"nopreempt\n garp_master_delay {delay}"))
         assert master.run(*master.command("restart")) == "restarting\n"
-        master.expect(lambda old=before: master.is_ready() and master.pid("vrrp") != old)
+        assert master.is_ready(), "the command has not waited for the new program"
+        assert master.pid("vrrp") != before
     assert master.status()["vrrp"]["instances"]["A"]["state"] == "MASTER"
     assert f"inet {VIP}" not in "".join(line for line in changes.read_text().splitlines() if "Deleted" in line)
     assert "-> MASTER" not in backup.log()
+
+
+def test_an_emptied_file_is_a_problem(segment) -> None:
+    director = segment.add()
+    director.up(LINK + instance(150))
+    peers = director.pid("peers")
+    director.conf.write_text("")
+    assert director.ask("reload")["ok"]
+    assert director.problems() == {"nothing-configured"}
+    director.expect(lambda: not os.path.exists(f"/proc/{peers}"))
+    assert "peer_key" not in director.log()
+    director.conf.write_text(instance(150))
+    assert director.ask("reload")["ok"]
+    director.expect(lambda: not director.problems())
+
+
+def test_a_backup_reports_that_the_master_has_other_addresses(segment) -> None:
+    master, backup = segment.add(), segment.add()
+    master.launch(instance(150, address=f"10.9.0.101/32\n {VIP}"))
+    backup.up(instance(100))
+    backup.expect(lambda: backup.problems() == {"vrrp-addresses-differ"})
+    assert "10.9.0.1 has 10.9.0.101, 10.9.0.100" in backup.status()["problems"][0]["text"]
+    backup.conf.write_text(instance(100, address=f"{VIP}/32\n 10.9.0.101"))
+    assert backup.ask("reload")["ok"]
+    backup.expect(lambda: not backup.problems())
+
+
+def test_release_removes_the_rules_of_a_shared_address(segment) -> None:
+    director = segment.add()
+    director.up(LINK + instance(150, "@lvs_agent active_active"))
+    director.expect(lambda: director.run("nft", "list", "tables").count("lvs_agent_share") == 2)
+    children = [director.pid(name) for name in ("vrrp", "peers")]
+    director.stop(director.program, signal.SIGKILL)
+    director.expect(lambda: not any(os.path.exists(f"/proc/{pid}/cwd") for pid in children))
+    assert "nothing of it is left" in director.run(*director.command("release", str(director.conf)))
+    assert not director.has(VIP)
+    assert "lvs_agent_share" not in director.run("nft", "list", "tables")
 
 
 def test_it_serves_with_a_full_run_and_says_so(segment) -> None:
@@ -101,7 +139,9 @@ def test_it_serves_with_a_full_run_and_says_so(segment) -> None:
     director.expect(lambda: director.has(VIP))
     assert director.problems() == {"state-not-saved"}
     assert "serves here already" in director.run(*director.command("run", "-nl", "-f", str(director.conf)), check=False)
-    assert "No space left" in director.ask("restart")["error"]
+    refusal = director.run(*director.command("restart"), check=False)
+    assert "No space left" in refusal
+    assert "the running configuration stays" not in refusal, "the file was reloaded"
     (director.state / "filler").unlink()
     subprocess.run(["mount", "-o", "remount,size=1m", director.state], check=True)
     director.expect(lambda: not director.problems())

@@ -121,6 +121,14 @@ def test_what_is_announced_to_which_routers() -> None:
     assert "Announced (this director is withdrawn, as asked)" in render(status, colour=False)
 
 
+def test_a_share_says_what_holds_for_this_director() -> None:
+    share = {"share": 0.0, "directors": {}, "agreed": False, "drained": False, "trouble": ""}
+    standby = {**share, "directors": {"192.0.2.3": 1.0}, "agreed": True, "drained": True}
+    shown = render({**STATUS, "peers": {"shares": {"192.0.2.80": share, "192.0.2.81": standby}}}, colour=False)
+    assert "  192.0.2.80  0.0 % of the clients here  no agreement known  moving\n" in shown
+    assert "  192.0.2.81  0.0 % of the clients here  192.0.2.3 100 %     this director stands by\n" in shown
+
+
 def test_a_picture_fits_the_terminal_and_is_drawn_over_the_one_before() -> None:
     picture = render_frame(render(STATUS, colour=True), "12:00:00", 6, 30)
     assert picture.startswith("\033[H12:00:00\033[K\n")
@@ -138,6 +146,7 @@ def test_a_picture_fits_the_terminal_and_is_drawn_over_the_one_before() -> None:
     [
         (("config", "last_refusal"), ["k.conf:3:1: error[x]: y"], "refused"),
         (("processes", "vrrp", "deaths"), 2, "died 2 times"),
+        (("processes", "vrrp", "deaths"), 1, "died once"),
         (("processes", "checker", "silent"), True, "does not answer"),
         (("vrrp", "instances", "VI_1", "faults"), ["interface eth0 is down"], "VI_1 is in FAULT: interface eth0"),
         (("checker", "kernel"), "no IPVS", "cannot be used: no IPVS"),

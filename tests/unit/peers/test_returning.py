@@ -16,7 +16,7 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
     ("here", "peer", "now", "expected"),
     [
         # nobody there, keepalived, an older agent: looked for, then as if there was no link
-        (HERE, Peer(), LOOK - 0.1, ("a word of d2",)),
+        (HERE, Peer(), LOOK - 0.1, ("an answer from d2",)),
         (HERE, Peer(), LOOK, ()),
         (HERE, Peer(SERVES, heard=1.0), 1.0 + SILENCE, ()),
         # one that serves
@@ -37,7 +37,7 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
             (),
         ),  # no sync daemon here: nothing could arrive
         # nobody serves
-        (HERE, Peer(PeerState(services="s"), 1.0), 1.0, ("d2 to become MASTER, or this one",)),
+        (HERE, Peer(PeerState(services="s"), 1.0), 1.0, ("the election of a MASTER",)),
         (HERE, Peer(PeerState(services="s", returning=True), 1.0), 1.0, ()),
         (PeerState(master=True), Peer(PeerState(services="s"), 1.0), 1.0, ()),
     ],
@@ -49,7 +49,12 @@ def test_waits(here: PeerState, peer: Peer, now: float, expected: tuple[str, ...
 
 def test_of_several_each_is_waited_for() -> None:
     peers = {"d2": Peer(SERVES, 1.0, given=True), "d3": Peer(SERVES, 1.0), "d4": Peer()}
-    assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "a word of d4")
+    assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "an answer from d4")
+
+
+def test_the_election_is_named_once() -> None:
+    idle = Peer(PeerState(services="s"), 1.0)
+    assert takeover_blockers(HERE, {"d2": idle, "d3": idle}, 0.0, 1.0) == ("the election of a MASTER",)
 
 
 def test_an_idle_third_director_is_not_waited_for() -> None:

@@ -10,6 +10,7 @@ import pytest
 
 from lvs_agent.link.state import Address, Device, Interface, KernelAddress, Links, Raised, is_device_present
 from lvs_agent.vrrp import packet
+from lvs_agent.vrrp_process import status
 from lvs_agent.vrrp_process.instance import VirtualRouter
 
 from .test_plan_vrrp import planned, said
@@ -246,3 +247,8 @@ def test_an_advert_counts_where_it_is_sure_to_arrive(lines: str, up: bool, devic
     router = VirtualRouter(planned(lines).instances["VI_1"], None, SimpleNamespace(announcer=None), float)  # type: ignore[arg-type]
     router.listen(seen((*ETH0, []), ("vrrp.51", up, RFC4, "macvlan", [])))
     assert router.receives_on == device
+
+
+def test_a_router_that_has_not_started_is_not_as_old_as_the_host() -> None:
+    router = VirtualRouter(planned("").instances["VI_1"], None, SimpleNamespace(announcer=None), float)  # type: ignore[arg-type]
+    assert status.instance(router, [], now=25_000.0)["since_seconds"] == 0
