@@ -259,7 +259,11 @@ def drain(kind: str, arguments: list[str]) -> int:
         return REFUSED
     ends = time.monotonic() + getattr(options, "wait", 0.0)
     while time.monotonic() < ends and _count_remaining(answer, options.server):
-        time.sleep(min(0.5, max(0.0, ends - time.monotonic())))
+        try:
+            time.sleep(min(0.5, max(0.0, ends - time.monotonic())))
+        except KeyboardInterrupt:
+            print("lvs-agent: the drain goes on; lvs-agent undrain ends it", file=sys.stderr)
+            raise
         answer = send_request({"command": "drains"}, options.socket)
         if answer is None:
             return UNREADABLE

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import contextlib
 import os
+import signal
 import sys
 from typing import TYPE_CHECKING
 
 from .. import KEEPALIVED_VERSION, __version__
 from ..parent.run_options import GENHASH, OptionError, parse, split
-from ..system.signal_numbers import SIGNALS
+from ..system.signal_numbers import REQUESTS, SIGNALS
 
 if TYPE_CHECKING:
     from types import SimpleNamespace
@@ -56,7 +57,11 @@ def run(arguments: list[str]) -> int:
         return 0
     if options.config_test is not None:
         return _test(options.file, options.config_id, options.config_test)
-    return _serve(options)
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, REQUESTS)  # they wait until the parent has its handlers
+    try:
+        return _serve(options)
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
 def _serve(options: SimpleNamespace) -> int:

@@ -281,6 +281,7 @@ class Parent:
         for name in signums.DUMPS:
             self.loop.on_signal(signums.SIGNALS[name], self.dumps.signalled(name))
         signal.signal(signal.SIGPIPE, signal.SIG_IGN)
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, signums.REQUESTS)  # see cli/run.py
 
     def _hang_up(self) -> None:
         """Reload, unless the agent is stopping."""

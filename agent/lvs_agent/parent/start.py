@@ -7,6 +7,7 @@ from __future__ import annotations
 import gc
 import logging
 import os
+import signal
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -26,6 +27,7 @@ from ..plan import parent as life
 from ..plan import process as plan_process
 from ..plan import runnable, table_diff
 from ..system import namespaces_io
+from ..system.signal_numbers import REQUESTS
 from . import children, settings_io
 from . import engines_io as engines
 from .callbacks import Callbacks
@@ -206,6 +208,10 @@ def _exec_again(home: str, words: list[bytes]) -> int:
     """Exec the program now on disk, with this process's command line plus -n, because it need not detach again. If that
     fails this process ends with an error, and the children serve until the service manager's next start.
     """
+    for (
+        number
+    ) in REQUESTS:  # not blocked: an earlier version would never unblock them. The new one reads the file anyway
+        signal.signal(number, signal.SIG_IGN)
     try:
         os.chdir(home)
         os.execv(sys.executable, build_restart_command(words))  # noqa: S606 - our own command line

@@ -18,3 +18,5 @@ DUMPS = ("DATA", "STATS", "STATS_CLEAR", "JSON")
 """The signals that request a status file."""
 REPORTS = tuple(SIGNALS[name] for name in DUMPS)
 """Their numbers. Service managers may send them to every process of the agent."""
+REQUESTS = (signal.SIGHUP, *REPORTS)
+"""The signals that must never end the parent, as they would until it has set its handlers."""

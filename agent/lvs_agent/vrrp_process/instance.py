@@ -22,6 +22,7 @@ from ..link.netlink_io import Batch, Netlink, batch
 from ..vrrp import ah, packet, trailer
 from ..vrrp.events import Announce, Effect, Notify, RemoveAddresses, SendAdvert, SetAddresses
 from ..vrrp.router import OWNER, Settings, State, create, wake_at
+from . import discards
 from .announcements import Announcements
 from .interface import Place, interfaces_of, read_place, text
 from .kernel_writer import KernelWriter
@@ -72,6 +73,7 @@ class VirtualRouter:
         self.signed = 0  # auth_hmac's last sequence
         self.marks: trailer.Marks = ()
         self.last_advert: packet.ValidAdvert | None = None
+        self.discarded: discards.Series | None = None
         self._accepted: tuple[packet.Expect, packet.Datagram, packet.ValidAdvert] | None = None
         self._adverts: dict[tuple[int, bytes], bytes] = {}
         self._batches: dict[tuple[Hashable, bool], Batch] = {}
@@ -323,6 +325,16 @@ class VirtualRouter:
         if isinstance(heard, packet.Discard):
             self.discards[heard.value] += 1
             self.reasons.refused(self.plan.name, heard, datagram.source, now)
+            if discards.is_mistake(heard, unicast=bool(self.plan.peers)):
+                rival = any(address in datagram.payload for address in self.plan.advertised)
+                self.discarded = discards.record(
+                    self.discarded,
+                    heard,
+                    datagram.source,
+                    rival=rival,
+                    advert_int=self.plan.settings.advert_int,
+                    now=now,
+                )
             if heard is not packet.Discard.OWN:
                 self._log_limited(heard.value, f"discarded an advert from {text(datagram.source)}", now)
             return None

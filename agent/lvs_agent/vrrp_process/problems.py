@@ -30,7 +30,21 @@ def find(routers: Routers) -> list[Problem]:
         if one.router.state is State.MASTER:
             unsent = (*one.sending.problems(), *one.announcements.problems())
             problems += [Problem("vrrp-cannot-send", WARNING, name, f"({name}) {text}") for text in unsent]
-    return [*problems, *_stray_addresses(routers), *_differing_addresses(routers)]
+    return [*problems, *_stray_addresses(routers), *_differing_addresses(routers), *_discarded_adverts(routers)]
+
+
+def _discarded_adverts(routers: Routers) -> Iterator[Problem]:
+    """Directors that discard the adverts of each other are all MASTER."""
+    for name, one in routers.routers.items():
+        series = one.discarded
+        if series is not None and series.is_problem(routers.loop.now()):
+            is_split = series.rival and one.router.state is State.MASTER
+            text = (
+                f"({name}) discards the adverts of {interface.text(series.source)} ({series.cause.value})"
+                f"{', so both are MASTER' if is_split else ''}; compare version, advert_int, authentication and"
+                " unicast_peer there and here, or give another cluster another virtual_router_id"
+            )
+            yield Problem("vrrp-adverts-discarded", CRITICAL if is_split else WARNING, name, text)
 
 
 def _differing_addresses(routers: Routers) -> Iterator[Problem]:

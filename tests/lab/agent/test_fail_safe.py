@@ -94,6 +94,36 @@ def test_a_restart_with_a_changed_file_moves_nothing(segment) -> None:
     assert "-> MASTER" not in backup.log()
 
 
+@pytest.mark.parametrize("number", [signal.SIGHUP, signal.SIGUSR1], ids=["reload", "dump"])
+def test_signals_during_a_restart_do_not_end_the_agent(segment, number) -> None:
+    director = segment.add()
+    director.up(instance(150), ("env", f"TMPDIR={director.folder}"))
+    director.expect(lambda: director.has(VIP))
+    before = director.pid("vrrp")
+    assert director.ask("restart")["ok"]
+
+    def has_restarted() -> bool:
+        assert director.program.poll() is None
+        director.program.send_signal(number)
+        return director.is_ready() and director.pid("vrrp") != before
+
+    director.expect(has_restarted)
+    assert "MASTER ->" not in director.log()
+    assert director.stop(director.program) == 0
+
+
+def test_two_masters_that_discard_the_adverts_of_each_other_say_so(segment) -> None:
+    one, other = segment.add(), segment.add()
+    other.launch(instance(100).replace("version 3", "version 2").replace("advert_int 0.3", "advert_int 1"))
+    one.up(instance(150))
+    one.expect(lambda: other.is_ready() and one.problems() == other.problems() == {"vrrp-adverts-discarded"})
+    one.expect(lambda: one.status()["problems"][0]["severity"] == "critical")
+    assert "10.9.0.2" in one.status()["problems"][0]["text"]
+    other.conf.write_text(instance(100))
+    assert other.ask("reload")["ok"]
+    one.expect(lambda: not one.problems() and not other.problems(), 15)
+
+
 def test_an_emptied_file_is_a_problem(segment) -> None:
     director = segment.add()
     director.up(LINK + instance(150))

@@ -334,3 +334,14 @@ def test_a_scheduler_that_linux_has_not_is_the_kernels_to_know(
     assert f"{file}:2:15: {says}" in out.out + out.err
     assert cli.main(["dump", str(file), "--format", "conf"]) == 0
     assert "lvs_sched carousel" in capsys.readouterr().out
+
+
+def test_an_interrupted_wait_says_that_the_drain_goes_on(capfd, monkeypatch) -> None:
+    def interrupt(_seconds: float) -> None:
+        raise KeyboardInterrupt
+
+    answer = {"ok": True, "drains": [{"server": "192.0.2.11", "connections": 1}]}
+    monkeypatch.setattr("lvs_agent.control.unix.ask", lambda *_arguments: answer)
+    monkeypatch.setattr("time.sleep", interrupt)
+    assert cli.main(["drain", "192.0.2.11", "--wait", "60"]) == 130
+    assert "the drain goes on" in capfd.readouterr().err
