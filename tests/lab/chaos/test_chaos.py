@@ -4,8 +4,9 @@
 open connections go on, and no client was answered by two directors.
 
 CHAOS_SEED chooses the faults and their victims, CHAOS_ROUNDS how many each site gets. CHAOS_SITES lists the sites: plain,
-link or active_active, each with 2 or 3 directors, as in `link-2,active_active-3`. CHAOS_FAULTS chooses kinds, as in
-`partition,SIGKILL_vrrp`. Each round is a test; after a failed one the site is built anew.
+link or active_active, each with 2 or 3 directors, as in `link-2,active_active-3`; `link-2-ipv6` has a second instance and
+service with IPv6. CHAOS_FAULTS chooses kinds, as in `partition,SIGKILL_vrrp`. Each round is a test; after a failed one the site
+is built anew.
 """
 
 from __future__ import annotations
@@ -20,13 +21,13 @@ from chaos import Site
 from chaos_faults import list_faults
 
 SEED, ROUNDS = int(os.environ.get("CHAOS_SEED", "1")), int(os.environ.get("CHAOS_ROUNDS", "5"))
-SITES = os.environ.get("CHAOS_SITES", "plain-2,link-2,active_active-3").split(",")
+SITES = os.environ.get("CHAOS_SITES", "plain-2,active_active-3,link-2-ipv6").split(",")
 pytestmark = pytest.mark.uml(limit=(200 + 60 * ROUNDS) * len(SITES), mem="900M")
 
 
 def draw_rounds(site: str) -> Iterator[tuple[str, int, str, int]]:
     """The site, and each round's number, fault and victim. Each kind comes once before any comes again."""
-    mode, count = site.split("-")
+    mode, count = site.split("-")[:2]
     kinds = list(list_faults(mode))
     kinds = [kind for kind in kinds if kind in os.environ.get("CHAOS_FAULTS", kind).split(",")]
     choice, waiting = random.Random(f"{SEED} {site}"), []
@@ -53,7 +54,8 @@ def test_round(running: dict[str, Site], name: str, number: int, fault: str, vic
     began, is_new = time.monotonic(), name not in running
     if is_new:
         close_all(running)
-        running[name] = Site(name[:-2], int(name[-1]))
+        mode, count, *options = name.split("-")
+        running[name] = Site(mode, int(count), ipv6="ipv6" in options)
     site = running[name]
     try:
         if is_new:

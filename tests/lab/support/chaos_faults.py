@@ -12,8 +12,10 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
+from itertools import product
 
-from chaos import PREFERRED, RECOVERY_LIMIT, ROUTE, SERVERS, SERVICE_LIMIT, START_LIMIT, Site
+import pytest
+from chaos import PREFERRED, RECOVERY_LIMIT, ROUTE, RUN_SIZE, SERVERS, SERVERS6, SERVICE_LIMIT, START_LIMIT, VIP6, Site
 from sharing import CLIENTS, VIP
 
 SILENCE = 4.5
@@ -25,6 +27,7 @@ DOUBLE_ANSWER_LIMIT = 5.0
 def list_faults(mode: str) -> dict[str, Callable[[Site, int], None]]:
     whole = [kill_parent, stop_agent, cut_power, pause_host, pull_cable, partition, mute, deafen, lose, delay]
     whole += [remake_interface, clear_table, remove_address, remove_route, standby, takeover, drain]
+    whole += [fill_run, start_with_full_run]
     whole += [block_link, change_key] if mode != "plain" else []
     return {
         **{fault.__name__: fault for fault in whole},
@@ -96,7 +99,7 @@ def stop_agent(site: Site, victim: int) -> None:
 
 
 def cut_power(site: Site, victim: int) -> None:
-    site.directors.pop(victim).cut()
+    site.cut_power(victim)
     _serve_meanwhile(site)
     site.boot(victim)
 
@@ -126,6 +129,7 @@ def remake_interface(site: Site, victim: int) -> None:
     _serve_meanwhile(site)
     lines = ["link add eth0 type bridge forward_delay 0", "link set port master eth0", "link set eth0 up"]
     director.batch(*lines, f"addr add 10.0.0.{victim}/24 dev eth0", f"route add {CLIENTS} via 10.0.0.9")
+    site.add_ipv6_address(victim)
 
 
 def partition(site: Site, victim: int) -> None:
@@ -227,6 +231,8 @@ def clear_table(site: Site, victim: int) -> None:
 
 def remove_address(site: Site, victim: int) -> None:
     site.directors[victim].run("ip", "-4", "addr", "flush", "to", f"{VIP}/32")
+    if site.ipv6:
+        site.directors[victim].run("ip", "-6", "addr", "flush", "to", f"{VIP6}/128")
 
 
 def remove_route(site: Site, victim: int) -> None:
@@ -249,13 +255,41 @@ def takeover(site: Site, victim: int) -> None:
 
 def drain(site: Site, victim: int) -> None:
     """A real server, on all directors: it gets no new connections, and keeps those that it has."""
-    drained, other = SERVERS[victim % 2], site.servers[1 - victim % 2].name
-    for number in site.directors:
-        site.command(number, "drain", server=drained)
+    drained = [servers[victim % 2] for servers in (SERVERS, *[SERVERS6] * site.ipv6)]
+    other = site.servers[1 - victim % 2].name
+    for number, server in product(site.directors, drained):
+        site.command(number, "drain", server=server)
     site.expect(lambda: site.ask_all() == {other}, 1, "the drained server gets new connections")
     site.expect_held_connections()
-    for number in site.directors:
-        site.command(number, "undrain", server=drained)
+    for number, server in product(site.directors, drained):
+        site.command(number, "undrain", server=server)
+
+
+@contextmanager
+def _filling_run(site: Site, victim: int) -> Iterator[None]:
+    """No room where the agent has its socket, its status and the list of its processes."""
+    filler = site.directors[victim].folder / "filler"
+    with pytest.raises(OSError, match="No space left"):
+        filler.write_bytes(bytes(2 * RUN_SIZE))
+    yield
+    filler.unlink()
+
+
+def fill_run(site: Site, victim: int) -> None:
+    """A reload and the replacement of a child need no room."""
+    with _filling_run(site, victim):
+        site.command(victim, "reload")
+        signal_child(site, victim, "lvs-vrrp", signal.SIGKILL)
+        site.expect_recovery()
+
+
+def start_with_full_run(site: Site, victim: int) -> None:
+    director = site.directors[victim]
+    assert director.stop(director.daemon, limit=RECOVERY_LIMIT) == 0
+    with _filling_run(site, victim):
+        _serve_meanwhile(site)
+        director.up()
+        site.expect_recovery()
 
 
 def _edit(site: Site, number: int, pattern: str, replacement: str | Callable[[re.Match], str]) -> None:
