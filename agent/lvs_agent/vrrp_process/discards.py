@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from ..vrrp.packet import Discard
+from ..vrrp.packet import Datagram, Discard
+
+if TYPE_CHECKING:
+    from ..plan.vrrp import Instance
 
 MIN_GAP, GAP_IN_ADVERTS = 10.0, 4
 """A series ends after so many seconds without a discard, and no earlier than after so many advert intervals."""
@@ -21,21 +24,19 @@ class Series(NamedTuple):
     source: bytes
     rival: bool
     ends_at: float
-    length: int = 1
+    length: int
 
     def is_problem(self, now: float) -> bool:
         """Whether it is long enough, and goes on."""
         return self.length >= MIN_COUNT and now < self.ends_at
 
 
-def is_mistake(cause: Discard, *, unicast: bool) -> bool:
-    """Whether a working cluster has no such discards. One with unicast may share its VRID with one with multicast."""
-    return cause not in (Discard.OWN, Discard.OWNER) and not (unicast and cause is Discard.DESTINATION)
-
-
-def record(
-    before: Series | None, cause: Discard, source: bytes, *, rival: bool, advert_int: float, now: float
-) -> Series:
-    """The series after one more discard."""
-    length = before.length + 1 if before is not None and now < before.ends_at else 1
-    return Series(cause, source, rival, now + max(MIN_GAP, GAP_IN_ADVERTS * advert_int), length)
+def record(before: Series | None, cause: Discard, datagram: Datagram, plan: Instance, now: float) -> Series | None:
+    """The series after one more discard. Those that a working cluster has do not count: one with unicast may share its
+    VRID with one with multicast.
+    """
+    if cause in (Discard.OWN, Discard.OWNER) or (plan.peers and cause is Discard.DESTINATION):
+        return before
+    rival = any(address in datagram.payload for address in plan.advertised)
+    ends_at = now + max(MIN_GAP, GAP_IN_ADVERTS * plan.settings.advert_int)
+    return Series(cause, datagram.source, rival, ends_at, before.length + 1 if before and now < before.ends_at else 1)

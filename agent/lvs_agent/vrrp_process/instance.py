@@ -325,16 +325,7 @@ class VirtualRouter:
         if isinstance(heard, packet.Discard):
             self.discards[heard.value] += 1
             self.reasons.refused(self.plan.name, heard, datagram.source, now)
-            if discards.is_mistake(heard, unicast=bool(self.plan.peers)):
-                rival = any(address in datagram.payload for address in self.plan.advertised)
-                self.discarded = discards.record(
-                    self.discarded,
-                    heard,
-                    datagram.source,
-                    rival=rival,
-                    advert_int=self.plan.settings.advert_int,
-                    now=now,
-                )
+            self.discarded = discards.record(self.discarded, heard, datagram, self.plan, now)
             if heard is not packet.Discard.OWN:
                 self._log_limited(heard.value, f"discarded an advert from {text(datagram.source)}", now)
             return None

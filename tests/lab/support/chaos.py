@@ -56,7 +56,7 @@ def configure(mode: str, number: int, count: int, key: str) -> str:
 
 def _configure_ipv6(number: int) -> str:
     instance = f"interface eth0\n virtual_router_id 52\n version 3\n advert_int 1\n priority {200 - 20 * number}"
-    addresses = f"virtual_ipaddress {{\n {VIP6}/64\n }}"
+    addresses = f"virtual_ipaddress {{\n {VIP6}/128\n }}"
     return f"vrrp_instance VI_6 {{\n {instance}\n {addresses}\n}}\n{_configure_service(VIP6, SERVERS6)}"
 
 
@@ -278,8 +278,9 @@ def _spare_futile_programs() -> None:
     """A guest has no table `inet` and no iptables on nftables, and each start of a program to find that out is dear."""
     refusal = 'case "$1" in *"table inet"*) exit 1; esac\n'
     Path("/run/front/nft").write_text(NFT.replace("\n", f"\n{refusal}", 1))
-    with suppress(FileExistsError):
-        Path("/run/front/iptables-restore").symlink_to("/usr/sbin/iptables-legacy-restore")
+    for program in ("iptables", "ip6tables"):
+        with suppress(FileExistsError):
+            Path(f"/run/front/{program}-restore").symlink_to(f"/usr/sbin/{program}-legacy-restore")
 
 
 def _pack(address: str) -> bytes:

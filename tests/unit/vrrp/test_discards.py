@@ -4,10 +4,24 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 
 from lvs_agent.vrrp.packet import Discard
 from lvs_agent.vrrp_process import discards
+
+OURS, OTHER = bytes((192, 0, 2, 80)), bytes((192, 0, 2, 90))
+
+
+def record(before, cause=Discard.AUTH_DATA, *, now=0, advert_int=1, unicast=False, address=OURS):
+    settings = SimpleNamespace(advert_int=advert_int)
+    plan = SimpleNamespace(peers=(bytes(4),) * unicast, advertised=(OURS,), settings=settings)
+    return discards.record(before, cause, SimpleNamespace(source=bytes(4), payload=bytes(8) + address), plan, now)
+
+
+def test_another_cluster_with_the_same_vrid_is_no_rival() -> None:
+    assert [record(None, address=address).rival for address in (OURS, OTHER)] == [True, False]
 
 
 @pytest.mark.parametrize(
@@ -23,7 +37,7 @@ from lvs_agent.vrrp_process import discards
 def test_only_a_series_that_goes_on(times: tuple[int, ...], advert_int: int, now: int, expected: bool) -> None:
     series = None
     for time in times:
-        series = discards.record(series, Discard.AUTH_DATA, bytes(4), rival=True, advert_int=advert_int, now=time)
+        series = record(series, advert_int=advert_int, now=time)
     assert series.is_problem(now) is expected
 
 
@@ -38,4 +52,4 @@ def test_only_a_series_that_goes_on(times: tuple[int, ...], advert_int: int, now
     ],
 )
 def test_working_clusters_discard_some(cause: Discard, unicast: bool, expected: bool) -> None:
-    assert discards.is_mistake(cause, unicast=unicast) is expected
+    assert (record(None, cause, unicast=unicast) is not None) is expected
