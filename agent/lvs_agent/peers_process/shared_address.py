@@ -48,12 +48,12 @@ MAX_SENDERS = 64
 
 @dataclass(frozen=True)
 class Context:
-    """What is the same for all shared addresses. complete: every configured director answers on the link."""
+    """What is the same for all shared addresses. peers: the number of other directors in the file."""
 
     name: str
     process: str
     has_key: bool
-    complete: bool
+    peers: int
 
 
 class SharedAddress:
@@ -74,7 +74,7 @@ class SharedAddress:
         self.rules = ShareRules(kernel, self._on_nft_ended)
         self.error = ""
         """Why the kernel cannot be set."""
-        self.leader_at = self._resumed_at = -math.inf
+        self.leader_at = self._resumed_at = self._master_beacon_at = -math.inf
         self._beacons: dict[bytes, tuple[Beacon, float]] = {}
         self._claimed_at: dict[str, float] = {}
         """By director: when it last took part over the link, unless its beacon has since denied any claim."""
@@ -155,6 +155,8 @@ class SharedAddress:
         before, _at = self._beacons.pop(sender, (None, 0.0))
         self._heard_at = self._loop.now()
         self._beacons[sender] = (beacon, self._heard_at)
+        if beacon.master:
+            self._master_beacon_at = self._heard_at
         if len(self._beacons) > MAX_SENDERS:
             del self._beacons[next(iter(self._beacons))]
         elif beacon != before:
@@ -187,11 +189,10 @@ class SharedAddress:
             self._check_kernel(now)
         if not others and (self.election.state == "MASTER" or self.share.cells):  # there is nobody to hear
             self._heard_at = now
-        if self.leader_at < self._resumed_at + BACKLOG_PERIOD and any(each.master for each in others.values()):
-            # the leader may have given this director's cells to others since it wrote that all agree
-            others, willing = {name: replace(each, agreed=False) for name, each in others.items()}, False
+        # the leader may have given this director's cells to others since it wrote that all agree
+        backlog = self.leader_at < self._resumed_at + BACKLOG_PERIOD and any(each.master for each in others.values())
         # a director that is stuck sends no beacon, and accepts its clients until its lease ends
-        starting = now - self._listening_since < LEASE and not context.complete
+        starting = now - self._listening_since < LEASE and len(others) < context.peers
         # while the master serves alone no client waits, and each new proposal would cancel all installations
         waits_for_nft = (
             self.rules.is_slow(now)
@@ -203,14 +204,17 @@ class SharedAddress:
             context.process,
             self.election,
             weight=0 if self.error or self._is_deaf(now) else self.plan.weight,
-            willing=willing and now - self._active_since >= STEADY_PERIOD and not waits_for_nft,
+            willing=willing and now - self._active_since >= STEADY_PERIOD and not (waits_for_nft or backlog),
             others=others,
             leader_at=self.leader_at,
-            unlinked_claim=starting or self._has_unlinked_claim(others, now),
+            unlinked_claim=starting
+            or self._has_unlinked_claim(others, now)
+            or self._has_unseen_master(context, others, now),
             unlinked_master=any(each.master and each.name not in others for each in self.find_beacons(BEACON_TTL)),
             election_timeout=self.plan.master_timeout,
             broken=bool(self.error),
             starting=starting,
+            backlog=backlog,
         )
 
     def _has_unlinked_claim(self, others: Collection[str], now: float) -> bool:
@@ -218,6 +222,14 @@ class SharedAddress:
             if now - at < SILENCE and name not in others:
                 return True
         return any(each.claims and each.name not in others for each in self.find_beacons(SILENCE))
+
+    def _has_unseen_master(self, context: Context, others: Collection[str], now: float) -> bool:
+        """Whether a master was heard only by its adverts. It may accept clients until it has noticed its successor."""
+        advert_at, seen_at = self.election.advert_at, max(self.leader_at, self._master_beacon_at)
+        if self.share.phase is not Phase.ABSENT or now - advert_at >= self.plan.master_timeout:
+            return False
+        known = {*others, *(each.name for each in self.find_beacons(BEACON_TTL))}
+        return advert_at > seen_at + BEACON_TTL and len(known) < context.peers
 
     def _is_deaf(self, now: float) -> bool:
         return now - self._heard_at >= DEAF_TIMEOUT

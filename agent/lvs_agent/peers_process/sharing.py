@@ -44,7 +44,7 @@ class Sharing:
 
     def __init__(self, loop: Loop, kernel: Kernel, line: DirectLine, link: Link) -> None:
         self._loop, self._kernel, self._line, self._link = loop, kernel, line, link
-        self.context = Context("", os.urandom(4).hex(), has_key=False, complete=False)
+        self.context = Context("", os.urandom(4).hex(), has_key=False, peers=0)
         self.ready = True
         """Whether this director wants clients; not while it waits for the connections of the others."""
         self._impaired = False
@@ -79,7 +79,7 @@ class Sharing:
             self.addresses[key] = SharedAddress(self._loop, self._kernel, plans[key], self.request_update, fetch)
         self._peers, self._sent_at = peers, -math.inf
         self._others = {peer: heard for peer, heard in self._others.items() if peer in peers}
-        self.context = replace(self.context, has_key=has_key)
+        self.context = replace(self.context, has_key=has_key, peers=len(peers))
         self.update()
 
     def close(self) -> None:
@@ -148,9 +148,8 @@ class Sharing:
         heard = [self._others[peer] for peer in self._peers if peer in answering and peer in self._others]
         for key, one in self.addresses.items():
             others = {name: reports[key] for name, reports in heard if key in reports}
-            context = replace(self.context, complete=len(others) == len(self._peers))
             one.update(
-                context,
+                self.context,
                 elections.get(key, Election()),
                 others,
                 willing=self.ready and not (self._impaired or self._is_drained(one)),

@@ -77,6 +77,8 @@ class Inputs:
     """It cannot set the rules, so as a master it serves alone."""
     starting: bool = False
     """It has had no time yet to hear all other directors."""
+    backlog: bool = False
+    """The leader's report may have waited while this process was stuck."""
 
 
 @dataclass(frozen=True)
@@ -92,6 +94,8 @@ class Share:
     led_at: float = -math.inf
     """When it last led."""
     agreed_at: float = -math.inf
+    confirmed: str = ""
+    """The last proposal of another director that it confirmed."""
 
     def is_served(self, now: float) -> bool:
         """Whether all clients are served, or will be in a moment."""
@@ -108,7 +112,7 @@ def step(before: Share, inputs: Inputs, now: float) -> Share:
 
 def withdraw(before: Share) -> Share:
     """The share of a director that does not take part."""
-    return Share(proposals=before.proposals)
+    return Share(proposals=before.proposals, confirmed=before.confirmed)
 
 
 def _assess(before: Share, inputs: Inputs, now: float) -> tuple[Situation, Share]:
@@ -159,6 +163,7 @@ def _lead(before: Share, inputs: Inputs, own: ShareState, now: float) -> tuple[S
 
 def _follow(before: Share, inputs: Inputs, own: ShareState, leader: ShareState) -> tuple[Situation, Share]:
     weights: Mapping[str, int]
+    proposal = ""
     if leader.proposal is None:
         weights = _collect_weights(inputs, own)
         agreed = all(each.view == digest_weights(weights) for each in inputs.others.values())
@@ -168,9 +173,17 @@ def _follow(before: Share, inputs: Inputs, own: ShareState, leader: ShareState) 
         )
     else:
         weights = leader.weights
-        agreed = leader.agreed and before.report is not None and before.report.proposal == leader.proposal
-    report = replace(own, view=digest_weights(weights), proposal=leader.proposal or "")
-    share = replace(before, report=report, weights=weights, agreed=agreed)
+        stands = before.report is not None and before.report.proposal == leader.proposal
+        agreed = leader.agreed and stands and not inputs.backlog
+        # Reports may be delayed, and their leader dead. So only a confirmation that has stood since before the
+        # agreement gives cells. A living leader takes back an agreement that lacks one, and answers weight 0 with a new
+        # proposal.
+        if not stands and leader.proposal == before.confirmed and inputs.name in weights:
+            own = replace(own, weight=0)
+        elif stands or not leader.agreed:
+            proposal = leader.proposal
+    report = replace(own, view=digest_weights(weights), proposal=proposal)
+    share = replace(before, report=report, weights=weights, agreed=agreed, confirmed=proposal or before.confirmed)
     if agreed:
         return Situation.AGREED, share
     return Situation.UNSHARED if leader.plain and not leader.agreed else Situation.PROPOSED, share
