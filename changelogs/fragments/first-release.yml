@@ -23,6 +23,8 @@ major_changes:
     description.
 breaking_changes:
   - >-
+    For users of an earlier commit - a master repeats its gratuitous ARP every 5 seconds. ``garp_master_refresh 0`` turns that off.
+  - >-
     For users of an earlier commit - ``lvs-agent check`` exits with 2 for whatever a reload refuses. ``--as-start`` gives the
     verdict of a start.
   - >-

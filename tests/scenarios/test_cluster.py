@@ -31,6 +31,7 @@ REVEALED_BY = {
     "stopped-vrrp-is-not-replaced": one_fault("stopped_vrrp"),
     "reload-loses-route": one_fault("reload"),
     "no-announcement-after-pause": Schedule(1, 2, (Fault(10.0, 5.0, "freeze", "d1"),), linked=False),
+    "no-refresh": REGRESSIONS["a deaf master misses another one"],
     "lone-master-keeps-shared-mac": REGRESSIONS["a master without a link, and no flooding"],
     "shared-mac-is-not-announced": one_fault("dead_peers", shared=True),
 }

@@ -23,6 +23,7 @@ from ..vrrp.router import OWNER, Settings
 from ..vrrp.track import Tracked, in_group
 from . import address as plan_address
 from . import devices as plan_devices
+from . import garp as plan_garp
 from . import host as plan_host
 from . import mail as plan_mail
 from . import process as plan_process
@@ -65,7 +66,7 @@ class Instance:
     `old_checksum`: the checksum of very old keepalived versions in unicast: True to send and accept it, None only to
     accept it. `track_source`, `needs_peer`: the instance is in FAULT without the configured source address, or without
     a peer. `untracked` objects are not restored when another program removes them. `receive_buffer` in bytes, 0 for the
-    default. Without `accepts` packets to its addresses are dropped.
+    default. Without `accepts` packets to its addresses are dropped. `refreshes`: see vrrp_process/refresh.py.
     """
 
     name: str
@@ -95,6 +96,7 @@ class Instance:
     receive_buffer: int = 0
     notify_deleted: bool = False
     accepts: bool = True
+    refreshes: bool = False
 
     @property
     def identity(self) -> tuple[object, ...]:
@@ -281,6 +283,7 @@ def _instance(
         untracked=_untracked(block, own),
         receive_buffer=block.kernel_rx_buf_size or 0,
         notify_deleted=block.notify_deleted is not None,
+        refreshes=plan_garp.refreshes(document, block),
         accepts=effective.accept(document, block),
     )
 
@@ -357,22 +360,10 @@ def _settings(
         garp_lower_prio_repeat=garp.lower_prio_repeat,
         garp_lower_prio_delay=float(garp.lower_prio_delay),
         garp_extra=float(extra.interval or 0) if extra is not None else 0.0,
-        garp_extra_addresses=_extra_garp_addresses(block, addresses, own, extra) if extra is not None else (),
+        garp_extra_addresses=plan_garp.select_extra(block, addresses, own, extra) if extra is not None else (),
         late_stands_by=_late_stands_by(block, priority),
         linked=bool(glob.peers and glob.peer_key),
     )
-
-
-def _extra_garp_addresses(
-    block: model.VrrpInstance, kernel_objects: tuple[KernelObject, ...], own: plan_devices.Own, extra: model.GarpExtraIf
-) -> tuple[KernelObject, ...]:
-    """The addresses for garp_extra_if: on macvlans, or with `all` on any interface, except the one whose MAC the
-    adverts already keep in the switches' tables.
-    """
-    macvlans = [each.name for each in own.holds if isinstance(each, Device) and each.mac]
-    advert_interface = next(iter(macvlans)) if own.vmac else block.interface
-    addresses = (each for each in kernel_objects if isinstance(each, Address) and each.interface != advert_interface)
-    return tuple(each for each in addresses if extra.all or each.interface in macvlans)
 
 
 def _late_stands_by(block: model.VrrpInstance, priority: int) -> bool:

@@ -25,6 +25,9 @@ class Announcements:
 
     def __init__(self, pacer: Pacer, counters: Counter[str]) -> None:
         self.error: int | None = None
+        self.macs: dict[bytes, bytes] = {}
+        """By packed virtual address: the MAC address that it is announced with."""
+        self.families: set[int] = set()
         self._pacer, self._counters = pacer, counters
         self._owner = ""
         self._everything: tuple[Hashable, ...] = ()
@@ -51,6 +54,8 @@ class Announcements:
             self._frames[key] = (below.name, below.index, frame)
             self._pacer.announcer.open(below.name, below.index)
         self._bundles = self._bundle(self._everything)
+        self.macs = {each.address: self._frames[each][2][6:12] for each in plan.addresses if each in self._frames}
+        self.families = {4 if len(packed) == 4 else 6 for packed in self.macs}
 
     def has_old_flags(self, is_router: Callable[[str], bool]) -> bool:
         """Whether IPv6 forwarding was switched since `prepare`."""

@@ -291,6 +291,10 @@ class VirtualRouter:
         elif isinstance(effect, Notify):
             notify(effect)
 
+    def announce(self) -> None:
+        """Announce all addresses once."""
+        self.execute(Announce(self.plan.settings.addresses, 1), lambda _notify: None)
+
     def advertise(self, priority: int) -> None:
         """Send one advert with this priority to the group or to each peer."""
         source = self.place.source

@@ -37,6 +37,7 @@ from ..vrrp.events import (
     Startup,
     TimerExpired,
 )
+from ..vrrp.listener_io import Listener
 from ..vrrp.pacing import Pacer
 from ..vrrp.planned import STANDBY
 from ..vrrp.router import State
@@ -49,6 +50,7 @@ from .last_resort import LastResort
 from .mastership import Mastership, Ports
 from .notices import Notices
 from .packet_filter import Filter
+from .refresh import Refresh
 from .repairs import Repairs
 from .returning import Returning
 from .sockets import AdvertSockets
@@ -110,6 +112,7 @@ class Routers:
             ),
         )
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
+        self.refresh = Refresh(loop, self.routers, Listener(loop), VirtualRouter.announce)
         self.last_resort = LastResort(
             loop,
             self.routers,
@@ -341,7 +344,7 @@ class Routers:
             if router.causes or router.own_faults:
                 self._apply_tracking(router)
             if router.announcements.error is not None and router.router.state is State.MASTER:
-                router.execute(Announce(router.plan.settings.addresses, 1), lambda _notify: None)
+                router.announce()
         self.static_objects.retry(self.view.reported)
         self.sysctls.audit()
         if now >= self._routes_audit_at:  # there is no message about the removal of a route that another replaces
@@ -430,7 +433,7 @@ class Routers:
         router = self.routers.get(name)
         if router is not None and router.router.state is State.MASTER:
             log.info("(%s) announces its addresses again", name)
-            router.execute(Announce(router.plan.settings.addresses, 1), functools.partial(self._notify, name))
+            router.announce()
 
     def advertise(self, name: str) -> None:
         """Send an advert at once, if the router is MASTER and no planned switch is under way."""

@@ -4,16 +4,20 @@
 
 from __future__ import annotations
 
+import contextlib
+import ipaddress
 import os
 import signal
 import socket
+from types import SimpleNamespace
 
 import pytest
 from netns import becomes, seen_during, wait
 from vrrp_pair import instance
 from vrrp_segment import VIP, cable, segment
 
-from lvs_agent.vrrp import socket_io
+from lvs_agent.vrrp import announce, socket_io
+from lvs_agent.vrrp.listener_io import Listener
 
 pytestmark = pytest.mark.netns(limit=300)
 
@@ -138,6 +142,30 @@ def test_after_a_partition_the_winner_announces_although_the_loser_heard_it_firs
     becomes(lan.neighbour, lan.d2.mac())
     cable(lan.d1, "master", "br0")
     becomes(lambda: (lan.holders(), lan.neighbour()), (["d1"], lan.d1.mac()), 2)
+
+
+def test_a_wrong_entry_is_corrected_although_the_master_noticed_nothing(lan) -> None:
+    lan.d1.serve(instance(150, "garp_master_delay 1000"))
+    becomes(lan.holders, ["d1"])
+    lan.resolve()
+    lan.client.batch(f"neigh replace {VIP} lladdr {lan.d2.mac()} dev eth0 nud stale")
+    becomes(lan.neighbour, lan.d1.mac(), 30)
+
+
+@pytest.mark.parametrize("address", [VIP, "fe80::100"])
+def test_announcements_of_other_hosts_are_heard(lan, address: str) -> None:
+    packed, mac, heard, readers = ipaddress.ip_address(address).packed, b"\2\0\0\0\0\7", [], {}
+    listener = Listener(SimpleNamespace(watch=lambda descriptor, _events, read: readers.update({descriptor: read})))
+    with lan.d1:
+        assert listener.listen(ipaddress.ip_address(address).version, lambda *what: heard.append(what))
+    with lan.client, socket.socket(type=socket.SOCK_DGRAM) as sender:
+        sender.sendto(b"", (VIP, 9))  # its ARP request is no announcement
+    with lan.d2, contextlib.closing(socket_io.Announcer()) as announcer:
+        assert announcer.send("eth0", 0, [announce.frame(mac, packed)]) is None
+    assert wait(lambda: [read(0) for read in readers.values()] and heard, 5) is not None
+    assert heard == [(packed, mac)]
+    for sock in listener._sockets.values():
+        sock.close()
 
 
 def test_a_new_mac_address_is_announced(lan) -> None:

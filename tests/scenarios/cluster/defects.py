@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from dataclasses import replace
 from unittest import mock
 
@@ -17,6 +18,7 @@ from lvs_agent.vrrp import machine as vrrp_machine
 from lvs_agent.vrrp.events import ConfigChanged, SetAddresses
 from lvs_agent.vrrp.router import State
 from lvs_agent.vrrp_process.last_resort import LastResort
+from lvs_agent.vrrp_process.refresh import Refresh
 
 
 def _wait_for_idle_directors():
@@ -56,14 +58,17 @@ def _set_only_new_addresses():
     return mock.patch.dict(vrrp_machine.TABLE, {(State.MASTER, ConfigChanged): wrong})
 
 
+@contextlib.contextmanager
 def _stay_silent_after_pause():
     """The master announces nothing, and the director that replaced it steps down without an advert."""
     step = vrrp_machine.step
-    return mock.patch.multiple(
+    silence = mock.patch.multiple(
         vrrp_machine,
         _was_silent=lambda _router, _now: False,
         step=lambda router, event, now: step(replace(router, lost_master=False), event, now),
     )
+    with silence, _skip(Refresh, "_check"):
+        yield
 
 
 def _skip(owner, name):
@@ -84,6 +89,7 @@ DEFECTS = {
     "stopped-vrrp-is-not-replaced": lambda: _skip(liveness, "diagnose"),
     "reload-loses-route": _set_only_new_addresses,
     "no-announcement-after-pause": _stay_silent_after_pause,
+    "no-refresh": lambda: _skip(Refresh, "_check"),
     "lone-master-keeps-shared-mac": lambda: _skip(ShareRules, "_select_mac"),
     "shared-mac-is-not-announced": lambda: _skip(SharedAddress, "_announce"),
 }

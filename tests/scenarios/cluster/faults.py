@@ -11,6 +11,7 @@ from .world import BrokenGuaranteeError
 
 SPLIT_DURATION = 5.0
 """Seconds after a fault of the segment in which two masters, and two groups of directors, find each other."""
+RETRY_INTERVAL = 0.1
 
 
 def power_cut(world, name, _other):
@@ -203,9 +204,20 @@ def lost_ping_node(world, name, _other):
 
 
 def _request(world, name, kind):
+    def end():
+        """If the VRRP process dies before it answers, the command fails (parent/relay.py) and is given again."""
+        process, answers = machine.vrrp, []
+        process.run(lambda: answers.append(machine.mastership.ask(2, "end", [name], 0)))
+
+        def await_answer():
+            if not answers and world.machines.get(name) is machine:
+                world.at(world.now + RETRY_INTERVAL, await_answer if process.alive else end)
+
+        await_answer()
+
     machine = world.machines[name]
     machine.vrrp.run(lambda: machine.mastership.ask(1, kind, [name], 3600))
-    return lambda: machine.vrrp.run(lambda: machine.mastership.ask(2, "end", [name], 0))
+    return end
 
 
 def standby(world, name, _other):

@@ -27,6 +27,7 @@ from lvs_agent.vrrp.events import ConfigChanged, PriorityChanged, Resume, Shutdo
 from lvs_agent.vrrp.router import State, create
 from lvs_agent.vrrp_process.last_resort import LastResort
 from lvs_agent.vrrp_process.mastership import Mastership, Ports
+from lvs_agent.vrrp_process.refresh import Refresh
 from lvs_agent.vrrp_process.returning import Returning
 from lvs_agent.vrrp_process.shared_addresses import SharedAddresses
 
@@ -206,9 +207,10 @@ class Machine:
 
     def __init__(self, world, name):
         self.world, self.name, self.kernel = world, name, Kernel(world, name)
-        self.vrrp = self.peers = None
+        self.vrrp = self.peers = self.on_announcement = None
         self.counters, self.place = Counter(), SimpleNamespace(index=1)
-        self.plan = SimpleNamespace(addresses=(), settings=world.nodes[name].settings)
+        self.plan = SimpleNamespace(addresses=(), settings=world.nodes[name].settings, refreshes=True)
+        self.announcements = SimpleNamespace(macs={VIP: name}, families=(4,))
         self._requests, self._impairment = {}, ""
         self.lines = Line(), Line()
         self.lines[0].other, self.lines[1].other = self.lines[1], self.lines[0]
@@ -239,7 +241,7 @@ class Machine:
         if self.vrrp:
             self.vrrp.alive = False
         self.vrrp, node = self._make_process(), world.nodes[self.name]
-        node.alive, node.paused, node.waiting, self.heard = True, False, [], set()
+        node.alive, node.paused, node.waiting, self.on_announcement = True, False, [], None
         world.routers[self.name] = replace(create(node.settings), faults=frozenset(() if node.linked else {"link"}))
         self.returning = Returning(self.vrrp, routers, world.give, self.send)
         self.returning.wait = PEER_WAIT if world.linked else 0.0
@@ -250,12 +252,18 @@ class Machine:
             self.vrrp, routers, ports.members, world.give, self.is_requested, self._on_ability_changed
         )
         self.last_resort.report("checker", self._impairment)
+        if not world.shared:
+            Refresh(self.vrrp, routers, self, lambda _router: world.announce(self.name, self.name))
         self.shared = SharedAddresses(self.vrrp, routers, self.lines[0], self.kernel)
         self.shared.configure(self._plan_shares())
         self.mastership.begin(self.name)
         if not resumes:
             self.returning.hold(self.name)
         world.give(self.name, Resume() if resumes else Startup())
+
+    def listen(self, _family, on_announcement):
+        self.on_announcement = on_announcement
+        return True
 
     def is_requested(self, name):
         return name in self.mastership.mastership_requests

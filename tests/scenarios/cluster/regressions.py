@@ -68,4 +68,95 @@ REGRESSIONS = {
         shared=True,
         advert_int=0.5,
     ),
+    "the VRRP process dies before it ends a standby": Schedule(
+        3438,
+        2,
+        (Fault(0.87, 2.95, "standby", "d1", "d2"), Fault(2.53, 2.59, "stopped_vrrp", "d1", "d2")),
+        pings=True,
+        advert_int=0.5,
+        linked=False,
+    ),
+    "a deaf master misses another one": Schedule(
+        7639,
+        3,
+        (Fault(7.58, 15.28, "one_way_loss", "d1", "d2"), Fault(11.19, 7.48, "freeze", "d3", "d1")),
+        preempt=False,
+        linked=False,
+    ),
+    "a paused director reads the report of a dead leader": Schedule(
+        8414, 3, (Fault(9.21, 4.18, "pause", "d3", "d2"), Fault(10.64, 4.56, "missing_key", "d1", "d3")), shared=True
+    ),
+    "both adverts of a short mastership are lost": Schedule(
+        8465, 4, (Fault(6.32, 7.7, "loss", "d1", "d2"),), pings=True, advert_int=0.5, linked=False
+    ),
+    "a takeover ends as it begins": Schedule(
+        9507,
+        3,
+        (
+            Fault(2.87, 4.03, "standby", "d3", "d1"),
+            Fault(5.77, 10.17, "stuck_vrrp", "d3", "d1"),
+            Fault(5.79, 18.85, "takeover", "d3", "d1"),
+        ),
+        advert_int=0.5,
+        linked=False,
+    ),
+    "a master without a key preempts one whose beacons are lost": Schedule(
+        10369,
+        2,
+        (Fault(2.08, 14.14, "missing_key", "d1", "d3"), Fault(2.69, 3.61, "no_flooding_to_one", "d1", "d2")),
+        shared=True,
+        pings=True,
+        advert_int=0.5,
+    ),
+    "a takeover ends beside a deaf master": Schedule(
+        10791,
+        3,
+        (Fault(5.49, 8.24, "one_way_loss", "d2", "d3"), Fault(9.01, 4.83, "takeover", "d3", "d5")),
+        preempt=False,
+        pings=True,
+        advert_int=0.5,
+        linked=False,
+    ),
+    "a proposal and its agreement arrive late": Schedule(
+        13949,
+        3,
+        (
+            Fault(6.21, 10.13, "delay", "d1", "d3"),
+            Fault(8.39, 9.89, "no_ipvs", "d3", "d1"),
+            Fault(8.88, 2.9, "link_cut", "d1", "d3"),
+        ),
+        shared=True,
+    ),
+    "a director falls back on the last report of a dead leader": Schedule(
+        14347,
+        4,
+        (
+            Fault(1.78, 6.76, "no_flooding", "d2", "d1"),
+            Fault(3.66, 2.25, "link_cut", "d4", "d2"),
+            Fault(4.84, 6.52, "missing_key", "d1", "d3"),
+        ),
+        shared=True,
+        advert_int=0.5,
+    ),
+    "two directors without link and flooding become master at once": Schedule(
+        14948,
+        3,
+        (
+            Fault(5.73, 19.73, "one_link_cut", "d3", "d2"),
+            Fault(6.44, 4.28, "no_flooding", "d1", "d3"),
+            Fault(6.46, 11.38, "missing_key", "d1", "d3"),
+        ),
+        shared=True,
+        pings=True,
+    ),
+    "a master with another key preempts while the switch does not flood": Schedule(
+        17654,
+        2,
+        (
+            Fault(3.23, 16.26, "other_key", "d1", "d2"),
+            Fault(7.2, 7.98, "no_flooding", "d1", "d2"),
+            Fault(7.54, 0.64, "power_cut", "d1", "d2"),
+        ),
+        shared=True,
+    ),
 }

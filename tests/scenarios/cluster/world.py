@@ -96,7 +96,6 @@ class Cluster(World):
         before = self.routers[name].state
         super().give(name, event)
         if isinstance(event, AdvertReceived):
-            self._excuse_stale_entry(machine, event.source, before)
             machine.counters["advert_received"] += 1
             if event.priority < machine.router.priority:
                 machine.returning.heard_lower(name)
@@ -104,20 +103,6 @@ class Cluster(World):
             machine.returning.moved({name: before})
             machine.shared.request_update()
             machine.send(messages.VrrpStates({name: machine.router.state.value}))
-
-    def _excuse_stale_entry(self, machine, source, before):
-        """A limit in docs/guarantees.md. Without the link, a master that has never heard the winner of a partition
-        steps down in silence, as with plain VRRP. The gateway then has to ask again.
-        """
-        is_stranger = source not in machine.heard
-        machine.heard.add(source)
-        stepped_down = before is State.MASTER and machine.router.state is State.BACKUP
-        if is_stranger and stepped_down and not self.linked and self.neighbour == machine.name:
-            winner = next(name for name, node in self.nodes.items() if node.settings.source == source)
-            if (
-                winner in self.routers and self.now - self.routers[winner].since > 2 * self.delay
-            ):  # else it is a preemption, with announcements
-                self.neighbour = winner
 
     def advertise(self, name):
         router = self.routers[name]
@@ -169,6 +154,10 @@ class Cluster(World):
     def announce(self, name, mac, repeat=1):
         if self.is_reachable(name) and self.random.random() >= self.loss**repeat:
             self.neighbour = mac
+        for other, machine in self.machines.items():
+            hears = other != name and machine.on_announcement and self._hears(name, other)
+            if hears and self.random.random() >= self.loss**repeat:
+                machine.vrrp.soon(functools.partial(machine.on_announcement, VIP, mac))
 
     def send_beacon(self, sender, beacon):
         for name, machine in self.machines.items():

@@ -67,6 +67,23 @@ def test_settings(lines: str, attribute: str, value: object) -> None:
 
 
 @pytest.mark.parametrize(
+    ("lines", "defaults", "refreshes"),
+    [
+        ("", "", True),
+        ("", "vrrp_garp_interval 0\nvrrp_gna_interval 0", True),
+        ("garp_master_refresh 0", "", False),
+        ("garp_master_refresh 60", "", False),
+        ("garp_master_delay 0", "", False),
+        ("", "vrrp_garp_master_refresh 0", False),
+        ("", "vrrp_min_garp", False),
+        ("", "vrrp_garp_interval 0.1", False),
+    ],
+)
+def test_the_agent_repeats_announcements_unless_the_file_decides(lines: str, defaults: str, refreshes: bool) -> None:
+    assert one(lines, before=f"global_defs {{\n{defaults}\n}}").refreshes is refreshes
+
+
+@pytest.mark.parametrize(
     ("line", "address"),
     [
         ("192.0.2.100", Address(ip("192.0.2.100"), 32, "eth0")),

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Receives the gratuitous ARPs and unsolicited neighbour advertisements of other hosts, on all interfaces."""
+
+from __future__ import annotations
+
+import ctypes
+import select
+import socket
+import struct
+from typing import TYPE_CHECKING, Callable
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+
+PACKETS_PER_TURN = 32
+_ETH_P_ARP, _SO_ATTACH_FILTER = 0x0806, 26
+_LOAD_WORD, _LOAD_BYTE, _COPY, _IF_EQUAL, _IF_SAME, _IF_ANY_BIT, _RETURN = 0x20, 0x30, 0x07, 0x15, 0x1D, 0x45, 0x06
+_ACCEPT_OR_DROP = ((_RETURN, 0, 0, 64), (_RETURN, 0, 0, 0))
+_FILTERS = {
+    # RFC 826: the sender's address is the target's
+    4: ((_LOAD_WORD, 0, 0, 14), (_COPY, 0, 0, 0), (_LOAD_WORD, 0, 0, 24), (_IF_SAME, 0, 1, 0)),
+    # RFC 4861 4.4: type 136 without the flag S
+    6: ((_LOAD_BYTE, 0, 0, 0), (_IF_EQUAL, 0, 3, 136), (_LOAD_BYTE, 0, 0, 4), (_IF_ANY_BIT, 1, 0, 0x40)),
+}
+"""Classic BPF (linux/filter.h), so that no other packet wakes the process."""
+_ADDRESS = {4: slice(14, 18), 6: slice(8, 24)}
+_MAC = {4: slice(8, 14), 6: slice(26, 32)}
+
+
+class Listener:
+    """One socket for each family that was asked for. They stay open: closing a packet socket blocks."""
+
+    def __init__(self, loop: Loop) -> None:
+        self._loop = loop
+        self._sockets: dict[int, socket.socket] = {}
+
+    def listen(self, family: int, on_announcement: Callable[[bytes, bytes], None]) -> bool:
+        """Begin to listen, unless it does so already; return whether it does. The callback gets the packed address and
+        the MAC address.
+        """
+        if family in self._sockets:
+            return True
+        try:
+            self._sockets[family] = sock = _open_socket(family)
+        except OSError:
+            return False
+
+        def read(_events: int) -> None:
+            for _packet in range(PACKETS_PER_TURN):
+                try:
+                    data = sock.recv(64)
+                except OSError:
+                    return
+                on_announcement(data[_ADDRESS[family]], data[_MAC[family]])
+
+        self._loop.watch(sock.fileno(), select.EPOLLIN, read)
+        return True
+
+
+def _open_socket(family: int) -> socket.socket:
+    flags = socket.SOCK_CLOEXEC | socket.SOCK_NONBLOCK
+    if family == 4:
+        sock = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM | flags, socket.htons(_ETH_P_ARP))
+    else:
+        sock = socket.socket(socket.AF_INET6, socket.SOCK_RAW | flags, socket.IPPROTO_ICMPV6)
+    steps = _FILTERS[family] + _ACCEPT_OR_DROP
+    program = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
+    try:
+        sock.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HP", len(steps), ctypes.addressof(program)))
+    except OSError:
+        sock.close()
+        raise
+    return sock
