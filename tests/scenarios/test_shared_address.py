@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
+from lvs_agent.peers_process import status
 from lvs_agent.shares.agreement import CELLS
 
 from .cluster import faults
@@ -126,3 +129,39 @@ def test_a_stop_leaves_nothing(world):
     for one in world.machines.values():
         one.stop()
         assert (one.kernel.has_address, one.kernel.cells, one.kernel.listener) == (False, None, None)
+
+
+def test_the_clients_of_a_stopping_director_do_not_wait_although_its_last_beacon_overtakes_a_report(world):
+    world.delay = 0.1
+    world.machines["d3"].peers._send_reports()
+    faults.stop(world, "d3", "")
+    world.run(world.now + 1)
+    assert find_serving(world) == {"d1", "d2"}
+
+
+def reload_shares(world, name, change):
+    machine = world.machines[name]
+    plan = machine.peers.cluster.plan
+    machine.peers.configure(replace(plan, shared=change(*plan.shared)))
+    world.run(world.now + 5)
+
+
+def test_another_vrid_is_named(world):
+    reload_shares(world, "d2", lambda one: (replace(one, rules=replace(one.rules, vrid=52)),))
+    troubles = [world.machines[name].peers.sharing.status()[VIP]["trouble"] for name in ("d1", "d2")]
+    assert troubles == [
+        "the director d2 has it with virtual_router_id 52, this one with 51",
+        "the director d1 has it with virtual_router_id 51, this one with 52",
+    ]
+
+
+def test_a_director_without_active_active_is_reported_but_not_one_that_stops(world):
+    def list_subjects():
+        return [problem.subject for problem in status.list_problems(world.machines["d1"].peers)]
+
+    faults.stop(world, "d3", "")
+    for _step in range(50):
+        world.run(world.now + 0.1)
+        assert not list_subjects()
+    reload_shares(world, "d2", lambda _one: ())
+    assert list_subjects() == [f"d2 {VIP}"]

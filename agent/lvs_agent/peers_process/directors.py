@@ -244,7 +244,9 @@ class Directors:
         self._sequence += 1
         self.cluster.here = here = replace(self.cluster.here, master=self._is_serving())
         context, masters = self.sharing.context, list(self._find_masters().values())[:MAX_MASTERS]
-        report = wire.Report(here, context.name, self.sharing.reports, context.process, self._sequence)
+        report = wire.Report(
+            here, context.name, self.sharing.reports, context.process, self._sequence, self.sharing.vrids
+        )
         for body in (wire.encode(report), wire.encode(wire.Masters(frozenset(masters)))):
             for stream in streams:
                 stream.send(body)
@@ -303,7 +305,7 @@ class Directors:
             self._repeat_checks()
         if interrupted and not report.state.returning:
             self.handover.catch_up(name)
-        self.sharing.hear(name, report.name, report.shares)
+        self.sharing.hear(name, report.name, report.shares, report.vrids)
         if interrupted or report.state != before.said:
             self._check_return()
 

@@ -147,6 +147,10 @@ class SharedAddress:
         if report.weight and report.proposal and (name in self._claimed_at or len(self._claimed_at) < MAX_SENDERS):
             self._claimed_at[name] = self._loop.now()
 
+    def forget_claim(self, name: str) -> None:
+        """A director has removed its rules. Its last beacon says so too, but may have overtaken an earlier report."""
+        self._claimed_at.pop(name, None)
+
     def _on_beacon(self, sender: bytes, beacon: Beacon) -> None:
         if beacon.address != self.plan.key:
             return

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import math
 import os
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Callable
 
+from ..peers.returning import SILENCE
 from ..shares.agreement import CELLS, ShareState, digest_weights
 from ..shares.fallback import REPORT_TTL, Election, SharesReport, VrrpReport
 from .shared_address import BEACON_TTL, RENEW_INTERVAL, Context, SharedAddress
@@ -52,6 +53,10 @@ class Sharing:
         self.addresses: dict[str, SharedAddress] = {}
         self.reports: dict[str, ShareState] = {}
         """What the other directors are to hear, by shared address."""
+        self.vrids: Mapping[str, int] = {}
+        """By shared address."""
+        self._other_vrids: dict[str, tuple[Mapping[str, int] | None, float]] = {}
+        """By the address of the link: those of another director, and since when it reports them."""
         self._peers: tuple[str, ...] = ()
         self._others: dict[str, tuple[str, Mapping[str, ShareState]]] = {}
         """By the address of the link: the name that a director gives itself, and its reports."""
@@ -78,13 +83,14 @@ class Sharing:
             fetch = self._link.fetch_connections
             self.addresses[key] = SharedAddress(self._loop, self._kernel, plans[key], self.request_update, fetch)
         self._peers, self._sent_at = peers, -math.inf
+        self.vrids = {key: plan.rules.vrid for key, plan in plans.items()}
         self._others = {peer: heard for peer, heard in self._others.items() if peer in peers}
         self.context = replace(self.context, has_key=has_key, peers=len(peers))
         self.update()
 
     def close(self) -> None:
         """Remove everything that was set. A leader gives its clients to the others with its last report."""
-        self.reports = {}
+        self.reports, self.vrids = {}, {}
         for key, one in self.addresses.items():
             report, weights = one.share.report, dict(one.share.weights)
             one.close(self.context)
@@ -98,9 +104,13 @@ class Sharing:
             self._line.send(SharesReport(sent_at, frozenset(self.addresses)))
         self.addresses = {}
 
-    def hear(self, peer: str, name: str, reports: Mapping[str, ShareState]) -> None:
+    def hear(self, peer: str, name: str, reports: Mapping[str, ShareState], vrids: Mapping[str, int] | None) -> None:
         """Take another director's reports."""
         before = self._others.get(peer)
+        if peer not in self._other_vrids or self._other_vrids[peer][0] != vrids:
+            self._other_vrids[peer] = (vrids, self._loop.now())
+            for key in () if vrids is None else self.addresses.keys() - vrids.keys():
+                self.addresses[key].forget_claim(name)
         for key, report in reports.items():
             if key in self.addresses:
                 self.addresses[key].hear(name, report)
@@ -170,6 +180,22 @@ class Sharing:
             and any(each.master and each.has_key for each in one.find_beacons(2 * BEACON_TTL))
         )
 
+    def list_unshared(self) -> Iterator[tuple[str, str]]:
+        """Each answering director with each shared address that its file does not share."""
+        for peer in self._link.answering():
+            vrids, since = self._other_vrids.get(peer, (None, math.inf))
+            if vrids is not None and self._loop.now() - since > SILENCE:  # until then it may be stopping
+                yield from ((peer, key) for key in self.vrids if key not in vrids)
+
+    def _explain_trouble(self, key: str) -> str:
+        """With different VRIDs the beacons go to different MAC addresses, which looks like a fault of the switch."""
+        one = self.addresses[key]
+        for peer in () if one.error else self._link.answering():
+            vrid = (self._other_vrids.get(peer, (None, 0.0))[0] or {}).get(key, self.vrids[key])
+            if vrid != self.vrids[key]:
+                return f"the director {peer} has it with virtual_router_id {vrid}, this one with {self.vrids[key]}"
+        return one.explain_trouble()
+
     def _is_drained(self, one: SharedAddress) -> bool:
         """Whether an operator told this director to stand by."""
         return self.requests.get(one.plan.instance, ("", 0.0))[0] == "standby"
@@ -189,6 +215,6 @@ class Sharing:
                 "directors": {name: round(weight / total, 4) for name, weight in sorted(weights.items())},
                 "agreed": share.agreed,
                 "drained": self._is_drained(one),
-                "trouble": one.explain_trouble(),
+                "trouble": self._explain_trouble(key),
             }
         return status

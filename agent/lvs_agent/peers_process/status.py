@@ -41,6 +41,9 @@ def list_problems(directors: Directors) -> Iterator[Problem]:
             " them here; let its multicast (by default UDP port 8848) through between the directors"
         )
         yield Problem("connections-missing", WARNING, "", text)
+    for name, address in directors.sharing.list_unshared():
+        text = f"the director {name} does not share {address}: it needs active_active, with this address first"
+        yield Problem("share-differs", WARNING, f"{name} {address}", text)
 
 
 def _describe_director(directors: Directors, name: str) -> Director:

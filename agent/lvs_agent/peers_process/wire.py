@@ -27,7 +27,8 @@ MAX_DIRECTORS = 64
 @dataclass(frozen=True)
 class Report:
     """A director's state. name: its name in the weights. Reports take either of two connections, so one may overtake
-    another: `sequence` counts those of one `process`.
+    another: `sequence` counts those of one `process`. vrids: of all shared addresses that it runs, even if it takes no
+    part at present; None from an older agent.
     """
 
     state: PeerState
@@ -35,6 +36,7 @@ class Report:
     shares: Mapping[str, ShareState] = field(default_factory=dict)
     process: str = ""
     sequence: int = 0
+    vrids: Mapping[str, int] | None = None
 
 
 @dataclass(frozen=True)
@@ -127,6 +129,7 @@ _SCHEMA = vol.Schema(
         vol.Inclusive("shares", "shares"): {str: _SHARE},
         "process": _TEXT,
         "sequence": _COUNT,
+        "vrids": {str: _integer(0, 255)},
         "masters": [str],
         "ask": str,
         "syncid": _integer(0, 255),
@@ -156,7 +159,8 @@ def decode(body: bytes) -> Message | None:
     if "said" in fields:
         shares = {address: ShareState(**share) for address, share in fields.get("shares", {}).items()}
         name, process = fields.get("name", ""), fields.get("process", "")
-        message = Report(PeerState(**fields["said"]), name, shares, process, fields.get("sequence", 0))
+        state, sequence = PeerState(**fields["said"]), fields.get("sequence", 0)
+        message = Report(state, name, shares, process, sequence, fields.get("vrids"))
     elif "masters" in fields:
         message = Masters(frozenset(fields["masters"]))
     elif fields.get("ask") == "connections":
@@ -186,6 +190,8 @@ def encode(message: Message) -> bytes:
         }
         fields = {"said": vars(message.state), "name": message.name, "shares": shares}
         fields = {**fields, "process": message.process, "sequence": message.sequence}
+        if message.vrids is not None:
+            fields = {**fields, "vrids": message.vrids}
     elif isinstance(message, Masters):
         fields = {"masters": sorted(message.identities)}
     elif isinstance(message, AskConnections):

@@ -39,7 +39,9 @@ def test_the_messages_of_the_first_version_stay(body, message):
 
 def test_a_report_comes_back():
     share = ShareState(2, "cd", master=True, proposal="p.1", weights={"a": 2}, agreed=True, plain=True)
-    report = wire.Report(STATE, "a", {"10.0.0.100": share, "10.0.0.101": ShareState(proposal="")}, "p", 9)
+    report = wire.Report(
+        STATE, "a", {"10.0.0.100": share, "10.0.0.101": ShareState(proposal="")}, "p", 9, {"10.0.0.100": 51}
+    )
     assert wire.decode(wire.encode(report)) == report
 
 
