@@ -46,7 +46,8 @@ On this page:
 |---|---|---|---|---|
 {differences}
 
-Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived).
+Differences in options of health checks are in [Health checks](checks.md#differences-from-keepalived). A master also
+[repeats its gratuitous ARP](vrrp.md#announcements) every 5 s, which keepalived does only with `garp_master_refresh`.
 
 ## Every row
 

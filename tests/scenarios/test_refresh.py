@@ -51,3 +51,11 @@ def test_a_master_that_cannot_hear_announcements_does_not_repeat_its_own(world):
     world.machines["d1"].listen = lambda _family, _on_announcement: False
     world.neighbour = "d2"
     assert watch_neighbour(world, 20) == {"d2"}
+
+
+def test_thousands_of_addresses_are_announced_less_often(world):
+    world.machines["d1"].announcements.macs.update(dict.fromkeys(range(2999), "d1"))
+    sent = []
+    world.announce = lambda _name, _mac: sent.append(world.now)
+    world.run(world.now + 90)
+    assert [round(later - earlier) for earlier, later in zip(sent, sent[1:])] == [30, 30]

@@ -23,8 +23,10 @@ if TYPE_CHECKING:
 
 INTERVAL = 5.0
 """Seconds between two announcements."""
-QUIET_PERIOD = 7.0
-"""Seconds without one after a takeover or another host's announcement: more than that host's INTERVAL."""
+MAX_RATE = 100.0
+"""The most announcements a second, on average. With more addresses in the file, the interval is longer."""
+QUIET_INTERVALS = 1.4
+"""Intervals without one after a takeover or an announcement of another host, whose next one thus comes first."""
 CHECK_INTERVAL = 1.0
 MAX_LATENESS = 0.1
 """Seconds by which a check may be late. After a longer stall, the adverts of a new master may be waiting."""
@@ -42,23 +44,27 @@ class Refresh:
     ) -> None:
         self._loop, self._routers, self._listener, self._announce = loop, routers, listener, announce
         self._due: dict[VirtualRouter, float] = {}
-        self._check_at = loop.now() + CHECK_INTERVAL
+        self._interval, self._check_at = INTERVAL, loop.now() + CHECK_INTERVAL
         loop.wake(self, self._check_at, self._check)
 
     def _check(self, now: float) -> None:
         is_late, self._check_at = now - self._check_at > MAX_LATENESS, now + CHECK_INTERVAL
         self._loop.wake(self, self._check_at, self._check)
-        self._due = {one: self._due.get(one, now + QUIET_PERIOD) for one in self._routers.values() if _refreshes(one)}
+        # also those of backups, so that all directors have the same interval
+        addresses = sum(len(one.announcements.macs) for one in self._routers.values() if one.plan.refreshes)
+        self._interval = max(INTERVAL, addresses / MAX_RATE)
+        first = now + QUIET_INTERVALS * self._interval
+        self._due = {one: self._due.get(one, first) for one in self._routers.values() if _refreshes(one)}
         for one, due in self._due.items():
             listens = all(self._listener.listen(each, self._on_announcement) for each in one.announcements.families)
             if listens and not is_late and now >= due - MAX_LATENESS:
-                self._due[one] = now + INTERVAL
+                self._due[one] = now + self._interval
                 self._announce(one)
 
     def _on_announcement(self, address: bytes, mac: bytes) -> None:
         for one in self._due:
             if one.announcements.macs.get(address, mac) != mac:
-                self._due[one] = self._loop.now() + QUIET_PERIOD
+                self._due[one] = self._loop.now() + QUIET_INTERVALS * self._interval
 
 
 def _refreshes(one: VirtualRouter) -> bool:
