@@ -165,3 +165,14 @@ def test_a_director_without_active_active_is_reported_but_not_one_that_stops(wor
         assert not list_subjects()
     reload_shares(world, "d2", lambda _one: ())
     assert list_subjects() == [f"d2 {VIP}"]
+
+
+def test_two_linked_masters_share_and_are_reported(world):
+    world._parse = lambda name, advert: None if name == "d2" else advert
+    world.run(world.now + 10)
+    assert find_serving(world) == {"d1", "d2", "d3"}
+    assert [[each.code for each in status.list_problems(one.peers)] for one in world.machines.values()] == [
+        ["two-masters"],
+        ["two-masters"],
+        [],
+    ]

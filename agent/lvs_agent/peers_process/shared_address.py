@@ -78,6 +78,8 @@ class SharedAddress:
         self._beacons: dict[bytes, tuple[Beacon, float]] = {}
         self._claimed_at: dict[str, float] = {}
         """By director: when it last took part over the link, unless its beacon has since denied any claim."""
+        self.rivals: dict[str, float] = {}
+        """By director on the link: since when it is VRRP master, and this one too."""
         self._sent = Beacon(plan.key)
         self._dirty = True
         """Whether an earlier process may have left rules or addresses."""
@@ -102,6 +104,8 @@ class SharedAddress:
             self.reset()  # the others may have taken the cells of a process that was stuck
         if due:
             self._check_kernel(now)
+            masters = (name for name, each in others.items() if each.master and election.state == "MASTER")
+            self.rivals = {name: self.rivals.get(name, now) for name in masters}
         before, had_own_mac = self.share, self.rules.has_own_mac
         inputs = self._collect(context, others, now, willing=willing)
         self.share = machine.step(before, inputs, now)

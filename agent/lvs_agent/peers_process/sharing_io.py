@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import logging
+import os
 import select
 import socket
 import struct
@@ -112,7 +114,9 @@ class Kernel:
         """Accept clients for some more seconds, and set the addresses. The rules come first, so that no neighbour hears
         this director's own MAC address for them.
         """
-        error = lease_io.send_batch(one.rules.renew())
+        counts = one.rules.count_rules().items()  # `nft flush table` leaves the sets
+        flushed = any(lease_io.lacks_rules(family, one.rules.table, count) for family, count in counts)
+        error = os.strerror(errno.ENOENT) if flushed else lease_io.send_batch(one.rules.renew())
         return f"nftables: {error}" if error else _set_addresses(one.addresses, one.rules.interface, remove=False)
 
     def leave(self, one: Shared, addresses: tuple[Address, ...]) -> None:

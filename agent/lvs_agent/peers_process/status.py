@@ -44,6 +44,11 @@ def list_problems(directors: Directors) -> Iterator[Problem]:
     for name, address in directors.sharing.list_unshared():
         text = f"the director {name} does not share {address}: it needs active_active, with this address first"
         yield Problem("share-differs", WARNING, f"{name} {address}", text)
+    for one in directors.sharing.addresses.values():
+        rivals = [name for name, since in one.rivals.items() if directors.loop.now() - since > returning.SILENCE]
+        if rivals:
+            text = f"{one.plan.instance} is MASTER on {', '.join(rivals)} too: adverts are lost or discarded"
+            yield Problem("two-masters", WARNING, one.plan.instance, text)
 
 
 def _describe_director(directors: Directors, name: str) -> Director:

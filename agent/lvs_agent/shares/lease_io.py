@@ -8,6 +8,7 @@ import contextlib
 import os
 import socket
 
+from ..system.netlink import answers
 from . import lease
 
 TIMEOUT = 5.0
@@ -25,6 +26,27 @@ def send_batch(batch: bytes) -> str:
             return next((os.strerror(number) for number in lease.outcome(sock.recv(65536)) if number), "")
     except OSError as error:
         return str(error)
+
+
+def lacks_rules(family: int, table: str, expected: int) -> bool:
+    """Whether a table is known to have fewer rules. It counts twice: a change to any table can disturb a listing."""
+    try:
+        return all(_count_rules(family, table) < expected for _attempt in range(2))
+    except OSError:
+        return False
+
+
+def _count_rules(family: int, table: str) -> int:
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, _NETLINK_NETFILTER) as sock:
+        sock.settimeout(TIMEOUT)
+        sock.send(lease.listing(family, table))
+        count, number = 0, None
+        while number is None:
+            rules, number = answers(sock.recv(65536), 0)
+            count += len(rules)
+    if number:
+        raise OSError(number, os.strerror(number))
+    return count
 
 
 def delete_tables(table: str) -> None:

@@ -92,6 +92,11 @@ class Rules:
             )
         )
 
+    def count_rules(self) -> dict[int, int]:
+        """By family: the number of rules that `commands` sets."""
+        commands = self.commands()
+        return {lease.FAMILY: commands.count("add rule netdev "), lease.ARP_FAMILY: commands.count("add rule arp ")}
+
     def accept(self, cells: frozenset[int]) -> bytes:
         """The netlink message to accept exactly the clients of these cells."""
         return _encode_cells(self.table, cells)

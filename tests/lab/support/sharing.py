@@ -54,7 +54,7 @@ FOR_BRIDGES = """import runpy
 from lvs_agent.shares import lease
 def in_bridge(encode):
     return lambda family, table, *rest: encode(7, "arp_" + table if family == lease.ARP_FAMILY else table, *rest)
-lease.deletion, lease.replacement = in_bridge(lease.deletion), in_bridge(lease.replacement)
+lease.deletion, lease.replacement, lease.listing = map(in_bridge, (lease.deletion, lease.replacement, lease.listing))
 runpy.run_module("lvs_agent", run_name="__main__", alter_sys=True)"""
 
 

@@ -91,6 +91,17 @@ def test_what_another_program_removes_comes_back(segment: Segment) -> None:
     segment.await_answers(60, "d1", "d3")
 
 
+@pytest.mark.parametrize(("family", "word"), [("netdev", "jhash"), ("arp", "ether set")])
+def test_the_rules_of_a_flushed_table_come_back(segment: Segment, family: str, word: str) -> None:
+    director, table = segment.directors["d3"], ("table", family, "lvs_agent_share_0a000064")
+    logged = len(director.log())
+    director.run("nft", "flush", *table)
+    assert wait(lambda: word in director.run("nft", "list", *table, check=False), 20) is not None
+    segment.settle("d1", "d3")
+    segment.await_answers(60, "d1", "d3")
+    assert director.log()[logged:].count("its rules are gone") == 1
+
+
 def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segment, monkeypatch) -> None:
     segment.settle("d1", "d3")
     monkeypatch.setattr(observer, "read_engine", lambda **_options: judge.View("agent"))  # there is no systemd here
