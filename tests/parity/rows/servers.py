@@ -307,7 +307,11 @@ _ROWS: tuple[Row, ...] = (
         "sync-daemon",
         "lvs_sync_daemon follows an instance",
         block("global_defs", "lvs_sync_daemon eth0 V id 5") + vrrp() + virtual(),
-        (f"{BOTH}start; sleep 2; ipvsadm -l --daemon", "ip link set eth0 down", "ipvsadm -l --daemon"),
+        (
+            f"{BOTH}start; patiently sh -c 'ipvsadm -l --daemon | grep -q master'; ipvsadm -l --daemon",
+            "ip link set eth0 down",
+            "ipvsadm -l --daemon",
+        ),
     ),
     Row(
         "timeouts",
