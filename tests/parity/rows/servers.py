@@ -260,7 +260,14 @@ _ROWS: tuple[Row, ...] = (
         block("global_defs", "lvs_flush") + virtual(),
         (f"{BOTH}ipvsadm -A -t 10.0.0.50:80 -s rr; start", "stop"),
     ),
-    Row("table-cleared", "Somebody clears the table", virtual(), (f"{BOTH}start", "ipvsadm -C")),
+    Row(
+        "table-cleared",
+        "Somebody clears the table",
+        virtual(),
+        (f"{BOTH}start", "ipvsadm -C"),
+        differs=OnPurpose("it compares the table with the file every 10 s, and restores what is missing", ("ipvs",)),
+        quiet=12,
+    ),
     Row("keep-table", "It stops with -I (--dont-release-ipvs)", virtual(), (f"{BOTH}start -I", "stop")),
     Row(
         "second-engine-table",
