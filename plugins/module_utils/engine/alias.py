@@ -16,6 +16,7 @@ import re
 import shlex
 from collections.abc import Mapping
 
+from ..paths import CONTROL_SOCKET
 from . import layout
 
 NAME = "keepalived.service"
@@ -46,6 +47,8 @@ exit 0
 DROP_IN_FOLDER = f"{LOCAL_UNIT}.d"
 _PROGRAM_SETTING = re.compile(r"^\s*(ExecStart|ExecStop|ExecReload|Type|PIDFile|KillMode)\s*=", re.MULTILINE)
 _WANTED = f"/etc/systemd/system/multi-user.target.wants/{NAME}"
+CLAIM = f"{CONTROL_SOCKET.rpartition('/')[0]}/succession.json.claim"
+"""While the process that this file names runs, the agent's children serve without a parent (ipc/handover_file.py)."""
 
 
 def add_script() -> list[str]:
@@ -53,7 +56,8 @@ def add_script() -> list[str]:
 
     At the reload, systemd may overwrite the state of a running agent with that of the stopped keepalived, and systemd
     252 then crashes when the agent's main process ends. So the unit has no main process at that moment: the parent is
-    killed and started again, while its children go on serving.
+    killed and started again, while its children go on serving. They wait for as long as this shell runs, because the
+    reload can take longer than they would wait by themselves. If a step fails, the parent is started all the same.
     """
     return [
         *(
@@ -68,11 +72,13 @@ def add_script() -> list[str]:
         f"parent=$(systemctl show --property=MainPID --value {layout.SERVICE})",
         f'[ "$(systemctl show --property=Id --value {NAME})" != {layout.SERVICE} ] || parent=0',
         'if [ "${parent:-0}" != 0 ]; then',
+        f"  echo $$ $(sed 's/.*) //' /proc/$$/stat | cut -d' ' -f20) >{CLAIM} || :",
+        f"  trap 'systemctl start {layout.SERVICE}' EXIT",
         f'  kill -KILL "$parent" || :; systemctl stop --job-mode=ignore-dependencies {layout.SERVICE}',
         "fi",
         f"(umask 022; mkdir -p {LINK.rpartition('/')[0]}); ln -sfn {layout.UNIT} {LINK}",
         "systemctl daemon-reload",
-        f'[ "${{parent:-0}}" = 0 ] || systemctl start {layout.SERVICE}',
+        f'[ "${{parent:-0}}" = 0 ] || {{ trap - EXIT; systemctl start {layout.SERVICE}; }}',
     ]
 
 

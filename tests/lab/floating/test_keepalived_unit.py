@@ -17,6 +17,8 @@ from director_plays import ROOT, STATE, engine
 from netns import wait
 from topology import HostSpec, Topology
 
+from lvs_agent.ipc.handover_file import ORPHAN_TIME
+
 pytestmark = pytest.mark.hosts
 
 CONFIG = """vrrp_instance VI {
@@ -30,6 +32,7 @@ CONFIG = """vrrp_instance VI {
 }
 """
 DROP_IN = "[Unit]\nWants=web.service\nAfter=web.service\n[Service]\nEnvironment=SITE_NAME=east\n"
+SLOW_GENERATOR = "/run/systemd/system-generators/slow"  # each daemon-reload waits for it
 FOLLOWER = "[Unit]\nBindsTo=keepalived.service\nAfter=keepalived.service\n[Service]\nExecStart=/bin/sleep 1d\n"
 
 
@@ -117,7 +120,12 @@ def test_a_running_agent_of_an_earlier_version_gets_the_alias_and_keeps_the_addr
     host.sh("systemctl stop lvs-agent\n" + "\n".join(alias.remove_script()) + "\nsystemctl start lvs-agent")
     assert wait(host.holds, 20, 0.3) is not None
     host.sh("systemd-run --unit=addresses -p StandardOutput=file:/run/addresses ip -o monitor address")
-    assert "changed=1" in host.use("agent")
+    host.write(SLOW_GENERATOR, f"#!/bin/sh\nsleep {2 * ORPHAN_TIME:g}\n")
+    host.sh(f"chmod +x {SLOW_GENERATOR}")
+    try:
+        assert "changed=1" in host.use("agent")
+    finally:
+        host.sh(f"rm {SLOW_GENERATOR}")
     assert host.sh("systemctl is-active keepalived") == "active"
     assert "Deleted" not in host.sh("systemctl stop addresses; cat /run/addresses")
     assert "changed=0" in host.use("agent")

@@ -8,6 +8,8 @@ import os
 import subprocess
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import paths
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import alias
 
 from lvs_agent.ipc import handover_file
 
@@ -79,4 +81,15 @@ def test_who_starts_says_so_only_where_somebody_waits(path, tmp_path) -> None:
     assert not (tmp_path / f"none{handover_file.CLAIM}").exists()
     with open(path + handover_file.CLAIM, "w") as file:
         file.write(f"{os.getpid()} 1")  # another process had this number
+    assert not handover_file.is_claimed(path)
+
+
+def test_the_shell_that_adds_the_alias_makes_the_children_wait(path) -> None:
+    assert handover_file.path_of(paths.CONTROL_SOCKET) + handover_file.CLAIM == alias.CLAIM
+    (line,) = [
+        line.replace(alias.CLAIM, path + handover_file.CLAIM) for line in alias.add_script() if alias.CLAIM in line
+    ]
+    with subprocess.Popen(["sh", "-ec", f"{line}; echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shell:
+        shell.stdout.readline()
+        assert handover_file.is_claimed(path)
     assert not handover_file.is_claimed(path)
