@@ -49,6 +49,7 @@ class Instance(TypedDict):
     master: str
     master_priority: int
     faults: list[str]
+    standby: bool
     heard_from: str
     master_reason: str
     protocol_error: str

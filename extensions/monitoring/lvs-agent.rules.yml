@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: "{{ $value }} hosts are MASTER of {{ $labels.cluster }} {{ $labels.vrrp_instance }}: do they hear each other?"
       - alert: LvsVrrpFault
-        expr: "lvs_agent_vrrp_state{state=\"FAULT\"} == 1"
+        expr: "lvs_agent_vrrp_state{state=\"FAULT\"} == 1 unless ignoring (state) lvs_agent_vrrp_standby == 1"
         for: 1m
         labels:
           severity: warning

@@ -132,7 +132,7 @@ def _instance(name: str, instance: Instance, request: Request | None) -> list[ob
     master = f"master {instance['master']}" if state == "BACKUP" and instance["master"] else ""
     return [
         name,
-        (state, _STATES.get(state, "doubt")),
+        (f"{state} (standby)", "good") if instance.get("standby") else (state, _STATES.get(state, "doubt")),
         f"for {duration(instance['since_seconds'])}",
         f"{instance['interface']} vrid {instance['virtual_router_id']} priority {priority}",
         " ".join(instance["virtual_ipaddress"]),

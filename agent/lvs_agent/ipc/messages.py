@@ -175,12 +175,14 @@ class BfdStates(Fact):
 class TrackedChecks(Fact):
     """By vrrp_track_check: whether it is up, if that is known, and its last results as text.
 
-    unchecked: those that are down because a condition cannot be tested.
+    unchecked: those that are down because a condition cannot be tested. standbys: those that are down because their
+    database is a standby.
     """
 
     verdicts: Mapping[str, bool]
     texts: Mapping[str, str]
     unchecked: frozenset[str] = frozenset()
+    standbys: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)

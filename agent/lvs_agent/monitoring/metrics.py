@@ -272,6 +272,13 @@ FAMILIES: tuple[Family, ...] = (
         ("vrrp_instance",),
         _instance("since"),
     ),
+    Family(
+        "vrrp_standby",
+        "gauge",
+        "1 while it is in FAULT only because its database is a standby, and another host is master.",
+        ("vrrp_instance",),
+        _instance("standby"),
+    ),
     Family("vrrp_priority", "gauge", "The configured priority.", ("vrrp_instance",), _instance("priority")),
     Family(
         "vrrp_effective_priority",

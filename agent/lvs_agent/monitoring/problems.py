@@ -56,7 +56,7 @@ def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
 
 def _of_vrrp(status: Mapping[str, Any]) -> Iterator[Problem]:
     for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
-        if instance.get("faults"):
+        if instance.get("faults") and not instance.get("standby"):
             text = f"{name} is in FAULT: {status_tracking.describe_faults(instance)}"
             yield Problem("vrrp-fault", CRITICAL, name, text)
         yield from status_tracking.list_problems(name, instance)

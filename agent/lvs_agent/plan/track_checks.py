@@ -63,6 +63,7 @@ class TrackCheck:
     rise: int
     fall: int
     init_fail: bool
+    no_row_is_standby: bool = False
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -74,6 +75,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             block.rise or 1,
             block.fall or 1,
             bool(block.init_fail),
+            bool(block.no_row_is_standby),
         )
         for block in track_check.tracked(document)
     }

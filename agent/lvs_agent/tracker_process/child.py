@@ -134,7 +134,8 @@ class Tracker:
 
     def _report(self) -> None:
         texts = {name: self._verdicts.describe(name) for name in self._plans}
-        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts, self._verdicts.list_unchecked())
+        unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
+        report = messages.TrackedChecks(dict(self._verdicts.verdicts), texts, unchecked, standbys)
         if report != self._reported:
             self._send(report)
             if self._reported is None or report.verdicts != self._reported.verdicts:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..checks.outcome import NO_ROW
 from ..vrrp import track
 
 if TYPE_CHECKING:
@@ -74,6 +75,14 @@ class Verdicts:
         """The checks with a condition that is down because it cannot be tested."""
         results = self._results.items()
         return frozenset(name for (name, _condition), each in results if each.unchecked and not each.score.verdict)
+
+    def list_standbys(self) -> frozenset[str]:
+        """The checks with no_row_is_standby that are down only because a query gives no row."""
+        return frozenset(name for name, plan in self._plans.items() if plan.no_row_is_standby and self._lacks_row(name))
+
+    def _lacks_row(self, name: str) -> bool:
+        results = (self._results[name, each] for each in self._plans[name].conditions)
+        return {each.text for each in results if not each.score.verdict} == {NO_ROW.text}
 
     def describe(self, name: str) -> str:
         """The last result of each condition."""

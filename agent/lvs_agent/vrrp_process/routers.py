@@ -19,7 +19,7 @@ from ..ipc import messages
 from ..link.netlink_io import Netlink
 from ..link.settings_io import is_ipv6_router
 from ..plan import vrrp as plan_vrrp
-from ..vrrp import group, track
+from ..vrrp import group, overheard, track
 from ..vrrp.batching import MANY, next_wake
 from ..vrrp.events import (
     AdvertReceived,
@@ -383,9 +383,12 @@ class Routers:
         self._raise_faults(router, causes)
         before, router.causes = router.causes, causes
         left = set(causes)
+        last = router.overheard if overheard.are_failed_checks(before) else None
         for cause in before:
             if cause not in left:
                 self._deliver(name, FaultCleared(cause))
+        if last is not None and last.is_resignation and router.router.state is State.BACKUP:
+            self._deliver(name, last.advert)  # as if it came now: a promoted standby waits only for Skew_Time
 
     def _raise_faults(self, router: VirtualRouter, causes: tuple[str, ...]) -> None:
         """Raise the faults that are not raised yet."""
@@ -393,6 +396,7 @@ class Routers:
         new = tuple(cause for cause in causes if cause not in known)
         router.causes += new
         for cause in new:
+            router.overheard = None
             self._deliver(router.plan.name, FaultRaised(cause))
 
     def _effective(self, router: VirtualRouter) -> tuple[int, tuple[str, ...]]:
@@ -453,6 +457,8 @@ class Routers:
         if advert.priority and (router.sending.is_blocked or router.sending.faults):
             self._check_sending(router, heard)
         self.returning.check_pause(name, now)
+        if router.router.state is State.FAULT:
+            router.overheard = overheard.Overheard(event, now)
         self._deliver(name, event, now)
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)

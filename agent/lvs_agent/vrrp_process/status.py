@@ -22,7 +22,10 @@ def report(routers: Routers) -> Vrrp:
     return {
         "instances": {
             name: instance(
-                router, [*map(tracking.describe, router.plan.tracked), *tracking.describe_left_out(name)], now
+                router,
+                [*map(tracking.describe, router.plan.tracked), *tracking.describe_left_out(name)],
+                now,
+                standby=_is_standby(routers, name, now),
             )
             for name, router in every.items()
         },
@@ -44,7 +47,17 @@ def report(routers: Routers) -> Vrrp:
     }
 
 
-def instance(one: VirtualRouter, tracked: list[dict[str, object]], now: float) -> Instance:
+def _is_standby(routers: Routers, name: str, now: float) -> bool:
+    """Whether only a standby database keeps the router and its sync group in FAULT, while another host is master."""
+    last = routers.routers[name].overheard
+    if last is None or not last.has_master(now):
+        return False
+    members = (routers.routers[each] for each in routers.members.get(name, (name,)))
+    causes = {cause for each in members for cause in each.causes}
+    return bool(causes) and causes <= {f"check {each}" for each in routers.tracking.standbys}
+
+
+def instance(one: VirtualRouter, tracked: list[dict[str, object]], now: float, *, standby: bool = False) -> Instance:
     """JSON-able; `since` in seconds since the epoch, durations in seconds."""
     router, settings = one.router, one.plan.settings
     return {
@@ -68,6 +81,7 @@ def instance(one: VirtualRouter, tracked: list[dict[str, object]], now: float) -
         "master": text(router.master or b""),
         "master_priority": router.master_priority,
         "faults": sorted(router.faults),
+        "standby": standby,
         "heard_from": text(one.reasons.heard_from),
         "master_reason": one.reasons.master,
         "protocol_error": one.reasons.protocol_error,

@@ -41,6 +41,7 @@ class Tracking:
         settled: Callable[[Mapping[str, int]], None],
     ) -> None:
         self.verdicts: dict[tuple[str, str], track.Verdict] = {}
+        self.standbys: frozenset[str] = frozenset()  # checks that are down because their database is a standby
         self._loop, self._start, self._changed = loop, start, changed
         self._plans: dict[str, TrackScript] = {}
         self._scores: dict[str, track.Hysteresis] = {}
@@ -80,6 +81,7 @@ class Tracking:
     def on_checks(self, message: TrackedChecks) -> None:
         """Take the tracker process's report, which may come before or after the plan that names its checks."""
         self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
+        self.standbys = message.standbys
         self._apply_checks()
 
     def _apply_checks(self) -> None:

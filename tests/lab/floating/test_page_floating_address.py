@@ -8,27 +8,29 @@ import os
 from functools import partial
 
 import pytest
-from existing_pair import VIP, holders, write
+from existing_pair import VIP, holders
 from netns import wait
 from pages import typed
 from recipe_clients import ask_proxy
-from recipe_hosts import copy_programs, paste_recipe, read_status, run_keepalived, time_on_hosts
-from recipes import PROXY, SCRIPTS
+from recipe_hosts import (
+    PROXY_UNIT_FILE,
+    paste_recipe,
+    read_status,
+    run_keepalived,
+    start_proxies,
+    time_on_hosts,
+)
+from recipes import SCRIPTS
 
 pytestmark = pytest.mark.hosts
 
 PAGE = "floating-address"
-UNIT_FILE = "/etc/systemd/system/haproxy.service"
-UNIT = "[Service]\nType=notify\nExecStart=/usr/sbin/haproxy -Ws -f /etc/haproxy.cfg\n"
 
 
 @pytest.fixture(scope="module")
 def user():
     with paste_recipe("proxy") as made:
-        copy_programs(made.cluster, ["/usr/sbin/haproxy"])
-        for name in made.cluster.hosts:
-            write(made.cluster, name, {"/etc/haproxy.cfg": PROXY.replace("NAME", name), UNIT_FILE: UNIT})
-            made.cluster.ssh(name, "systemctl start haproxy")
+        start_proxies(made.cluster)
         yield made
 
 
@@ -89,8 +91,12 @@ def test_a_unit_without_a_file_differs_from_a_stopped_one(user):
     (backup,) = set(cluster.hosts) - set(holders(cluster))
     for command, text, unchecked in (
         ("systemctl stop haproxy; systemctl reset-failed", "inactive", False),
-        (f"mv {UNIT_FILE} /root; systemctl daemon-reload", "not-found", True),
-        (f"mv /root/haproxy.service {UNIT_FILE}; systemctl daemon-reload; systemctl start haproxy", "active", False),
+        (f"mv {PROXY_UNIT_FILE} /root; systemctl daemon-reload", "not-found", True),
+        (
+            f"mv /root/haproxy.service {PROXY_UNIT_FILE}; systemctl daemon-reload; systemctl start haproxy",
+            "active",
+            False,
+        ),
     ):
         cluster.ssh(backup, command)
 

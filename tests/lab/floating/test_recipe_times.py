@@ -56,23 +56,25 @@ def test_a_frozen_service_loses_the_address(service):
 
 def test_a_standby_that_cannot_be_checked_differs_from_one_that_works():
     with closing(Site()) as site:
-        _primary, standby = site.start_databases()
+        primary, standby = site.start_databases()
         site.start_engines("agent", "primary")
 
         def expect(words, codes):
             def is_shown():
                 problems = site.status("d2")["problems"]
-                return [one["code"] for one in problems] == codes and words in problems[-1]["text"]
+                return [one["code"] for one in problems] == codes and all(words in one["text"] for one in problems[-1:])
 
             assert wait(is_shown, 10, 0.2) is not None, site.status("d2")["problems"]
 
-        working, broken = ["vrrp-fault"], ["vrrp-fault", "tracked-unchecked"]
-        expect("query: no row", working)
+        working, broken = [], ["vrrp-fault", "tracked-unchecked"]
+        expect("", working)
         site.sql("d1", "ALTER ROLE vip PASSWORD 'other'")
         expect("cannot be checked (PGSQL_CHECK: login: password authentication failed", broken)
         site.sql("d1", "ALTER ROLE vip PASSWORD 'secret'; REVOKE EXECUTE ON FUNCTION pg_is_in_recovery FROM PUBLIC")
         expect("cannot be checked (PGSQL_CHECK: query: permission denied", broken)
         site.sql("d1", "GRANT EXECUTE ON FUNCTION pg_is_in_recovery TO PUBLIC")
-        expect("query: no row", working)
+        expect("", working)
+        site.hosts["d1"].stop(primary, signal.SIGQUIT)
+        expect("query: no row", ["vrrp-fault"])  # no host has the address
         site.hosts["d2"].stop(standby, signal.SIGQUIT)
         expect("cannot be checked (PGSQL_CHECK: Connection refused", broken)

@@ -49,7 +49,11 @@ FIRES = {
     ),
     "LvsVrrpFault": (
         {f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D1}}}': "1x4000"},
-        {f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D1}}}': NEVER},
+        {
+            f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D1}}}': NEVER,
+            f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D2}}}': "1x4000",
+            f"lvs_agent_vrrp_standby{{{VI},{D2}}}": "1x4000",
+        },
     ),
     "LvsMastershipFlaps": (
         {f'lvs_agent_vrrp_events_total{{{VI},event="transitions",{D1}}}': "0+1x4000"},

@@ -16,16 +16,19 @@ from recipes import ADDRESSES
 
 CONNECT_TIMEOUT = 0.05  # s; the kernel would repeat a lost SYN only after a second
 _SETTINGS = "password=secret dbname=postgres sslmode=disable gssencmode=disable"
-_SETTINGS += " tcp_user_timeout=3000 keepalives_idle=1 keepalives_interval=1"  # ends a session whose address has gone
+_SHORT_TIMEOUTS = (
+    "tcp_user_timeout=3000 keepalives_idle=1 keepalives_interval=1"  # ends a session whose address has gone
+)
 _POLLING_FAILED, _POLLING_READING, _POLLING_OK = 0, 1, 3
 _CONNECTION_STARTED, _TUPLES_OK = 2, 2
 
 
 class Database:
-    """A session of libpq, which is opened again after it broke."""
+    """A session of libpq, which is opened again after it broke. patient: it waits for a slow server, as most clients do."""
 
-    def __init__(self, address, user):
-        self._settings = f"hostaddr={address} user={user} {_SETTINGS}"
+    def __init__(self, address, user, *, patient=False):
+        self._settings = f"hostaddr={address} user={user} {_SETTINGS} {'' if patient else _SHORT_TIMEOUTS}"
+        self._connect_timeout = 10 if patient else CONNECT_TIMEOUT
         self._library, self._session = ctypes.CDLL("libpq.so.5"), None
         self._library.PQconnectStart.restype = self._library.PQexec.restype = ctypes.c_void_p
         self._library.PQgetvalue.restype = ctypes.c_char_p
@@ -35,7 +38,7 @@ class Database:
         self._session = ctypes.c_void_p(library.PQconnectStart(self._settings.encode()))
         while step not in (_POLLING_OK, _POLLING_FAILED) and library.PQsocket(self._session) >= 0:
             descriptors = [library.PQsocket(self._session)]
-            limit = CONNECT_TIMEOUT if library.PQstatus(self._session) == _CONNECTION_STARTED else 10
+            limit = self._connect_timeout if library.PQstatus(self._session) == _CONNECTION_STARTED else 10
             if not any(
                 select.select(*((descriptors, []) if step == _POLLING_READING else ([], descriptors)), [], limit)
             ):

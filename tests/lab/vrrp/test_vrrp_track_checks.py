@@ -8,6 +8,7 @@ import json
 import os
 import signal
 import sys
+import time
 
 import pytest
 from netns import wait
@@ -77,6 +78,38 @@ def test_a_dead_service_is_a_fault_and_with_a_weight_a_lower_priority(pair):
     assert "VI_1 tracks check web, which is down (HTTP_GET: Connection refused): it is BACKUP with priority 90" in text
     serve(pair)
     pair.moved(pair.ours)
+
+
+@pytest.mark.parametrize("master", ["resigned", "resigned and returned"])
+def test_after_a_failed_check_it_listens_only_if_a_master_may_be_there(pair, master):
+    def read(key):
+        return pair.status()["instances"]["VI_1"][key]
+
+    def expect_advert(counter):
+        before = read("counters").get(counter, 0)
+        return lambda: wait(lambda: read("counters").get(counter, 0) > before, 20, 0.3) is not None
+
+    slow, rival = "advert_int 2\nnopreempt", instance(100).replace("advert_int 0.2", "advert_int 2")
+    pair.play(config(HTTP).replace("advert_int 0.2", slow), rival=rival)
+    pair.moved(pair.theirs, 20)
+    has_heard = expect_advert("pri_zero_received")
+    pair.theirs.stop(pair.rival)
+    pair.rival = None
+    assert has_heard()
+    if master == "resigned and returned":
+        has_heard = expect_advert("advert_received")
+        pair.start_rival(rival)
+        assert has_heard()
+    logged = len(pair.log())
+    serve(pair)
+    assert wait(lambda: "FAULT -> BACKUP" in pair.log()[logged:], 20) is not None
+    if master == "resigned":
+        began = time.time()
+        pair.moved(pair.ours)
+        assert read("since") - began < 4  # Skew_Time is 1.1 s, Active_Down_Interval 7.1 s
+    else:
+        assert all(expect_advert("advert_received")() for _advert in range(2))
+        assert "-> MASTER" not in pair.log()[logged:]
 
 
 def test_a_service_that_hangs_fails_at_the_timeout_and_until_then_the_adverts_go_on(pair):

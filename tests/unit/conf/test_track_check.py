@@ -9,10 +9,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs
 
+from lvs_agent.checks.outcome import NO_ROW
 from lvs_agent.plan import track_checks
 from lvs_agent.tracker_process.units_io import object_path
 from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Verdicts
-from lvs_agent.vrrp import track
+from lvs_agent.vrrp import overheard, track
+from lvs_agent.vrrp.events import AdvertReceived
 
 INSTANCE = """vrrp_instance VI {
   interface eth0
@@ -102,6 +104,51 @@ def test_all_conditions_must_hold_with_rise_and_fall(carried, results, expected)
         verdicts.record("web", plans["web"].conditions["ut".index(letter.lower())], "", 0.0, success=letter.isupper())
         seen.append(verdicts.verdicts.get("web"))
     assert seen == expected
+
+
+@pytest.mark.parametrize(
+    ("option", "unit", "answer", "standby"),
+    [
+        ("no_row_is_standby", "active", NO_ROW.text, True),
+        ("", "active", NO_ROW.text, False),
+        ("no_row_is_standby", "failed", NO_ROW.text, False),
+        ("no_row_is_standby", "active", "Connection refused", False),
+        ("no_row_is_standby", "active", "a row", False),
+    ],
+)
+def test_a_standby_lacks_only_the_row(option, unit, answer, standby):
+    reading = conf.read(
+        text(f'{option}\nunit a\nPGSQL_CHECK {{\nconnect_port 1\nlogin a\nrequest "b"\n}}'.strip()), "f"
+    )
+    assert not reading.findings
+    plans, verdicts = track_checks.plan(reading.document), Verdicts({})
+    verdicts.configure(plans, 0.0)
+    for condition, result in zip(plans["web"].conditions, (unit, answer)):
+        verdicts.record("web", condition, result, 0.0, success=result in ("active", "a row"))
+    assert ("web" in verdicts.list_standbys()) is standby
+
+
+def test_a_standby_needs_a_query():
+    assert [each.code for each in conf.read(text(f"no_row_is_standby\n{TCP}"), "f").findings] == ["useless-option"]
+
+
+@pytest.mark.parametrize(
+    ("priority", "interval", "silence", "present"),
+    [
+        (100, 0.1, 2.9, True),
+        (100, 0.1, 3.0, False),
+        (100, 5.0, 14.9, True),
+        (100, 5.0, 15.0, False),
+        (0, 1.0, 0, False),
+    ],
+)
+def test_a_master_counts_until_it_resigns_or_falls_silent(priority, interval, silence, present):
+    assert overheard.Overheard(AdvertReceived(priority, interval, b""), 0.0).has_master(silence) is present
+
+
+@pytest.mark.parametrize("causes", [(), ("script a",), ("check a not known yet",), ("check a", "interface eth0")])
+def test_after_other_faults_a_router_listens_for_the_full_time(causes):
+    assert not overheard.are_failed_checks(causes)
 
 
 def test_a_silent_systemd_moves_the_address_only_after_the_limit():

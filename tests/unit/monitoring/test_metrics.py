@@ -34,6 +34,7 @@ STATUS = {
             NASTY: {
                 "state": "MASTER",
                 "since": 1.5,
+                "standby": False,
                 "priority": 100,
                 "effective_priority": 254,
                 "tracked": [

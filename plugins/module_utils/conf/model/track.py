@@ -52,6 +52,9 @@ class VrrpTrackCheck(Declared):
     rise: int | None = key(Int(1, 0x7FFFFFFF), "successes in a row until it counts as good", default=1)
     fall: int | None = key(Int(1, 0x7FFFFFFF), "failures in a row until it counts as failed", default=1)
     init_fail: bool | None = key(Flag(), "failed until it has succeeded `rise` times")
+    no_row_is_standby: bool | None = key(
+        Flag(), "a database whose query gives no row is a standby: its FAULT is no problem while there is a master"
+    )
     checks: tuple[Declared, ...] = key(Checks(), "health checks, by default of 127.0.0.1", many=True)
 
 

@@ -48,10 +48,18 @@ def conditions_are_usable(context: RuleContext) -> None:
             message = f"there is no virtual_server {' '.join(block.quorum_of)} with real servers"
             help_text = f"there is {', '.join(server_names)}" if server_names else "this file has no virtual_server"
             context.error("bad-track-check", message, block, "quorum_of", help_text=help_text)
+        if block.no_row_is_standby and not any(_has_query(check) for check in block.checks):
+            message = "no_row_is_standby needs a query"
+            help_text = "add a PGSQL_CHECK or MYSQL_CHECK with a request"
+            context.warning("useless-option", message, block, "no_row_is_standby", help_text=help_text, word=0)
         for check in block.checks:
             _check_fits(context, check)
         for rule in _CHECK_RULES:
             rule(context, *track_check.as_servers(block))
+
+
+def _has_query(check: Declared) -> bool:
+    return isinstance(check, (model.PgsqlCheck, model.MysqlCheck)) and check.request is not None
 
 
 def _check_fits(context: RuleContext, check: Declared) -> None:
