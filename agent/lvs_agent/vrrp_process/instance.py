@@ -32,7 +32,6 @@ from .sending import Sending
 if TYPE_CHECKING:
     from ..ipc import messages
     from ..plan.vrrp import Instance
-    from ..vrrp.overheard import Overheard
     from ..vrrp.pacing import Pacer
     from ..vrrp.socket_io import AdvertSocket
 
@@ -57,7 +56,6 @@ class VirtualRouter:
         self.place, self.interfaces = Place(), interfaces_of(plan)
         self.router = create(plan.settings)
         self.causes: tuple[str, ...] = ()  # of FAULT, as reported to the state machine
-        self.overheard: Overheard | None = None  # since the last change of state, faults, interface or plan
         self.socket: AdvertSocket | None = None
         self.receives_on = plan.own.advert_interfaces[0]
         self.counters: Counter[str] = Counter()
@@ -168,7 +166,6 @@ class VirtualRouter:
         """
         self.kernel.prefix = f"({self.plan.name}) "
         self._links, self.interfaces = links, interfaces_of(self.plan)
-        self.overheard = None
         self._adverts.clear()
         self._batches.clear()
         self._all = {}
@@ -386,7 +383,6 @@ class VirtualRouter:
     def moved(self, before: State) -> None:
         """Count and log a change of state."""
         after, self.since = self.router.state, self.clock()
-        self.overheard = None
         self.counters["transitions"] += 1
         self.counters["became_master"] += after is State.MASTER
         self.counters["released_master"] += before is State.MASTER

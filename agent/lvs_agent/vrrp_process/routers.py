@@ -96,6 +96,7 @@ class Routers:
             lambda seconds, call: loop.wake("packet filter", loop.now() + seconds, lambda _now: call()),
         )
         self.routers: dict[str, VirtualRouter] = {}
+        self.overheard: dict[str, overheard.Overheard] = {}  # since the last change of state, faults or interface
         self.sockets = AdvertSockets(loop, self._on_advert)
         self.members: dict[str, tuple[str, ...]] = {}
         self.returning = Returning(loop, self.routers, self._deliver, send_to_parent)
@@ -201,7 +202,7 @@ class Routers:
             log_addresses(plan.instances[name], router.plan)
             router.plan = plan.instances[name]
             router.place = router.read_place(self.links)
-            router.prepare(self.links, is_ipv6_router)
+            self._prepare(router)
             router.sending.reset()
         if changed:
             self.sockets.arrange(self.routers.values(), self.links)
@@ -312,7 +313,7 @@ class Routers:
         if changes.settings or changes.overflow:
             for router in self.routers.values():
                 if router.announcements.has_old_flags(is_ipv6_router):
-                    router.prepare(self.links, is_ipv6_router)
+                    self._prepare(router)
         self._track_interfaces()
         affected = [each for each in self.routers.values() if each.depends_on(changes.names)]
         for router in affected:
@@ -365,12 +366,16 @@ class Routers:
         router.listen(self.links)
         if router.router.settings.source != router.place.source and router.place.source:
             self._deliver(router.plan.name, ConfigChanged(router.settings(), router.router.own))
-        router.prepare(self.links, is_ipv6_router)
+        self._prepare(router)
         was_master = router.router.state is State.MASTER
         self._apply_tracking(router)
         if was_master and router.router.state is State.MASTER and place.needs_announcing(before):
             settings = router.plan.settings
             router.execute(Announce(settings.addresses, settings.garp_master_repeat), lambda _notify: None)
+
+    def _prepare(self, router: VirtualRouter) -> None:
+        self.overheard.pop(router.plan.name, None)  # it may have come from another segment or virtual router
+        router.prepare(self.links, is_ipv6_router)
 
     def _apply_tracking(self, router: VirtualRouter) -> None:
         """Pass the priority and then the faults that result from tracking and the interface to the state machine."""
@@ -383,7 +388,7 @@ class Routers:
         self._raise_faults(router, causes)
         before, router.causes = router.causes, causes
         left = set(causes)
-        last = router.overheard if overheard.are_failed_checks(before) else None
+        last = self.overheard.get(name) if overheard.are_failed_checks(before) else None
         for cause in before:
             if cause not in left:
                 self._deliver(name, FaultCleared(cause))
@@ -396,7 +401,7 @@ class Routers:
         new = tuple(cause for cause in causes if cause not in known)
         router.causes += new
         for cause in new:
-            router.overheard = None
+            self.overheard.pop(router.plan.name, None)
             self._deliver(router.plan.name, FaultRaised(cause))
 
     def _effective(self, router: VirtualRouter) -> tuple[int, tuple[str, ...]]:
@@ -458,7 +463,7 @@ class Routers:
             self._check_sending(router, heard)
         self.returning.check_pause(name, now)
         if router.router.state is State.FAULT:
-            router.overheard = overheard.Overheard(event, now)
+            self.overheard[name] = overheard.Overheard(event, now)
         self._deliver(name, event, now)
         if advert.priority < router.router.priority:
             self.returning.heard_lower(name)
@@ -514,6 +519,7 @@ class Routers:
             self._wake(each)
         for each in moved:
             self.routers[each].moved(before[each].state)
+            self.overheard.pop(each, None)
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())
         if moved:

@@ -49,7 +49,7 @@ def report(routers: Routers) -> Vrrp:
 
 def _is_standby(routers: Routers, name: str, now: float) -> bool:
     """Whether only a standby database keeps the router and its sync group in FAULT, while another host is master."""
-    last = routers.routers[name].overheard
+    last = routers.overheard.get(name)
     if last is None or not last.has_master(now):
         return False
     members = (routers.routers[each] for each in routers.members.get(name, (name,)))
