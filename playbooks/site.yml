@@ -6,7 +6,8 @@
 # 1. All descriptions are checked on the controller, before any host is changed.
 # 2. A change that an earlier play left pending is finished or reverted.
 # 3. The real servers get their new settings.
-# 4. The directors are changed one by one. If one rejects the change, all return to the previous revision.
+# 4. The directors are changed one by one, or together if none serves yet. If one rejects the change, all return to the
+#    previous revision.
 # 5. The settings that no director needs any more are removed from the real servers.
 # Hosts that cannot be reached are skipped and named at the end. plugins/plugin_utils/change decides who does what.
 # Tags: real_servers, directors.
@@ -51,11 +52,23 @@
 - name: Begin the change
   ansible.builtin.import_playbook: plays/begin.yml
 
+- name: Send a new version of the agent
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'receivers') }}"
+  gather_facts: false
+  ignore_unreachable: true
+  tags: directors
+  tasks:
+    - name: Unpack the agent next to the one that runs
+      lvs.cluster.agent_package:
+        state: unpacked
+      register: lvs_unpacked
+      ignore_errors: true # the director's turn tries again, and a failure there reverts the whole cluster
+
 - name: Set up the directors, those that hold no address first
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'turns') }}"
   gather_facts: false
   max_fail_percentage: 0
-  serial: 1
+  serial: "{{ hostvars | lvs.cluster.change_plan(groups, 'batch') if hostvars is defined else 1 }}"
   tags: directors
   tasks:
     - name: Change the director

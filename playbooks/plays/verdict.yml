@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The last step of site.yml.
-# If the play changed nothing, the reports of the preflight still hold, and no host is asked again.
+# The preflight's report still holds for an unchanged real server, and for all hosts if the play changed nothing.
 - name: Report whether the clusters serve
   hosts: "{{ ([hostvars[groups['all'][0]].lvs_directors_group | default('directors')]
     + [hostvars[groups['all'][0]].lvs_real_servers_group | default('real_servers')] | select('in', groups) | list) | join(':') }}"
@@ -10,6 +10,9 @@
   vars_files: [../vars/health.yml]
   vars:
     health_advice: "{{ hostvars | lvs.cluster.change_plan(groups, 'advice') }}"
+    health_earlier: >-
+      {{ health_probed.report if director_looked is undefined and real_server_settled is defined
+      and not real_server_settled.changed else {} }}
     health_changed: >-
       {% set hosts = ansible_play_hosts | map('extract', hostvars) | list
       %}{{ hosts | selectattr('director_looked.settled', 'defined') | rejectattr('director_looked.settled') | list | length

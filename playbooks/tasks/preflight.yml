@@ -4,6 +4,7 @@
   lvs.cluster.cluster_probe:
     expected: "{{ health_expected }}"
     engine: "{{ director_engine | default('agent') }}"
+    version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
     ports: "{{ health_ports }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
   register: health_probed

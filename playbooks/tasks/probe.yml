@@ -3,7 +3,9 @@
 - name: Examine the host
   lvs.cluster.cluster_probe:
     expected: "{{ health_expected }}"
+    version: "{{ site_check.directors[inventory_hostname].version | default(omit) }}"
     ports: "{{ health_ports }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
+    report: "{{ health_earlier | default(omit, true) }}"
     wait: "{{ health_changed }}"
   register: health_probed

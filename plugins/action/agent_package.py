@@ -21,7 +21,7 @@ class ActionModule(ActionBase):
         """See the documentation of the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
-        if args.get("state", "present") != "present":
+        if args.get("state", "present") not in ("present", "unpacked"):
             result.update(self._execute_module(module_args=args, task_vars=task_vars))
             return result
         try:
@@ -30,6 +30,8 @@ class ActionModule(ActionBase):
             result.update(failed=True, msg=str(error))
             return result
         args["_digest"] = archive.digest
+        if args.get("state") == "unpacked" and not self._task.check_mode:
+            args["_archive"] = self._send(archive.data)
         answer = self._execute_module(module_args=args, task_vars=task_vars)
         if answer.pop("wants_archive", False):
             args["_archive"] = self._send(archive.data)

@@ -20,8 +20,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Ex
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import guard, old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import guard, old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import naming
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
@@ -76,7 +77,9 @@ class ActionModule(KeepalivedConfig):
         if args.get("host") is not None:
             try:
                 scripts = with_content(self, args["host"].get("scripts"), self._variables)
-                args["_version"] = archive.build().digest if engine == "agent" else ""
+                args["_version"] = (
+                    (args["change"].get("version") or archive.build().digest) if engine == "agent" else ""
+                )
             except (AnsibleError, OSError, archive.ArchiveError) as error:
                 return {"failed": True, "msg": str(error)}
             args.update(host={**args["host"], "scripts": scripts}, _needs=known["needs"])
@@ -96,7 +99,8 @@ class ActionModule(KeepalivedConfig):
 
     def _commit(self, args: Values, text: str | None) -> Values:
         """Show and make the change. text: the new file, or None for a revision that the director has stored."""
-        preview = self._step("look", args)
+        shows_table = bool(self._task.diff or self._task.check_mode)
+        preview = self._step("look", {**args, "_table": shows_table})
         if preview.get("failed") or not preview.get("changed"):
             return {**preview, "engine": preview.get("_engine")}
         path = str(args.get("path") or PATH)
@@ -111,7 +115,11 @@ class ActionModule(KeepalivedConfig):
         preview["engine"] = preview["_engine"]
         preview["diff"] = [*self._texts(path, (before, after), (old, wanted), preview), *preview["_diffs"]]
         preview["diff"].append({"prepared": "".join(f"systemctl {order}\n" for order in preview["orders"])})
-        preview["diff"] += self._kernel(old, wanted, preview) if wanted and preview["orders"] else []
+        if wanted and preview["orders"] and (shows_table or guard.may_cut_connections(wanted, preview["_connections"])):
+            with_table = preview if shows_table else self._step("look", args)
+            if with_table.get("failed"):
+                return with_table
+            preview["diff"] += self._kernel(old, wanted, with_table)
         if preview["orders"] or preview["_diffs"] or args["change"].get("hold"):
             args = {**args, **self._plan_watch(args, old, wanted, preview)}
             preview["watched"] = float(args["watch"])
@@ -135,14 +143,13 @@ class ActionModule(KeepalivedConfig):
     def _apply(self, args: Values, text: str | None, preview: Values) -> Values:
         """Send what the director lacks, start the change, and confirm it unless the director is held."""
         args = {**args, "_token": secrets.token_hex(8), "_digest": preview["_wanted_digest"]}
-        if preview["_wants_archive"]:
+        if preview["_wants_archive"] and not args["change"].get("has_version"):
             args["_archive"] = self._send(archive.build().data, "lvs-agent.zip")
+        sent = None
         if text is not None:
-            # Scripts can be keys. Without pipelining, options would lie in a temporary file during the watch.
-            scripts = args["host"]["scripts"] if args.get("host") else []
+            sent = {"data": octets(text).hex(), "scripts": args["host"]["scripts"] if args.get("host") else []}
             args["host"] = {**args["host"], "scripts": []} if args.get("host") else None
-            args["_source"] = self._send(json.dumps({"data": octets(text).hex(), "scripts": scripts}).encode(), "sent")
-        answer = self._step("apply", args)
+        answer = self._step("apply", args, sent)
         if answer.get("failed") or "_expected" not in args or args["change"].get("hold"):
             return answer
         confirmed = self._confirm(args["_token"])
@@ -185,12 +192,19 @@ class ActionModule(KeepalivedConfig):
         shown = "".join(f"{line}\n" for line in lines)
         return [{"prepared": f"the kernel's IPVS table:\n{shown}"}] if lines else []
 
-    def _step(self, step: str | None, args: Values) -> Values:
+    def _step(self, step: str | None, args: Values, sent: Values | None = None) -> Values:
+        """Run a step on the director. sent: the file and the scripts, which can hold keys."""
         options = {**args, "_step": step} if step else args
         if options.get("host"):
             scripts, contents = split_contents(options["host"].get("scripts") or ())
             options = {**options, "host": {**options["host"], "scripts": scripts}, "_contents": contents}
-        answer: Values = self._execute_module(module_args=options, task_vars=self._variables)
+        version = options.get("_version") or options["change"].get("version")
+        answer = steps.run_installed(self, commit_io, version, options, {"_sent": sent})
+        if answer is None:
+            if sent is not None:  # without pipelining, options would lie in a temporary file during the watch
+                options = {**options, "_source": self._send(json.dumps(sent).encode(), "sent")}
+            answer = self._execute_module(module_args=options, task_vars=self._variables)
         answer.pop("invocation", None)
-        self._warnings += answer.pop("warnings", ())
+        warnings: Any = answer.pop("warnings", ())
+        self._warnings += [one for one in warnings if one not in self._warnings]
         return old_python.explained(answer)

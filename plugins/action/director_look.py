@@ -14,8 +14,9 @@ from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PAT
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
@@ -51,7 +52,12 @@ class ActionModule(KeepalivedConfig):
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
-        result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
+        answer = steps.run_installed(self, look_io, args.get("version"), args)
+        if answer is None or answer.get(
+            "failed"
+        ):  # damaged files of the agent must not stop the play that repairs them
+            answer = old_python.explained(self._execute_module(module_args=args, task_vars=task_vars))
+        result.update(answer)
         result.pop("invocation", None)
         if "differs" not in result:
             return result

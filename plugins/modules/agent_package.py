@@ -34,9 +34,12 @@ options:
     choices: [systemd, none]
     default: systemd
   state:
-    description: V(present) installs the version of this collection, V(absent) removes all versions and the unit.
+    description:
+      - V(present) installs the version of this collection, V(absent) removes all versions and the unit.
+      - V(unpacked) only puts this version next to the others, so that M(lvs.cluster.director_commit) can switch to it.
+        It always sends the archive.
     type: str
-    choices: [present, absent]
+    choices: [present, absent, unpacked]
     default: present
   private_digest:
     description:
@@ -65,7 +68,7 @@ RETURN = r"""
 version:
   description: The version that the next start uses.
   type: str
-  returned: O(state=present)
+  returned: O(state=present) or O(state=unpacked)
   sample: 5c0f1b8b2a9d4e67
 previous:
   description: The version that was installed before this run. Empty if there was none.
@@ -121,6 +124,13 @@ def install(module: AnsibleModule) -> None:
     module.exit_json(changed=True, diff=diffs, **results)
 
 
+def unpack(module: AnsibleModule) -> None:
+    """Put the version next to the others."""
+    if not module.check_mode:
+        install_io.unpack(module.params["_archive"], module.params["_digest"])
+    module.exit_json(changed=True, version=module.params["_digest"])
+
+
 def remove(module: AnsibleModule) -> None:
     """Remove all versions and files of the agent."""
     there = install_io.present()
@@ -137,7 +147,7 @@ def main() -> None:
         argument_spec={
             "config_file": {"type": "path", "default": CONFIG_FILE},
             "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "state": {"type": "str", "choices": ["present", "absent", "unpacked"], "default": "present"},
             # Set by the action plugin: the digest of the archive and, if it was copied to the host, its path.
             # Documented under the alias, because ansible-doc lists names with an underscore first.
             "_digest": {"type": "str", "aliases": ["private_digest"]},
@@ -151,9 +161,7 @@ def main() -> None:
             " set ansible_python_interpreter to a newer one"
         )
     try:
-        if module.params["state"] == "present":
-            install(module)
-        remove(module)
+        {"present": install, "unpacked": unpack, "absent": remove}[module.params["state"]](module)
     except (install_io.PackageError, systemd_io.ServiceError, OSError) as error:
         module.fail_json(msg=str(error))
 

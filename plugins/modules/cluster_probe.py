@@ -47,6 +47,13 @@ options:
     description: The kernel modules that a director must be able to load, instead of those that its file needs.
     type: list
     elements: str
+  report:
+    description: An earlier RV(report) of this host that still holds. It is returned, and the host is not asked.
+    type: dict
+  version:
+    description: The version of the agent in this collection. A director that has it is not sent the module's code.
+    type: str
+    default: ""
   wait:
     description: Wait up to four advert intervals and three seconds for one master and for a server in each service.
     type: bool
@@ -80,54 +87,14 @@ report:
   returned: success
 """
 
-import os
-from typing import TYPE_CHECKING, Any
-
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.health import director_io, host_io, server_io
-from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
-
-if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Report
-
-
-def examine_host(params: dict[str, Any]) -> Report:
-    """The report of this host. Raises host_io.ProbeError."""
-    if os.geteuid():
-        user = (host_io.run("id", "-un") or f"user {os.geteuid()}").strip()
-        return {"user": user, "root": False, "links": {}, "director": None, "paths": {}}
-    cluster = next((one for one in params["expected"].values() if params["host"] in one["directors"]), None)
-    expected = cluster["directors"][params["host"]] if cluster else None
-    if cluster and expected and not expected["namespace"]:
-        expected["modules"] = expected["modules"] if params["modules"] is None else params["modules"]
-        peers = [address for addresses in cluster["addresses"].values() for address in addresses]
-        options = director_io.Options(params["path"], peers, params["ports"], params["wait"])
-        links, director = director_io.examine_director(expected, options)
-    else:
-        links, director = host_io.read_links(), None
-    paths = server_io.examine_paths(params["expected"], links)
-    return {"user": "root", "root": True, "links": links, "director": director, "paths": paths}
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
+from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import run_as_module
 
 
 def main() -> None:
-    module = AnsibleModule(  # type: ignore[no-untyped-call]
-        argument_spec={
-            "expected": {"type": "dict", "required": True},
-            "host": {"type": "str"},
-            "engine": {"type": "str", "choices": ["agent", "keepalived"], "default": "agent"},
-            "ports": {"type": "list", "elements": "int", "default": []},
-            "modules": {"type": "list", "elements": "str"},
-            "wait": {"type": "bool", "default": False},
-            "path": {"type": "path", "default": CONFIG_FILE},
-        },
-        supports_check_mode=True,
-    )
-    params = module.params
-    try:
-        report = examine_host(params)
-    except host_io.ProbeError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=False, report=report, engine=params["engine"])
+    module = AnsibleModule(argument_spec=probe_io.OPTIONS, supports_check_mode=True)  # type: ignore[no-untyped-call]
+    run_as_module(module, probe_io.run)
 
 
 if __name__ == "__main__":

@@ -191,6 +191,13 @@ def kernel_diff(
     return [_with_connections(line, counts) for line in preview.changes(new, restore.read(saved), running)]
 
 
+def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
+    """Whether a server has active connections and gets no clients under `new`. counts: as for `kernel_diff`."""
+    busy = {name for name, (active, _inactive) in counts.items() if active}
+    servers = expected(new, "").servers if busy else {}
+    return bool(busy - {f"{service} -> {server}" for service, names in servers.items() for server in names})
+
+
 REMOVED_SERVER = re.compile(r"- -a (-[tuf]|--sctp-service) (\S+)(?: -6)? -r (\S+) .*# ([1-9]\d*) active")
 
 

@@ -37,6 +37,8 @@ if TYPE_CHECKING:
 
 HANG_TIMEOUT = 120
 """If the guard takes this many seconds longer than planned, the kernel's alarm makes it revert the change."""
+PROMPT_CONFIRMATION_TIME = 0.8
+"""The time in seconds that a good change waits for its confirmation before the next observation begins."""
 BRIDGE_MARGIN = 15.0
 """The time in seconds beyond the master down interval in which an engine must add the addresses again."""
 
@@ -83,6 +85,7 @@ class Director:
         self.observer = Observer(expected, interfaces)
         self.warnings: list[str] = []
         self._is_armed = False
+        self._prompt_until = 0.0
         old, new = change.before.routers, change.wanted.routers
         changed = compare_routers(old, new)
         kept = {address for one in new if one.name in changed for address in one.addresses}
@@ -208,8 +211,13 @@ class Director:
                 addresses_io.announce(interface, address, *(who - {SELF}))
 
     def confirmed(self) -> bool:
-        """Whether the controller has confirmed the change."""
-        return file_io.content(state_io.CONFIRM) == self.change.token.encode()
+        """Whether the controller has confirmed the change. The first call waits, because that usually comes at once."""
+        self._prompt_until = self._prompt_until or self.now() + PROMPT_CONFIRMATION_TIME
+        while file_io.content(state_io.CONFIRM) != self.change.token.encode():
+            if self.now() > self._prompt_until:
+                return False
+            self.observer.listen(state_io.POLL_INTERVAL)
+        return True
 
     def cancelled(self) -> bool:
         """Whether a play has ordered to revert the change."""

@@ -92,12 +92,16 @@ class Observer:
 
         return log
 
-    def observe(self, seconds: float) -> View:
-        """Listen for `seconds`, and return the state at the end of that time."""
-        probes = [Probe(name) for name in self.expected.probes]
+    def listen(self, seconds: float) -> None:
+        """Record what the segment carries in this time."""
         self._loop.stopped = ""
         self._loop.at(time.monotonic() + seconds, lambda _now: self._loop.stop("observed"))
         self._loop.run()
+
+    def observe(self, seconds: float) -> View:
+        """Listen for `seconds`, and return the state at the end of that time."""
+        probes = [Probe(name) for name in self.expected.probes]
+        self.listen(seconds)
         now = time.monotonic()
         recent = max(2 * REQUEST_INTERVAL, seconds) + 0.3
         window = 3 * self.expected.advert_int + 1.0

@@ -28,6 +28,7 @@ STATE = f"{RUN}/change.json"
 LOCK = f"{RUN}/change.lock"
 CONFIRM = f"{RUN}/confirm"
 REVERT = f"{RUN}/revert"
+POLL_INTERVAL = 0.05
 SETTLE_TIMEOUT = 300.0
 """The time in seconds that a pending change gets to end. The guard of an earlier version takes no order to revert."""
 _JOURNAL = "see `journalctl -t lvs-guard -t lvs-agent` on this director, and run the play again"
@@ -40,11 +41,13 @@ class ChangeError(Exception):
 def format_confirmation(token: str) -> str:
     """Shell commands that confirm a change, wait for its guard, and print the final state. token: hexadecimal."""
     return f"""umask 077; printf %s {token} >{CONFIRM}; n=0
-while [ $n -lt 600 ]; do
-  case $(cat {STATE}) in *'"confirmed"'*|*'"back"'*) break ;; esac
-  n=$((n + 1)); sleep 0.2
+while [ $n -lt 1200 ]; do
+  read -r state <{STATE}
+  case $state in *'"confirmed"'*|*'"back"'*) break ;; esac
+  n=$((n + 1)); sleep 0.1
 done
-cat {STATE}"""
+printf '%s' "$state"
+"""
 
 
 def write_private(path: str, data: bytes) -> None:
@@ -105,7 +108,7 @@ def follow(timeout: float, until: tuple[str, ...]) -> Mapping[str, Any]:
         # If undo is armed, its service is about to revert the change of a guard that was killed.
         if not is_pending() and read_state().get("state") not in until:
             raise ChangeError(f"the process that watches the change has ended without a result: {_JOURNAL}")
-        time.sleep(0.1)
+        time.sleep(POLL_INTERVAL)
     raise ChangeError(f"the change has no result after {timeout:.0f} s, and will be reverted: {_JOURNAL}")
 
 

@@ -148,6 +148,9 @@ def unpack(archive: str, digest: str) -> None:
             os.chmod(folder, 0o755)  # noqa: S103
             for name in files:
                 os.chmod(os.path.join(folder, name), 0o644)
+        with open(f"{place}/{layout.STEP_PROGRAM}", "w", encoding="utf-8") as program:
+            program.write(layout.step_program(interpreter().path, digest))
+            os.fchmod(program.fileno(), 0o755)
         _sync_file_system(place)
         shutil.rmtree(layout.version_directory(digest), ignore_errors=True)
         os.rename(place, layout.version_directory(digest))

@@ -57,6 +57,8 @@ PROGRAM_DROP_IN = f"{UNIT}.d/zzz-lvs-cluster.conf"
 """It is applied after keepalived's drop-ins, and exists only if one of them would replace the program."""
 STATE = AGENT_STATE
 """The state that the agent keeps across reboots, such as drained real servers."""
+STEP_PROGRAM = "step"
+"""The program in the directory of a version that runs the steps of plays, see steps/program_io.py."""
 SYSTEM_PYTHON = "/usr/bin/python3"
 OLDEST_PYTHON = (3, 9)
 
@@ -82,6 +84,19 @@ python=${{LVS_AGENT_PYTHON:-{python}}}
 program={CURRENT}/start.py
 [ -e "$program" ] || program={CURRENT}
 exec "$python" -ISB -X utf8 "$program" "$@"
+"""
+
+
+def step_program(python: str, digest: str) -> str:
+    """The text of STEP_PROGRAM. python: the one with which this version was compiled."""
+    return f"""\
+#!{python} -ISB
+import sys
+
+sys.path.insert(0, "{version_directory(digest)}")
+from ansible_collections.lvs.cluster.plugins.module_utils.steps.program_io import main
+
+main()
 """
 
 

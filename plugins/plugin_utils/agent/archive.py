@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Builds lvs-agent as one archive on the controller. The same sources always give the same bytes.
 
-The archive contains agent/lvs_agent of this collection, the configuration language that it shares with the modules
-(plugins/module_utils/conf), further shared files (SHARED), and the libraries from the wheels next to the agent
-(WHEELS), which are those of PyPI. File dates and modes are fixed and nothing is compressed, so every controller with
+The archive contains agent/lvs_agent of this collection, what it shares with the modules (SHARED_FOLDERS, above all the
+configuration language), and the libraries from the wheels next to the agent (WHEELS), which are those of
+PyPI. File dates and modes are fixed and nothing is compressed, so every controller with
 the same release of this collection builds the same archive, whatever else is installed there. Python runs the archive
 as a file (`python3 FILE`) or unpacked (`python3 DIR`, or sooner `python3 DIR/start.py`).
 """
@@ -23,15 +23,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import WH
 
 ROOT = pathlib.Path(__file__).absolute().parents[3]
 LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
-SHARED = ("atomic_io.py", "network.py", "paths.py", "text.py") + tuple(
-    f"segment/{name}.py"
-    for name in ("findings", "frames", "listener", "local_findings", "loop", "observe", "socket_io")
-)
-SHARED += ("host/ipvs_table.py", *(f"health/{name}.py" for name in ("director_checks", "engine_state", "expectations")))
-SHARED += tuple(
-    f"health/{name}.py" for name in ("facts_io", "host_io", "records", "ruleset", "ruleset_iptables", "ruleset_nft")
-)
-"""Shared files besides the configuration language: the ground files, the segment's observation, doctor's checks."""
+SHARED_FILES = ("atomic_io.py", "network.py", "paths.py", "text.py", "drain/records_io.py")
+SHARED_FOLDERS = ("conf", "segment", "health", "host", "change", "director_files", "engine", "steps")
+"""The parts of module_utils that the agent uses, or the steps that a play runs on a director."""
 _UNUSED = ("fixtures/", "tests/", "io/")
 """Parts of the libraries that are left out: files for pytest, and jeepney's own event loops."""
 _DATE = (1980, 1, 1, 0, 0, 0)
@@ -72,10 +66,11 @@ def build(root: pathlib.Path = ROOT) -> Archive:
     """The archive of the collection whose top is `root`; raises ArchiveError."""
     files = {"__main__.py": _MAIN, "start.py": _START}
     files.update(_tree(root / "agent" / "lvs_agent", "lvs_agent"))
-    files.update(_tree(root / "plugins" / "module_utils" / "conf", f"{LANGUAGE}/conf"))
-    for shared in SHARED:
-        files[f"{LANGUAGE}/{shared}"] = (root / "plugins" / "module_utils" / shared).read_bytes()
-    for folder in {folder for name in ("conf/parse.py", *SHARED) for folder in _parents(f"{LANGUAGE}/{name}")}:
+    for name in SHARED_FOLDERS:
+        files.update(_tree(root / "plugins" / "module_utils" / name, f"{LANGUAGE}/{name}"))
+    for name in SHARED_FILES:
+        files[f"{LANGUAGE}/{name}"] = (root / "plugins" / "module_utils" / name).read_bytes()
+    for folder in {folder for name in files if name.startswith(LANGUAGE) for folder in _parents(name)}:
         files.setdefault(f"{folder}/__init__.py", b"")
     for wheel in WHEELS:
         files.update(_library(root / "agent" / wheel))

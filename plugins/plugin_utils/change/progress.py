@@ -33,6 +33,7 @@ class Director:
     initial: where it stood before the turns; None if it was not reached. needs_change and target: by the description.
     turn: where it stood after its turn, which `has_finished` unless there is a `rejection`. settled: where it stood
     when the turns had ended. reverted: after its revert. final: at the end. is_lost: it no longer answers.
+    is_idle: the preflight found no engine, no virtual address and no IPVS service on it, not even another tool's.
     """
 
     cluster: str = "default"
@@ -43,6 +44,7 @@ class Director:
     leaves: bool = False
     is_behind_routers: bool = False
     has_new_file: bool = False
+    is_idle: bool = False
     has_finished: bool = False
     rejection: str = ""
     turn: Standing | None = None
@@ -100,6 +102,12 @@ class Progress:
         """The directors that get a change, in order. Raises RefusalError."""
         plans = [self._plan_rollback(one) if self.is_rollback else self._plan(one) for one in self.clusters().values()]
         return _join(plans)
+
+    def may_change_together(self) -> bool:
+        """Whether all turns can be taken at the same time, because none of their clusters serves anything yet."""
+        clusters = {self.directors[host].cluster for host in self.plan_turns()}
+        directors = [one for one in self.directors.values() if one.cluster in clusters]
+        return all(one.is_idle and one.initial and not one.leaves for one in directors)
 
     def _plan(self, directors: Mapping[str, Director]) -> dict[str, Step]:
         _check_new_behind_routers(directors)

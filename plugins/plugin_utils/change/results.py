@@ -35,6 +35,7 @@ def read_director(variables: Variables, host: str, cluster: str) -> Director:
     check = variables.get("site_check") or {}
     known = check.get("directors", {}).get(host, {})
     standing = Standing.load(state["standing"])
+    probed = (variables.get("health_probed") or {}).get("report", {}).get("director")
     return Director(
         cluster,
         initial=standing,
@@ -44,6 +45,7 @@ def read_director(variables: Variables, host: str, cluster: str) -> Director:
         leaves=bool(state.get("leaves")),
         is_behind_routers=known.get("needs", {}).get("announce") is not None,
         has_new_file="file" in state.get("differs", ()),
+        is_idle=bool(probed) and not any(probed[name] for name in ("engine", "holds", "table")) and not standing.engine,
         has_finished=bool(results["turn"]) and not results["turn"].get("rejection"),
         rejection=str(results["turn"].get("rejection") or results["settled"].get("rejection") or ""),
         turn=turn,
@@ -85,11 +87,23 @@ class Plan:
             host + (f" to revision {step.restore.id}" if step.restore else "") + (" (held)" if step.hold else "")
             for host, step in steps.items()
         ]
-        return {"refused": False, "text": ", then ".join(names) or "no director needs a change"}
+        separator = " and " if self._progress.may_change_together() else ", then "
+        return {"refused": False, "text": separator.join(names) or "no director needs a change"}
 
     def turns(self) -> list[str]:
         """The hosts of the play that changes directors."""
         return list(self._progress.plan_turns()) or NOBODY
+
+    def batch(self) -> str:
+        """The keyword `serial` of that play."""
+        return "100%" if self._progress.may_change_together() else "1"
+
+    def receivers(self) -> list[str]:
+        """The hosts that get the agent's new version before the turns, all at the same time."""
+        return [host for host in self._progress.plan_turns() if self._read_state(host).get("lacks_version")] or NOBODY
+
+    def _read_state(self, host: str) -> Variables:
+        return self._known.variables(host).get("director_looked") or {}
 
     def turn(self, host: str) -> dict[str, Any]:
         """The option `change` of director_commit for this director's turn."""
@@ -100,7 +114,10 @@ class Plan:
         servers = variables["site_check"]["real_servers"]
         own = {name: [one for one in memberships if one["name"] == cluster] for name, memberships in servers.items()}
         revision = variables["director_looked"].get("revision", "")
-        return {**self._format_step(host, step), "revision": revision, "real_servers": own}
+        has_version = bool(
+            self._read_state(host).get("lacks_version") and variables.get("lvs_unpacked", {}).get("version")
+        )
+        return {**self._format_step(host, step), "revision": revision, "real_servers": own, "has_version": has_version}
 
     def unsettled(self) -> list[str]:
         """The hosts of the plays that follow the turns and the reverts."""
@@ -116,7 +133,8 @@ class Plan:
 
     def _format_step(self, host: str, step: Step) -> dict[str, Any]:
         return {
-            "token": self._known.variables(host)["director_looked"]["token"],
+            "token": self._read_state(host)["token"],
+            "version": self._read_state(host).get("version", ""),
             "hold": step.hold.dump() if step.hold else None,
             "revision": step.restore.id if step.restore else "",
             "discard": step.discard,

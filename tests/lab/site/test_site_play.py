@@ -127,7 +127,7 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
     play = Play(cluster, persistence_timeout=0)
     assert play.good, play.output
     assert all(play.changes.values())
-    assert play.output.index("changed: [d2]") < play.output.index("changed: [d1]"), "the backup comes first"
+    assert "d2 and d1" in play.output, "nothing is served yet, so no director waits for another"
     assert wait(lambda: masters(cluster) == ["d1"], SETTLED, 0.5) is not None
     assert wait(lambda: serves(cluster) == {"r1": 10, "r2": 10}, SETTLED, 0.5) is not None
     assert wait(lambda: table(cluster, "d1") == table(cluster, "d2"), SETTLED, 0.5) is not None
@@ -140,12 +140,12 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
 
 
 def test_the_second_play_changes_nothing(cluster):
-    """An unchanged play runs two modules on each host, because each module costs several ssh commands."""
+    """An unchanged play sends two modules to each real server, and none to a director, which has their code."""
     play = Play(cluster, "-vvv", persistence_timeout=0)
     assert play.good, play.output
     assert play.changes == NOTHING, play.output
     modules = re.findall(r"Using module file \S+/(\w+)\.py", play.output)
-    assert Counter(modules) == {"cluster_probe": 4, "director_look": 2, "real_server": 2}
+    assert Counter(modules) == {"cluster_probe": 2, "real_server": 2}
     assert f"{VIP}: held by d1; backup: d2" in play.output, "the verdict uses the reports of the preflight"
 
 

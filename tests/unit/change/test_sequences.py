@@ -227,3 +227,22 @@ def test_a_held_director_that_restarts_unnoticed_fails_the_play_and_all_return(s
     site.turn = turn
     assert not site.play(make_revision("joint", 2, SERVERS, 1.0), None)
     assert {host.runs.id for host in site.hosts.values()} == {"first"}
+
+
+IDLE = Director(initial=Standing("none"), needs_change=True, is_idle=True)
+
+
+@pytest.mark.parametrize(
+    ("other", "together"),
+    [
+        (IDLE, True),
+        (replace(IDLE, is_idle=False), False),  # another tool serves there
+        (replace(IDLE, is_idle=False, needs_change=False), False),
+        (Director(), False),  # it cannot be reached, and may serve
+        (replace(IDLE, leaves=True), False),
+        (replace(IDLE, cluster="other", is_idle=False), False),
+        (replace(IDLE, cluster="other", is_idle=False, needs_change=False), True),
+    ],
+)
+def test_directors_change_together_only_if_their_clusters_serve_nothing(other, together):
+    assert Progress({"d1": IDLE, "d2": other}).may_change_together() == together

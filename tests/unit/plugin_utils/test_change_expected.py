@@ -91,6 +91,8 @@ def test_cut_connections_are_reported_for_every_kind_of_service(head, option, co
     (warning,) = guard.cut_connection_warnings(lines)
     assert warning.startswith(f"{server}:80 leaves {service} with 7 active connections")
     assert warning.endswith(f"drain_server={address})")
+    for new, active, expected in ((wanted, 7, True), (wanted, 0, False), (document(text), 7, False)):
+        assert guard.may_cut_connections(new, {f"{counted} -> {server}:80": (active, 3)}) == expected
 
 
 def test_behind_routers_every_director_has_the_address():

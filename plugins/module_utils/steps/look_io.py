@@ -1,0 +1,154 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The step of the module director_look: finds what a play would change on this director. It changes nothing."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from ..change import history_io, state_io
+from ..change.install_io import run_tool
+from ..change.observer import DirectorState
+from ..change.revision import MARKER, format_marker
+from ..change.standing import Standing
+from ..director_files import bird_io, scripts
+from ..engine import commands
+from ..engine import install_io as package
+from ..engine import systemd_io as service
+from ..host import director, firewall, firewall_choice, linux_io
+from ..host.module import differs
+from ..host.real_server import LINKS, owners
+from ..host.settings import ConflictError, Record, RecordError
+from ..paths import CONFIG_FILE
+
+if TYPE_CHECKING:
+    from .task import Task, Values
+
+OPTIONS: Values = {
+    "description": {"type": "raw"},
+    "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
+    "modules": {"type": "list", "elements": "str"},
+    "sysctls": {"type": "dict", "default": {}},
+    "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
+    "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
+    "scripts": {"type": "list", "elements": "dict", "default": []},
+    "path": {"type": "path", "default": CONFIG_FILE},
+    # Set by the action plugin, from the description.
+    "needs": {"type": "dict", "default": {}},
+    "digest": {"type": "str", "default": ""},
+    "version": {"type": "str", "default": ""},
+    "revision": {"type": "str", "default": ""},
+    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    # Documented under the alias, because ansible-doc lists names with an underscore first.
+    "_contents": {"type": "str", "no_log": True, "aliases": ["private_contents"]},
+}
+
+PROGRAMS = ("/usr/sbin/keepalived", "/usr/sbin/ipvsadm")
+"""What the engine keepalived needs."""
+
+
+def differing(task: Task, record: Record, present: DirectorState) -> Iterator[str]:
+    """The parts of the director that need a change."""
+    options = task.options
+    engine, digest = options["engine"], options["digest"]
+    if state_io.is_pending():
+        yield "change"
+    marker = format_marker(options["revision"], digest)
+    if options["revision"] and options["service_manager"] == "systemd" and package.content(MARKER) != marker:
+        yield "revision"
+    if present.differs(digest) or not present.private:
+        yield "file"
+    if not all(
+        scripts.Script.of(one, one["content"].encode("utf-8", "surrogateescape")).settled for one in options["scripts"]
+    ):
+        yield "scripts"
+    needs = options["needs"]
+    modules = options["modules"] if options["modules"] is not None else needs["modules"]
+    sysctls = {str(k): str(v).strip() for k, v in {**needs["sysctls"], **options["sysctls"]}.items()}
+    if differs(run_tool, record, {"director": director.kernel(modules, sysctls)}):
+        yield "kernel"
+    chosen = firewall_choice.choose(run_tool, needs["firewall"], options["firewall"])
+    if differs(run_tool, record, {firewall_choice.OWNER: chosen.desired}):
+        yield "firewall"
+    systemd = options["service_manager"] == "systemd"
+    if bird_io.differs(run_tool, needs.get("announce"), systemd=systemd):
+        yield "announce"
+    small = package.small_files(sys.executable, options["path"], systemd=systemd)
+    if engine == "agent" and (package.installed() != options["version"] or package.differing(small)):
+        yield "agent"
+        return
+    if engine == "keepalived" and not all(os.path.exists(program) for program in PROGRAMS):
+        yield "agent"
+        return
+    if systemd and present.orders(engine, digest, restart=False, check_mode=True):
+        yield "service"
+
+
+def own_addresses() -> set[str]:
+    """The addresses of this host, without the virtual addresses that it has as a real server."""
+    try:
+        networks = linux_io.networks(run_tool)
+    except linux_io.HostError:
+        return set()
+    return {one.split("/")[0] for link, each in networks.items() if link not in LINKS for one in each}
+
+
+def read_standing(present: DirectorState | None, own: set[str]) -> Standing | None:
+    """Where the director stands, without its history. None if that takes parsing its file, as director_info does."""
+    if present is None or not present.units or (present.before is None and not state_io.is_pending()):
+        return Standing("none")
+    history = history_io.read_history()
+    if history and history_io.is_in_place(history[0], present.engine):
+        return state_io.make_standing(history[0], (), own)
+    return None
+
+
+def run(task: Task) -> Values:
+    """The result of the module."""
+    task.options["scripts"] = scripts.join_contents(task.options["scripts"], task.options["_contents"])
+    try:
+        record = linux_io.read_record()
+    except (linux_io.HostError, RecordError) as error:
+        return {"failed": True, "msg": str(error)}
+    try:
+        systemd = task.options["service_manager"] == "systemd"
+        present = DirectorState(run_tool, task.options["path"], systemd=systemd)
+        parts = list(differing(task, record, present)) if task.options["digest"] else ["file"]
+    except (
+        OSError,
+        service.ServiceError,
+        commands.UnitError,
+        linux_io.HostError,
+        RecordError,
+        ConflictError,
+        ValueError,
+        KeyError,
+    ):
+        parts = ["service"]  # the task that changes the service reports the error
+        present = None
+    own = own_addresses()
+    summary = {
+        "engine": present.engine if present else None,
+        "holds": [address for address in task.options["needs"].get("addresses", ()) if address in own],
+        "real_server_of": owners(record),
+    }
+    standing = read_standing(present, own)
+    is_managed = present is not None and present.units and task.options["state"] == "present"
+    version = task.options["version"] if is_managed and task.options["engine"] == "agent" else ""
+    # The files of an agent that does not run may be damaged.
+    lacks_version = bool(version) and (package.installed() != version or summary["engine"] != "agent")
+    return {
+        "changed": False,
+        "settled": not parts,
+        "differs": parts,
+        "director": summary,
+        "standing": standing and standing.dump(),
+        "version": version,
+        "lacks_version": lacks_version,
+        "revision": task.options["revision"],
+        "leaves": task.options["state"] == "absent",
+    }

@@ -1,0 +1,27 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a step from the agent's folder on a director, where its code is already compiled.
+
+Ansible would pack, send and compile that code for each task. The request is one JSON document on the standard input,
+and the result is the line after STARTED. plugin_utils/steps.py is the controller's side.
+"""
+
+from __future__ import annotations
+
+import importlib
+import json
+import sys
+
+from .task import STARTED, Task
+
+
+def main() -> None:
+    """Run the step that the first argument names."""
+    step = importlib.import_module(f"{__package__}.{sys.argv[1]}_io")
+    request = json.loads(sys.stdin.buffer.read())
+    sys.stdout.write(f"\n{STARTED}\n")
+    sys.stdout.flush()
+    warnings: list[str] = []
+    result = step.run(Task(request["options"], request["check_mode"], warnings.append))
+    sys.stdout.write(json.dumps({**result, "warnings": warnings}) + "\n")

@@ -1,0 +1,56 @@
+# Copyright (c) 2026, lvs.cluster authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a module's step from the agent's folder on a director, so that its code is sent to that host only once."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import STARTED
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
+
+if TYPE_CHECKING:
+    from ansible.plugins.action import ActionBase
+    from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import Values
+
+
+def run_installed(
+    action: ActionBase, step: Any, version: object, args: Values, extra: Mapping[str, object] | None = None
+) -> Values | None:
+    """The result of `step`, a module of module_utils/steps. None if nothing was done, and the module has to be run.
+
+    That is so if the host lacks this version of the agent or cannot start it, if the connection does not pass standard
+    input (no pipelining), or if the options are invalid. extra: options that a module would get as a file.
+    """
+    task: Any = action
+    if not re.fullmatch("[0-9a-f]+", str(version or "")) or not task._is_pipelining_enabled("new"):  # noqa: SLF001
+        return None
+    checked = ArgumentSpecValidator(step.OPTIONS).validate(inventory.plain(args))  # type: ignore[no-untyped-call]
+    options = checked.validated_parameters
+    if checked.error_messages or re.search("[~$]", str(args.get("path", ""))):  # only the host can expand a path
+        return None
+    request = json.dumps({"options": {**options, **(extra or {})}, "check_mode": bool(task._task.check_mode)})  # noqa: SLF001
+    program = f"{layout.version_directory(str(version))}/{layout.STEP_PROGRAM}"
+    name = step.__name__.rpartition(".")[2].removesuffix("_io")
+    # `cat` takes a request that was not read, because ssh would count that as a lost connection.
+    command = f"{task._compute_environment_string()} {program} {name} || cat >/dev/null"  # noqa: SLF001
+    output = task._low_level_execute_command(command, in_data=request.encode())  # noqa: SLF001
+    return parse_output(output["stdout"], output["stderr"])
+
+
+def parse_output(stdout: str, stderr: str) -> Values | None:
+    """The result in the output of a step. None if it has not started."""
+    _banner, started, rest = stdout.partition(f"{STARTED}\n")
+    if not started:
+        return None
+    try:
+        result: Values = json.JSONDecoder().raw_decode(rest)[0]
+    except ValueError:
+        return {"failed": True, "msg": f"the step has ended without a result: {(rest + stderr).strip()}"}
+    return result

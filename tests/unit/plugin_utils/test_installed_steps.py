@@ -1,0 +1,116 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Steps of a play that run from the agent's folder: the real archive, program and shell, in a temporary folder."""
+
+from __future__ import annotations
+
+import ast
+import importlib.util
+import os
+import subprocess
+import sys
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io, look_io, probe_io
+from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import STARTED
+from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+
+ECHO = """
+def run(task):
+    task.warn("a warning")
+    return {"options": task.options, "check_mode": task.check_mode}
+"""
+ECHO_STEP = SimpleNamespace(
+    __name__="steps.echo_io", OPTIONS={"text": {"type": "str"}, "path": {"type": "path"}, "watch": {"type": "int"}}
+)
+
+
+class Action:
+    """An action plugin whose host is this machine."""
+
+    def __init__(self, *, pipelining=True):
+        self._task = SimpleNamespace(check_mode=True)
+        self._is_pipelining_enabled = lambda _style: pipelining
+        self._compute_environment_string = lambda: ""
+        self.commands = []
+
+    def _low_level_execute_command(self, command, in_data):
+        self.commands.append(command)
+        done = subprocess.run(["sh", "-c", command], input=in_data, capture_output=True, check=True)
+        return {"stdout": done.stdout.decode(), "stderr": done.stderr.decode()}
+
+
+@pytest.fixture(scope="module")
+def installed(tmp_path_factory):
+    top, built = tmp_path_factory.mktemp("agent"), archive.build()
+    (top / "archive").write_bytes(built.data)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(layout, "TOP", str(top))
+        patch.setattr(layout, "SYSTEM_PYTHON", os.path.realpath(sys.executable))
+        patch.setattr(install_io, "_sync_file_system", lambda _folder: None)
+        install_io.unpack(str(top / "archive"), built.digest)
+        folder = top / built.digest
+        (folder / archive.LANGUAGE / "steps/echo_io.py").write_text(ECHO)
+        (folder / archive.LANGUAGE / "steps/crash_io.py").write_text("def run(task):\n    raise KeyError('why')\n")
+        (folder / archive.LANGUAGE / "steps/damaged_io.py").write_text("from .task import missing\n")
+        yield folder
+
+
+def run(installed, args, name="echo", action=None, version=None):
+    step = SimpleNamespace(**{**vars(ECHO_STEP), "__name__": f"steps.{name}_io"})
+    return steps.run_installed(action or Action(), step, version or installed.name, args, {"extra": 1})
+
+
+def test_options_arrive_validated_and_never_in_the_command(installed):
+    action, text = Action(), f"'$(x)' \u00e4\udcff\n{STARTED}\n"
+    assert run(installed, {"text": text, "watch": "3"}, action=action) == {
+        "options": {"text": text, "watch": 3, "path": None, "extra": 1},
+        "check_mode": True,
+        "warnings": ["a warning"],
+    }
+    assert "$(x)" not in action.commands[0]
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        {"version": "0123abcd", "args": {"text": "x" * 1_000_000}},
+        {"version": "; true", "args": {}},
+        {"name": "damaged", "args": {}},
+        {"action": Action(pipelining=False), "args": {}},
+        {"args": {"watch": "soon"}},
+        {"args": {"path": "~/keepalived.conf"}},
+    ],
+    ids=["another version", "no version", "damaged", "no pipelining", "invalid option", "path to expand"],
+)
+def test_the_module_is_run_instead(installed, case):
+    assert run(installed, **case) is None
+
+
+def test_a_step_that_has_started_is_not_run_again(installed):
+    result = run(installed, {}, "crash")
+    assert result["failed"]
+    assert "KeyError: 'why'" in result["msg"]
+
+
+@pytest.mark.parametrize("step", [commit_io, look_io, probe_io])
+def test_each_step_is_imported_without_ansible(installed, step):
+    code = f"import sys; sys.path.insert(0, sys.argv[1]); import {step.__name__}"
+    done = subprocess.run([sys.executable, "-ISBc", code, installed], capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+def test_the_archive_has_what_functions_import_later(installed):
+    missing = []
+    for path in (installed / archive.LANGUAGE).rglob("*.py"):
+        package = ".".join(path.parent.relative_to(installed).parts)
+        functions = [node for node in ast.walk(ast.parse(path.read_text())) if isinstance(node, ast.FunctionDef)]
+        for node in (node for one in functions for node in ast.walk(one) if isinstance(node, ast.ImportFrom)):
+            name = importlib.util.resolve_name("." * node.level + (node.module or ""), package)
+            target = installed / name.replace(".", "/")
+            if name.startswith("ansible") and not (target.is_dir() or target.with_suffix(".py").is_file()):
+                missing.append(f"{path.name}: {name}")
+    assert missing == []
