@@ -30,7 +30,7 @@ def test_if_one_director_rejects_it_none_keeps_it(site, accepter):
     play = site.start()
     assert not play.good, play.output
     assert "d2 and d1" in play.output, play.output
-    assert f"{accepter}: revision none (reverted)" in play.output, play.output
+    assert f"{accepter}: no engine (reverted)" in play.output, play.output
     assert site.run("systemctl is-active lvs-agent; ls /etc/keepalived/keepalived.conf") == ["inactive\n"] * 2
     assert (site.holders(), site.prepared()) == ([], [])
 
