@@ -31,10 +31,10 @@ class ActionModule(ActionBase):
             return result
         args["_digest"] = archive.digest
         if args.get("state") == "unpacked" and not self._task.check_mode:
-            args["_archive"] = self._send(archive.data)
+            args["_archive"] = self._send(archive.compress())
         answer = self._execute_module(module_args=args, task_vars=task_vars)
         if answer.pop("wants_archive", False):
-            args["_archive"] = self._send(archive.data)
+            args["_archive"] = self._send(archive.compress())
             answer = self._execute_module(module_args=args, task_vars=task_vars)
         result.update(old_python.explained(answer))
         return result
@@ -43,7 +43,7 @@ class ActionModule(ActionBase):
         shell = self._connection._shell  # noqa: SLF001 - as every action plugin of Ansible's own
         if shell.tmpdir is None:
             self._make_tmp_path()
-        remote: str = shell.join_path(shell.tmpdir, "lvs-agent.zip")
+        remote: str = shell.join_path(shell.tmpdir, "lvs-agent.zip.gz")
         handle, local = tempfile.mkstemp(prefix="lvs-agent-")
         try:
             with os.fdopen(handle, "wb") as file:

@@ -144,7 +144,7 @@ class ActionModule(KeepalivedConfig):
         """Send what the director lacks, start the change, and confirm it unless the director is held."""
         args = {**args, "_token": secrets.token_hex(8), "_digest": preview["_wanted_digest"]}
         if preview["_wants_archive"] and not args["change"].get("has_version"):
-            args["_archive"] = self._send(archive.build().data, "lvs-agent.zip")
+            args["_archive"] = self._send(archive.build().compress(), "lvs-agent.zip.gz")
         sent = None
         if text is not None:
             sent = {"data": octets(text).hex(), "scripts": args["host"]["scripts"] if args.get("host") else []}

@@ -100,7 +100,9 @@ class Observer:
 
     def observe(self, seconds: float) -> View:
         """Listen for `seconds`, and return the state at the end of that time."""
-        probes = [Probe(name) for name in self.expected.probes]
+        # The holder of the address of a DR service would wait in vain, because the real server has that address too.
+        futile = {name for name in self.expected.direct if name.split()[0] in self._addresses.read()}
+        probes = [Probe(name) for name in self.expected.probes if name not in futile]
         self.listen(seconds)
         now = time.monotonic()
         recent = max(2 * REQUEST_INTERVAL, seconds) + 0.3

@@ -7,13 +7,16 @@ from __future__ import annotations
 
 import contextlib
 import glob
+import gzip
 import hashlib
+import io
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import zipfile
+import zlib
 from typing import NamedTuple
 
 from . import alias, layout
@@ -131,17 +134,21 @@ def differing(files: dict[str, str]) -> list[dict[str, str]]:
 def unpack(archive: str, digest: str) -> None:
     """Unpack and compile a version next to the others. Raises PackageError if the archive has another digest.
 
-    The directory gets its final name only when it is complete and on the disk.
+    archive: the path of its gzip. The directory gets its final name only when it is complete and on the disk.
     """
-    with open(archive, "rb") as file:
-        actual = hashlib.sha256(file.read()).hexdigest()
+    try:
+        with gzip.open(archive) as file:
+            data = file.read()
+    except (gzip.BadGzipFile, EOFError, zlib.error) as error:
+        raise PackageError(f"the archive arrived damaged: {error}") from error
+    actual = hashlib.sha256(data).hexdigest()
     if not actual.startswith(digest):
         raise PackageError(f"the archive arrived damaged: its digest is {actual}, not {digest}")
     os.makedirs(layout.TOP, exist_ok=True)
     os.chmod(layout.TOP, 0o755)  # noqa: S103 - all users can read programs, whatever the umask
     place = tempfile.mkdtemp(dir=layout.TOP, prefix=".new-")
     try:
-        with zipfile.ZipFile(archive) as opened:
+        with zipfile.ZipFile(io.BytesIO(data)) as opened:
             opened.extractall(place)
         _compile(place, layout.version_directory(digest))
         for folder, _folders, files in os.walk(place):

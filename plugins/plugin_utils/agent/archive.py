@@ -12,6 +12,7 @@ as a file (`python3 FILE`) or unpacked (`python3 DIR`, or sooner `python3 DIR/st
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import io
 import pathlib
@@ -60,6 +61,10 @@ class Archive(NamedTuple):
 
     data: bytes
     digest: str
+
+    def compress(self) -> bytes:
+        """What is sent to a host. It is a quarter of the size, but may differ between controllers."""
+        return gzip.compress(self.data, compresslevel=1)
 
 
 def build(root: pathlib.Path = ROOT) -> Archive:

@@ -46,7 +46,7 @@ class Action:
 @pytest.fixture(scope="module")
 def installed(tmp_path_factory):
     top, built = tmp_path_factory.mktemp("agent"), archive.build()
-    (top / "archive").write_bytes(built.data)
+    (top / "archive").write_bytes(built.compress())
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(layout, "TOP", str(top))
         patch.setattr(layout, "SYSTEM_PYTHON", os.path.realpath(sys.executable))
