@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import os
 import shutil
@@ -102,9 +103,10 @@ def test_a_version_is_for_everyone_to_read_whatever_the_umask(tmp_path, monkeypa
         archive.writestr("__main__.py", "print('it runs')\n")
         archive.writestr("lvs_agent/__init__.py", "")
     digest = hashlib.sha256((tmp_path / "a.zip").read_bytes()).hexdigest()[:16]
+    (tmp_path / "a.gz").write_bytes(gzip.compress((tmp_path / "a.zip").read_bytes()))
     before = os.umask(0o027)
     try:
-        install_io.unpack(str(tmp_path / "a.zip"), digest)
+        install_io.unpack(str(tmp_path / "a.gz"), digest)
         install_io.switch(digest)
     finally:
         os.umask(before)
