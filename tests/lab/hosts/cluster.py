@@ -195,8 +195,12 @@ class Cluster:
         command = [*tie(self.tied), *self.inside(["setsid", "timeout", "-s", "KILL", left]), *tie(True)]
         command += ["unshare", "--mount", "--pid", "--fork", "--kill-child=KILL", "--propagation", "private"]
         command += qemu(host, folder, image) if host.qemu else user_mode_linux(host, folder, image, self.memory)
+        (folder / ".seated").unlink(missing_ok=True)
         with open(folder / "console.log", "ab") as log:
             started = Program.start(command, log)
+        # Hosts take their processors in turn (uml-jail), so that those of one group, which work at once, get different ones.
+        while not host.qemu and started.runs() and not (folder / ".seated").exists():
+            time.sleep(0.01)
         (folder / "program").write_text(json.dumps([started.pid, started.began]))
         self._programs[host.name] = started
 
