@@ -208,9 +208,8 @@ def _exec_again(home: str, words: list[bytes]) -> int:
     """Exec the program now on disk, with this process's command line plus -n, because it need not detach again. If that
     fails this process ends with an error, and the children serve until the service manager's next start.
     """
-    for (
-        number
-    ) in REQUESTS:  # not blocked: an earlier version would never unblock them. The new one reads the file anyway
+    # They are ignored and not blocked, because an earlier version would never unblock them. It reads the file anyway.
+    for number in REQUESTS:
         signal.signal(number, signal.SIG_IGN)
     try:
         os.chdir(home)
