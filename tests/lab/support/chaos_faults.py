@@ -152,13 +152,18 @@ def _impairing(site: Site, victim: int, netem: str, *, sent: bool = True, receiv
     """Disturb the frames that the director sends, or those that it receives."""
     director = site.directors[victim]
     ends = [(director.run, "port")] * sent + [
-        (lambda *words: subprocess.check_call(words), director.cables[0])
+        (lambda *words: subprocess.check_output(words, text=True), director.cables[0])
     ] * received
     for run, device in ends:
         run("tc", "qdisc", "add", "dev", device, "root", "netem", *netem.split())
     with _lasting(1.5 * SILENCE):
         yield
+    # Deleting the discipline drops its queue, and nobody repeats a packet of the sync daemon: let the queue run empty.
     for run, device in ends:
+        run("tc", "qdisc", "change", "dev", device, "root", "netem", "delay", "0ms")
+    for run, device in ends:
+        show = partial(run, "tc", "-s", "qdisc", "show", "dev", device)
+        site.expect(lambda show=show: "backlog 0b 0p" in show(), 1, "delayed packets stay in the queue")
         run("tc", "qdisc", "del", "dev", device, "root")
     site.note(f"end of {netem}")
 
