@@ -59,7 +59,7 @@ from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
 from .notices import CheckChange, Notices, default_user
 from .problems import list_problems
-from .sync_daemons import SyncDaemons
+from .sync_daemons import FLUSH_TIME, SyncDaemons
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -342,7 +342,17 @@ class Checker:
 
     def on_vrrp_states(self, states: Mapping[str, str]) -> None:
         """Take the states of the VRRP instances from the parent."""
+        yielded = {
+            name for name, state in states.items() if (self.sync.states.get(name), state) == ("MASTER", "BACKUP")
+        }
+        if yielded:
+            self.sync.yielded |= yielded
+            self.loop.wake("sync flushed", self.loop.now() + FLUSH_TIME, self._on_sync_flushed)
         self.sync.states = dict(states)
+        self._sync_settings(self.sync)
+
+    def _on_sync_flushed(self, _now: float) -> None:
+        self.sync.yielded.clear()
         self._sync_settings(self.sync)
 
     def _sync_settings(self, *settings: SyncDaemons | LvsTimeouts) -> int:

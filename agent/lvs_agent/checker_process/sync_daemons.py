@@ -9,14 +9,15 @@ earlier file configured them.
 
 If the file names other directors (@lvs_agent peer), a MASTER receives too, because connections from the old master
 still arrive after the switch. This is not done with the sysctl backup_only, which stops forwarding while a backup
-daemon runs.
+daemon runs. There a former MASTER also goes on sending for FLUSH_TIME: the next one fetches its last connections, but a
+third director does not.
 """
 
 from __future__ import annotations
 
 import contextlib
 import logging
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -33,6 +34,9 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
+FLUSH_TIME = 4.0
+"""Seconds in which a master daemon has sent what it holds: every second it sends a buffer that is two seconds old. What
+it holds when it is stopped is lost."""
 _ROLE_NAMES = {STATE_MASTER: "master", STATE_BACKUP: "backup"}
 
 
@@ -46,9 +50,15 @@ def backup_only() -> bool:
 
 
 def desired_daemons(
-    document: model.Document, states: Mapping[str, str], is_backup_only: Callable[[], bool] = backup_only
+    document: model.Document,
+    states: Mapping[str, str],
+    is_backup_only: Callable[[], bool] = backup_only,
+    yielded: Collection[str] = (),
 ) -> tuple[Daemon, ...] | None:
-    """The daemons that should run while the instances are in these states; None if the file has no lvs_sync_daemon."""
+    """The daemons that should run while the instances are in these states; None if the file has no lvs_sync_daemon.
+
+    yielded: the instances that went from MASTER to BACKUP less than FLUSH_TIME ago.
+    """
     configured = effective.global_defs(document).lvs_sync_daemon
     if configured is None:
         return None
@@ -59,10 +69,10 @@ def desired_daemons(
     if configured.instance in shared:
         roles = (STATE_MASTER,) if is_backup_only() else roles
     elif configured.instance is not None:
-        if states.get(configured.instance) != "MASTER":
-            roles = (STATE_BACKUP,)
-        elif not effective.global_defs(document).peers or is_backup_only():
-            roles = (STATE_MASTER,)
+        is_master = states.get(configured.instance) == "MASTER"
+        may_do_both = is_master or configured.instance in yielded
+        if not (may_do_both and effective.global_defs(document).peers and not is_backup_only()):
+            roles = (STATE_MASTER,) if is_master else (STATE_BACKUP,)
     options = (configured.maxlen or 0, configured.group or "", configured.port or 0, configured.ttl or 0)
     return tuple(Daemon(role, configured.interface, syncid, *options) for role in roles)
 
@@ -104,6 +114,8 @@ class SyncDaemons:
 
     def __init__(self) -> None:
         self.states: dict[str, str] = {}
+        self.yielded: set[str] = set()
+        """As for `desired_daemons`."""
         self.running: tuple[Daemon, ...] = ()
         """The kernel's daemons at the last `reconcile`."""
         self.refused = ""
@@ -122,7 +134,7 @@ class SyncDaemons:
             return 0
         self.configured = is_configured
         current = ipvs.daemons()
-        desired = desired_daemons(document, self.states or assume_states(document, current)) or ()
+        desired = desired_daemons(document, self.states or assume_states(document, current), yielded=self.yielded) or ()
         stop, start = plan_changes(current, desired)
         if self._has_lost_interface(current, desired, document.net_namespace_ipvs):
             stop, start = tuple(daemon.state for daemon in current), desired

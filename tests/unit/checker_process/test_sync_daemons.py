@@ -44,6 +44,21 @@ def test_all_directors_send_and_receive_with_active_active(only: bool, roles: tu
     assert tuple(daemon.state for daemon in daemons or ()) == roles
 
 
+@pytest.mark.parametrize(
+    ("peer", "only", "yielded", "roles"),
+    [
+        ("@lvs_agent peer 192.0.2.3", False, {"VI_1"}, (MASTER, BACKUP)),
+        ("@lvs_agent peer 192.0.2.3", False, {"VI_2"}, (BACKUP,)),
+        ("@lvs_agent peer 192.0.2.3", True, {"VI_1"}, (BACKUP,)),
+        ("", False, {"VI_1"}, (BACKUP,)),
+    ],
+)
+def test_a_linked_master_that_has_yielded_still_sends(peer: str, only: bool, yielded: set, roles: tuple) -> None:
+    document = read(f"global_defs {{\n lvs_sync_daemon eth0 VI_1\n {peer}\n}}\n{INSTANCE}", "x").document
+    daemons = desired_daemons(document, {"VI_1": "BACKUP"}, lambda: only, yielded)
+    assert tuple(daemon.state for daemon in daemons or ()) == roles
+
+
 RUNS = Daemon(MASTER, "eth0", 7, 1472, "224.0.0.81", 8848, 1)
 
 
