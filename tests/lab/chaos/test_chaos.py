@@ -62,7 +62,7 @@ def test_round(running: dict[str, Site], name: str, number: int, fault: str, vic
             site.expect_recovery()
             site.hold_connections()
             site.expect_recovery()
-        began = time.monotonic()
+        began, is_new = time.monotonic(), False
         site.note(f"seed {SEED}, round {number}: {fault} on d{victim}")
         list_faults(site.mode)[fault](site, victim)
         site.note("the fault is over")
@@ -75,5 +75,6 @@ def test_round(running: dict[str, Site], name: str, number: int, fault: str, vic
         raise
     finally:
         outage, starved = site.observer.measure_outage(began), site.observer.measure_starvation(began)
+        print("the site did not come up; the times count from its boot\n" * is_new, end="")
         print(f"longest outage {outage:.1f} s, longest wait for the processor {starved:.1f} s")
     print(f"recovered in {took:.1f} s")

@@ -140,6 +140,16 @@ class Site:
         wanted = {"lvs-vrrp", "lvs-checker", *(["lvs-peers"] if self.mode != "plain" else [])}
         self.expect(lambda: wanted <= set(self.list_children(number)), START_LIMIT, f"d{number} does not start")
 
+    def await_election(self, number: int) -> None:
+        """Until its instances have left INIT, in which an operator's request is refused. No client sees that of a backup."""
+
+        def has_begun() -> bool:
+            status = unix.ask({"command": "status"}, f"{self.directors[number].folder}/sock", START_LIMIT)["status"]
+            states = {each["state"] for each in (status.get("vrrp") or {}).get("instances", {}).values()}
+            return bool(states) and "INIT" not in states
+
+        self.expect(has_begun, START_LIMIT, f"d{number} stays in INIT")
+
     def has_address(self, number: int) -> bool:
         return f" {VIP}\n" in self.directors[number].read("/proc/thread-self/net/fib_trie")
 

@@ -245,6 +245,7 @@ def remove_route(site: Site, victim: int) -> None:
 
 
 def standby(site: Site, victim: int) -> None:
+    site.await_election(victim)
     site.command(victim, "standby")
     _await_answers(site, set(site.directors) - {victim})
     _serve_meanwhile(site)
@@ -252,6 +253,7 @@ def standby(site: Site, victim: int) -> None:
 
 
 def takeover(site: Site, victim: int) -> None:
+    site.await_election(victim)
     site.command(victim, "takeover")
     assert site.has_address(victim)
     _serve_meanwhile(site)
