@@ -10,6 +10,7 @@ import select
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 
 from netns import SLOWER, get, wait
 from recipes import ADDRESSES
@@ -74,14 +75,16 @@ def ask_proxy(address):
 
 
 def is_primary_dead():
-    """Whether PostgreSQL's port on d1 is closed. On a busy machine a request can also fail while it runs."""
+    """Whether PostgreSQL's port on d1 is closed."""
     with socket.socket() as probe:
         probe.settimeout(10)
         return probe.connect_ex((ADDRESSES["d1"], 5432)) == errno.ECONNREFUSED
 
 
-def promote(standby):
-    """Promote a standby; the seconds until it accepts writes."""
+def promote(primary, standby):
+    """Promote the standby when the primary has died; the seconds from then until it accepts writes."""
+    primary.query(f"select pg_sleep({20 * SLOWER})")  # ends with the server
+    assert wait(is_primary_dead, 1, 0.01) is not None
     began = time.monotonic()
     assert standby.query("select pg_promote(false)") == "t"
     assert wait(lambda: standby.query("select pg_is_in_recovery()") == "f", 20, 0.01) is not None
@@ -91,21 +94,26 @@ def promote(standby):
 def time_failover(ask, kill, standby=None):
     """Seconds from the last request that d1 answered to the first answer of d2, and the part that the promotion took.
 
-    The standby is promoted as soon as a request fails and the primary refuses connections. That stands for a failover
-    manager that takes no time.
+    The standby is promoted as soon as a session to the primary's own address breaks and its port is closed. That stands
+    for a failover manager that takes no time. The client cannot tell that: its request hangs if the address goes first.
     """
     assert wait(lambda: ask() == "d1", 10) is not None
-    assert standby is None or wait(lambda: standby.query("select pg_is_in_recovery()") == "t", 10) is not None
-    last, promotion = time.monotonic(), None
-    with ThreadPoolExecutor(2) as threads:
+    with closing(Database(ADDRESSES["d1"], "postgres", patient=True)) as primary, ThreadPoolExecutor(2) as threads:
+        promotion = None
+        if standby is not None:
+            assert wait(lambda: standby.query("select pg_is_in_recovery()") == "t", 10) is not None
+            assert primary.query("select 1") == "1"
+            promotion = threads.submit(promote, primary, standby)
+        last, longest = time.monotonic(), 0.0
         killing, deadline = threads.submit(kill), last + 20 * SLOWER
         while (asked := time.monotonic()) < deadline and (name := ask()) != "d2":
             if name == "d1":
                 last = asked
-            elif standby is not None and promotion is None and is_primary_dead():
-                promotion = threads.submit(promote, standby)
+            else:
+                longest = max(longest, time.monotonic() - asked)
             time.sleep(0.01)
         took = time.monotonic() - last
+    print(f"the longest request that failed took {longest:.2f} s")
     killing.result()
     assert name == "d2"
     return took, promotion.result() if promotion else 0.0
