@@ -96,10 +96,11 @@ class PlannedStandBy:
 @dataclass(frozen=True)
 class PlannedEnd:
     """The operator's request is over: the file's priority applies again. `waiting`: a router that would preempt a
-    present master does so by its timer, as after a start, not at once.
+    present master does so by its timer, as after a start, not at once. `reason`: why it becomes MASTER, for the log.
     """
 
     waiting: bool = False
+    reason: str = "the standby is over"
 
 
 Event = Union[

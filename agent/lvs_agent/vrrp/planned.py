@@ -184,7 +184,7 @@ def _backup_end(router: Router, event: PlannedEnd, now: float) -> Step:
     own_rank = (after.priority, after.settings.source)
     # take over again without waiting for a down interval, but only if the configuration would preempt
     if not event.waiting and router.master is not None and after.settings.preempt and own_rank > _last_advert(router):
-        return become_master(after, now, "the standby is over", None)
+        return become_master(after, now, event.reason, None)
     return after, ()
 
 

@@ -28,7 +28,7 @@ PREEMPTION_NOTICE = 1.0
 """The most seconds before a preemption at which the peers process hears of it."""
 _EVENTS: Mapping[Effect, Event] = {
     Effect.STAND_BY: PlannedStandBy(),
-    Effect.PREEMPT: PlannedEnd(),
+    Effect.PREEMPT: PlannedEnd(reason="it no longer waits for the other directors"),
     Effect.RESUME: PlannedEnd(waiting=True),
 }
 

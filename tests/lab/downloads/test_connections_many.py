@@ -99,7 +99,7 @@ def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
             f"{took:.1f} s from its start; processor {processor_time(d1):.1f} s and {processor_time(d2) - used:.1f} s"
         )
         print(f"the latest timers of VRRP, s: {late}; {established(d1)} connections")
-        assert "-> MASTER: the standby is over" in d1.log()
+        assert "-> MASTER: it no longer waits for the other directors" in d1.log()
         assert "waited long enough" not in d1.log()
         assert established(d1) >= IDLE + HELD
         steps.begin()
