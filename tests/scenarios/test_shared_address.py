@@ -176,3 +176,25 @@ def test_two_linked_masters_share_and_are_reported(world):
         ["two-masters"],
         [],
     ]
+
+
+@pytest.mark.parametrize("delay", [0.0, 0.2, 0.4, 0.6, 0.8])
+@pytest.mark.parametrize("fault", ["power_cut", "missing_key", "standby"])
+def test_a_new_master_waits_for_directors_that_it_cannot_see(world, fault, delay):
+    """At no moment would a client be answered twice if the switch flooded again."""
+    world.run(world.now + delay)
+    faults.one_link_cut(world, "d2", "d3")
+    world.run(world.now + 3)
+    world.send_beacon = lambda _sender, _beacon: None
+    world.run(world.now + 2 * (fault == "standby"))
+    faults.BY_NAME[fault](world, "d1", "")
+    world.run(world.now + 10)
+    assert find_serving(world)
+
+
+def test_a_return_is_not_logged_as_the_end_of_a_standby(world):
+    boot = faults.power_cut(world, "d1", "")
+    world.run(world.now + 10)
+    boot()
+    world.run(world.now + 10)
+    assert world.routers["d1"].reason == "it no longer waits for the other directors"

@@ -43,6 +43,8 @@ PROTECTION_TIMEOUT = 1.0
 """The most seconds for which new clients wait for the filter that protects their youngest connections."""
 BACKLOG_PERIOD = 0.5
 """Seconds after a stall of this process in which messages may have waited for it, and so be out of date."""
+NOTICE_DELAY = 0.6
+"""Seconds from an advert until another director has dropped its clients: one update of each of its two processes."""
 MAX_SENDERS = 64
 
 
@@ -78,6 +80,8 @@ class SharedAddress:
         self._beacons: dict[bytes, tuple[Beacon, float]] = {}
         self._claimed_at: dict[str, float] = {}
         """By director: when it last took part over the link, unless its beacon has since denied any claim."""
+        self._followers: set[str] = set()
+        """The directors to which the last other leader gave clients."""
         self.rivals: dict[str, float] = {}
         """By director on the link: since when it is VRRP master, and this one too."""
         self._sent = Beacon(plan.key)
@@ -88,7 +92,7 @@ class SharedAddress:
         self._is_leading = False
         self._gain_at: float | None = None
         """When the rules accept the cells that the share has gained."""
-        self._active_since = self._listening_since = math.inf
+        self._active_since = self._listening_since = self._master_since = math.inf
         self._renewed_at = self._heard_at = self._failed_at = self._announced_at = self._changed_at = -math.inf
 
     def update(self, context: Context, election: Election, others: Mapping[str, ShareState], *, willing: bool) -> None:
@@ -148,6 +152,8 @@ class SharedAddress:
         """Take a director's report. If its link ends, it may keep its clients, whether or not its beacons arrive."""
         if report.master:
             self.leader_at = self._loop.now()
+        if report.agreed and report.weights:
+            self._followers = report.weights.keys() - {name}
         if report.weight and report.proposal and (name in self._claimed_at or len(self._claimed_at) < MAX_SENDERS):
             self._claimed_at[name] = self._loop.now()
 
@@ -215,9 +221,9 @@ class SharedAddress:
             willing=willing and now - self._active_since >= STEADY_PERIOD and not (waits_for_nft or backlog),
             others=others,
             leader_at=self.leader_at,
-            unlinked_claim=starting
-            or self._has_unlinked_claim(others, now)
-            or self._has_unseen_master(context, others, now),
+            unlinked_claim=self._has_unseen_claim(context, others, now)
+            or starting
+            or self._has_unlinked_claim(others, now),
             unlinked_master=any(each.master and each.name not in others for each in self.find_beacons(BEACON_TTL)),
             election_timeout=self.plan.master_timeout,
             broken=bool(self.error),
@@ -231,13 +237,23 @@ class SharedAddress:
                 return True
         return any(each.claims and each.name not in others for each in self.find_beacons(SILENCE))
 
-    def _has_unseen_master(self, context: Context, others: Collection[str], now: float) -> bool:
-        """Whether a master was heard only by its adverts. It may accept clients until it has noticed its successor."""
-        advert_at, seen_at = self.election.advert_at, max(self.leader_at, self._master_beacon_at)
-        if self.share.phase is not Phase.ABSENT or now - advert_at >= self.plan.master_timeout:
+    def _has_unseen_claim(self, context: Context, others: Collection[str], now: float) -> bool:
+        """Whether a director without link and beacons may accept clients, as it has not noticed this new master."""
+        self._master_since = min(self._master_since, now) if self.election.state == "MASTER" else math.inf
+        if self._master_since > now or len(others) == context.peers:
             return False
-        known = {*others, *(each.name for each in self.find_beacons(BEACON_TTL))}
-        return advert_at > seen_at + BEACON_TTL and len(known) < context.peers
+        known = {context.name, *others, *(each.name for each in self.find_beacons(BEACON_TTL))}
+        if len(known) > context.peers:
+            return False
+        noticed_at = max(self._master_since, self.leader_at + machine.MASTER_EVIDENCE_DELAY + self.plan.advert_int)
+        if now < noticed_at + NOTICE_DELAY and not self._followers <= known:
+            return True
+        if self.share.phase is not Phase.ABSENT:
+            return False
+        advert_at, seen_at = self.election.advert_at, max(self.leader_at, self._master_beacon_at)
+        if advert_at > seen_at + BEACON_TTL and now - advert_at < self.plan.master_timeout:  # only adverts were heard
+            return True
+        return now - seen_at >= self.plan.master_timeout and now < self._master_since + NOTICE_DELAY
 
     def _is_deaf(self, now: float) -> bool:
         return now - self._heard_at >= DEAF_TIMEOUT

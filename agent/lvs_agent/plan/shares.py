@@ -35,6 +35,7 @@ class Shared:
     master_timeout: float
     rules: Rules
     addresses: tuple[Address, ...]
+    advert_int: float = 1.0
 
     @property
     def key(self) -> str:
@@ -52,11 +53,13 @@ def _shared(document: model.Document, block: model.VrrpInstance) -> Shared:
     lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
     addresses = tuple(dict.fromkeys(plan_address.address(line, interface) for line in lines))
     texts = tuple(str(ip_address(each.address)) for each in addresses)
-    master_timeout = _ELECTION_INTERVALS * effective.advert_int(document, block) + _PROPAGATION_TIME
+    advert_int = effective.advert_int(document, block)
+    master_timeout = _ELECTION_INTERVALS * advert_int + _PROPAGATION_TIME
     return Shared(
         block.name,
         block.active_active or 1,
         master_timeout,
         Rules(block.virtual_router_id or 0, interface, texts),
         addresses,
+        advert_int,
     )

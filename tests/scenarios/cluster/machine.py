@@ -229,9 +229,9 @@ class Machine:
         return process
 
     def _plan_shares(self):
-        timeout = 4 * self.world.nodes[self.name].settings.advert_int + 3
+        interval, rules = self.world.nodes[self.name].settings.advert_int, Rules(51, "eth0", (VIP,))
         address = Address(b"\xc0\x00\x02\x50", 32, "eth0")
-        one = Shared(self.name, self.world.weights[self.name], timeout, Rules(51, "eth0", (VIP,)), (address,))
+        one = Shared(self.name, self.world.weights[self.name], 4 * interval + 3, rules, (address,), interval)
         return (one,) if self.world.shared else ()
 
     def start_vrrp(self):
