@@ -59,3 +59,13 @@ def test_thousands_of_addresses_are_announced_less_often(world):
     world.announce = lambda _name, _mac: sent.append(world.now)
     world.run(world.now + 90)
     assert [round(later - earlier) for earlier, later in zip(sent, sent[1:])] == [30, 30]
+
+
+def test_a_second_master_that_receives_nothing_has_the_clients_only_for_moments(world):
+    faults.one_way_loss(world, "d2", "")
+    world.run(world.now + 10)
+    entries = []
+    for _step in range(3000):
+        world.run(world.now + 0.01)
+        entries.append(world.neighbour)
+    assert 0 < entries.count("d2") <= 12
