@@ -89,10 +89,12 @@ class SharedAddress:
         """Whether an earlier process may have left rules or addresses."""
         self._is_established = False
         """Whether the rules have accepted all cells of the share since they were installed."""
-        self._is_leading = False
+        self._is_leading = self._unseen_claim = False
         self._gain_at: float | None = None
         """When the rules accept the cells that the share has gained."""
-        self._active_since = self._listening_since = self._master_since = math.inf
+        self._active_since = self._listening_since = math.inf
+        self._master_since = -math.inf
+        """Infinite in BACKUP and FAULT; minus infinite if it became MASTER before this process started."""
         self._renewed_at = self._heard_at = self._failed_at = self._announced_at = self._changed_at = -math.inf
 
     def update(self, context: Context, election: Election, others: Mapping[str, ShareState], *, willing: bool) -> None:
@@ -129,6 +131,11 @@ class SharedAddress:
     def is_served(self, now: float) -> bool:
         """Whether all clients are served, or will be in a moment."""
         return self._is_established and self.share.is_served(now)
+
+    @property
+    def is_blocked(self) -> bool:
+        """Whether it has no rules, and as a new master would have to wait before it sets them."""
+        return self._unseen_claim and self.share.phase is Phase.ABSENT and self._master_since > -math.inf
 
     def reset(self, configured: Collection[str] | None = None) -> None:
         """Accept nobody. A MASTER leaves its addresses, or those still `configured`, to the VRRP process."""
@@ -213,6 +220,11 @@ class SharedAddress:
             and self.election.state == "BACKUP"
             and not any(each.plain for each in others.values())
         )
+        if self.election.state == "MASTER":
+            self._master_since = min(self._master_since, now)
+        elif self.election.state in ("BACKUP", "FAULT"):  # a restarted VRRP process passes through INIT
+            self._master_since = math.inf
+        self._unseen_claim = self._has_unseen_claim(context, others, now)
         return Inputs(
             context.name,
             context.process,
@@ -221,9 +233,7 @@ class SharedAddress:
             willing=willing and now - self._active_since >= STEADY_PERIOD and not (waits_for_nft or backlog),
             others=others,
             leader_at=self.leader_at,
-            unlinked_claim=self._has_unseen_claim(context, others, now)
-            or starting
-            or self._has_unlinked_claim(others, now),
+            unlinked_claim=self._unseen_claim or starting or self._has_unlinked_claim(others, now),
             unlinked_master=any(each.master and each.name not in others for each in self.find_beacons(BEACON_TTL)),
             election_timeout=self.plan.master_timeout,
             broken=bool(self.error),
@@ -238,14 +248,14 @@ class SharedAddress:
         return any(each.claims and each.name not in others for each in self.find_beacons(SILENCE))
 
     def _has_unseen_claim(self, context: Context, others: Collection[str], now: float) -> bool:
-        """Whether a director without link and beacons may accept clients, as it has not noticed this new master."""
-        self._master_since = min(self._master_since, now) if self.election.state == "MASTER" else math.inf
-        if self._master_since > now or len(others) == context.peers:
+        """Whether a director without link and beacons may accept clients until it notices that this one is master."""
+        if len(others) == context.peers:
             return False
+        since = min(self._master_since, now)
         known = {context.name, *others, *(each.name for each in self.find_beacons(BEACON_TTL))}
         if len(known) > context.peers:
             return False
-        noticed_at = max(self._master_since, self.leader_at + machine.MASTER_EVIDENCE_DELAY + self.plan.advert_int)
+        noticed_at = max(since, self.leader_at + machine.MASTER_EVIDENCE_DELAY + self.plan.advert_int)
         if now < noticed_at + NOTICE_DELAY and not self._followers <= known:
             return True
         if self.share.phase is not Phase.ABSENT:
@@ -253,7 +263,7 @@ class SharedAddress:
         advert_at, seen_at = self.election.advert_at, max(self.leader_at, self._master_beacon_at)
         if advert_at > seen_at + BEACON_TTL and now - advert_at < self.plan.master_timeout:  # only adverts were heard
             return True
-        return now - seen_at >= self.plan.master_timeout and now < self._master_since + NOTICE_DELAY
+        return now - seen_at >= self.plan.master_timeout and now < since + NOTICE_DELAY
 
     def _is_deaf(self, now: float) -> bool:
         return now - self._heard_at >= DEAF_TIMEOUT

@@ -165,7 +165,8 @@ class Sharing:
                 willing=self.ready and not (self._impaired or self._is_drained(one)),
             )
         served = frozenset(key for key, one in self.addresses.items() if one.is_served(now))
-        self._line.send(SharesReport(self._loop.now(), served))
+        blocked = frozenset(key for key, one in self.addresses.items() if one.is_blocked)
+        self._line.send(SharesReport(self._loop.now(), served, blocked))
         reports = {key: one.share.report for key, one in self.addresses.items() if one.share.report is not None}
         if due or reports != self.reports:
             self.reports, self._sent_at = reports, now

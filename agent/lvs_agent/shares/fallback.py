@@ -41,10 +41,13 @@ class VrrpReport:
 
 @dataclass(frozen=True)
 class SharesReport:
-    """From the peers process: the shared addresses whose clients are served."""
+    """From the peers process: the shared addresses whose clients are served, and those for which it has to wait, also
+    if this director becomes MASTER now.
+    """
 
     sent_at: float = -math.inf
     served: frozenset[str] = frozenset()
+    blocked: frozenset[str] = frozenset()
 
 
 class State(enum.Enum):
@@ -64,6 +67,7 @@ class Input(enum.Enum):
     SERVED = "MASTER, and the clients are served"
     UNSERVED = "MASTER, and they are not"
     OVERDUE = "MASTER, and they have not been for GRACE_PERIOD"
+    BLOCKED = "MASTER, and they will not be soon"
     SILENT = "MASTER, and no report"
 
 
@@ -83,24 +87,28 @@ TABLE: Mapping[tuple[State, Input], tuple[State, tuple[Effect, ...]]] = {
     (State.IDLE, Input.SERVED): (State.IDLE, ()),
     (State.IDLE, Input.UNSERVED): (State.GRACE, ()),
     (State.IDLE, Input.OVERDUE): (State.GRACE, ()),
+    (State.IDLE, Input.BLOCKED): (State.PLAIN, (Effect.SERVE,)),
     (State.IDLE, Input.SILENT): _TAKE,
     (State.GRACE, Input.BACKUP): (State.IDLE, ()),
     (State.GRACE, Input.BACKUP_SILENT): _CLEAR,
     (State.GRACE, Input.SERVED): (State.IDLE, ()),
     (State.GRACE, Input.UNSERVED): (State.GRACE, ()),
     (State.GRACE, Input.OVERDUE): (State.PLAIN, (Effect.SERVE,)),
+    (State.GRACE, Input.BLOCKED): (State.PLAIN, (Effect.SERVE,)),
     (State.GRACE, Input.SILENT): _TAKE,
     (State.PLAIN, Input.BACKUP): (State.IDLE, (Effect.RELEASE,)),
     (State.PLAIN, Input.BACKUP_SILENT): _CLEAR,
     (State.PLAIN, Input.SERVED): (State.IDLE, ()),
     (State.PLAIN, Input.UNSERVED): (State.PLAIN, (Effect.SERVE,)),
     (State.PLAIN, Input.OVERDUE): (State.PLAIN, (Effect.SERVE,)),
+    (State.PLAIN, Input.BLOCKED): (State.PLAIN, (Effect.SERVE,)),
     (State.PLAIN, Input.SILENT): _TAKE,
     (State.CLEARED, Input.BACKUP): (State.IDLE, ()),
     (State.CLEARED, Input.BACKUP_SILENT): (State.CLEARED, ()),
     (State.CLEARED, Input.SERVED): (State.IDLE, ()),
     (State.CLEARED, Input.UNSERVED): (State.GRACE, ()),
     (State.CLEARED, Input.OVERDUE): (State.GRACE, ()),
+    (State.CLEARED, Input.BLOCKED): (State.PLAIN, (Effect.SERVE,)),
     (State.CLEARED, Input.SILENT): _TAKE,
 }
 
@@ -124,6 +132,8 @@ def step(
         event = Input.SILENT
     elif address in report.served:
         event = Input.SERVED
+    elif address in report.blocked:
+        event = Input.BLOCKED
     else:
         event = Input.OVERDUE if now - before.since >= GRACE_PERIOD else Input.UNSERVED
     state, effects = TABLE[before.state, event]

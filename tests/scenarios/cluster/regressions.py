@@ -76,6 +76,14 @@ REGRESSIONS = {
         advert_int=0.5,
         linked=False,
     ),
+    "a return preempts a master whose peers process is stuck": Schedule(
+        1467,
+        3,
+        (Fault(0.1, 80.0, "stuck_peers", "d2", "d1"), Fault(0.15, 0.4, "missing_key", "d1", "d3")),
+        shared=True,
+        pings=True,
+        advert_int=0.5,
+    ),
     "a deaf master misses another one": Schedule(
         7639,
         3,
