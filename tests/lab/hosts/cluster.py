@@ -36,7 +36,7 @@ BOOT_LIMIT = 400  # s from power on to sshd's banner
 ASK_BANNER = """
 import socket, sys
 with socket.create_connection((sys.argv[1], 22), 1) as sshd:
-    sshd.settimeout(2)
+    sshd.settimeout(20)  # each connection starts a process, and a slow host would never catch up with new ones
     raise SystemExit(0 if sshd.recv(9).startswith(b'SSH-2.0') else 1)
 """
 
