@@ -83,7 +83,8 @@ class Bridge:
     """Keeps those of the addresses that this director has now."""
 
     def __init__(self, addresses: Collection[str]) -> None:
-        self.places = {address: place for address, place in locate().items() if address in addresses}
+        located = locate() if addresses else {}
+        self.places = {address: place for address, place in located.items() if address in addresses}
         # A director that is also a real server has the address on `lo` for good.
         self._added = sorted(set(self.places) - set(locate(loopback=True))) if self.places else []
 

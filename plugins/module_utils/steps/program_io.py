@@ -9,6 +9,7 @@ and the result is the line after STARTED. plugin_utils/steps.py is the controlle
 
 from __future__ import annotations
 
+import gc
 import importlib
 import json
 import sys
@@ -18,7 +19,10 @@ from .task import STARTED, Task
 
 def main() -> None:
     """Run the step that the first argument names."""
+    gc.disable()  # imports make no garbage, and searching for it takes time
     step = importlib.import_module(f"{__package__}.{sys.argv[1]}_io")
+    gc.freeze()
+    gc.enable()
     request = json.loads(sys.stdin.buffer.read())
     sys.stdout.write(f"\n{STARTED}\n")
     sys.stdout.flush()

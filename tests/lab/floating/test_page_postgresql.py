@@ -11,7 +11,7 @@ import pytest
 from existing_pair import VIP, holders
 from netns import wait
 from pages import typed
-from recipe_clients import Database
+from recipe_clients import ANSWER_TIMEOUT, Database
 from recipe_hosts import (
     DATA,
     install_databases,
@@ -31,7 +31,8 @@ SCRIPT = f"{PGBIN}/psql -h /tmp -U postgres -Atc 'select pg_is_in_recovery()' | 
 
 
 def measure(cluster, engine):
-    with closing(Database(VIP, "vip")) as client, closing(Database(ADDRESSES["d2"], "postgres")) as standby:
+    client = Database(VIP, "vip", answer_timeout=ANSWER_TIMEOUT)
+    with closing(client), closing(Database(ADDRESSES["d2"], "postgres")) as standby:
         took, promotion = time_on_hosts(cluster, client.ask_primary, "systemctl kill -s KILL postgresql", standby)
     print(f"postgresql: {engine} {took:.2f} s (promotion {promotion:.2f} s), load {os.getloadavg()[0]:.1f}")
     assert wait(lambda: holders(cluster) == ["d2"], 20, 0.5) is not None
