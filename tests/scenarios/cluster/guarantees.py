@@ -116,10 +116,11 @@ def _check_service(state):
 
 
 def _check_holders(world):
-    """One director has the address, and each master its route."""
+    """One director has the address, and each master its route. A planned takeover has two holders for a moment."""
     kernels = {name: each.kernel for name, each in world.machines.items() if world.is_reachable(name)}
     holders = [name for name, kernel in kernels.items() if kernel.has_address]
-    _require(world.shared or len(holders) == 1, f"holders: {holders} at {world.now:.1f}")
+    settled = [name for name in holders if world.now >= (world.routers[name].settle_at or 0.0)]
+    _require(world.shared or (holders and len(settled) <= 1), f"holders: {holders} at {world.now:.1f}")
     for name, kernel in kernels.items():
         is_master = world.routers[name].state is State.MASTER
         _require(kernel.has_route is is_master, f"kernel: the route of {name} is wrong at {world.now:.1f}")

@@ -167,4 +167,7 @@ REGRESSIONS = {
         ),
         shared=True,
     ),
+    "the clients look during the takeover at the end of peer_wait": Schedule(
+        21419, 2, (Fault(0.74, 80.0, "stuck_parent", "d2", "d1"), Fault(1.23, 12.25, "stop", "d1", "d2"))
+    ),
 }
