@@ -97,7 +97,7 @@ class Session:
     def _derive_key(self, theirs: bytes) -> None:
         name = slice(len(WORD), len(WORD) + NAME)
         if theirs[name] == self._ours[name]:
-            raise RefusedError("it is this agent itself")
+            raise RefusedError("that is this director's own address; remove the `peer` line")
         both = self._ours + theirs if self._caller else theirs + self._ours
         self._secret = hmac.digest(self._key, both, "sha256")
 

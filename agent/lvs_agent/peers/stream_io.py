@@ -44,6 +44,7 @@ class Stream:
         self.on_message: Callable[[Stream, bytes], None] = lambda _stream, _body: None
         self.on_gone: Callable[[Stream, str], None] = lambda _stream, _why: None
         self._loop, self._sock = loop, sock
+        self._source = sock.getsockname()[0] if caller and sock.family != socket.AF_UNIX else ""
         ours = opening(name, os.urandom(NUMBER))
         self._session = Session(key, ours, caller=caller)
         self._outbox = bytearray(ours)
@@ -91,9 +92,16 @@ class Stream:
                 "it did not prove in time that it has the key" if self._session.open else "it sent nothing in time"
             )
 
-    def _ended(self, why: str) -> str:
-        """Add a hint to the reason: a peer with another key often closes before its first message is read here."""
-        return f"{why}: it may have another key" if self._session.open and not self.proved else why
+    def _explain(self, error: OSError | None) -> str:
+        """Why the connection has ended. A peer closes before its opening if it does not list this address, and often
+        before its first message is read here if it has another key.
+        """
+        why = "it ended the connection" if error is None else error.strerror or str(error)
+        if self._session.open:
+            return why if self.proved else f"{why}: it may have another key"
+        if self._source and (error is None or error.errno in (errno.ECONNRESET, errno.EPIPE)):
+            return f"{why}: its file may lack `peer {self._source}`"
+        return why
 
     def _end(self, why: str) -> None:
         if self._sock.fileno() >= 0:
@@ -112,14 +120,16 @@ class Stream:
         except BlockingIOError:
             return
         except OSError as error:
-            self._end(self._ended(error.strerror or str(error)))
+            self._end(self._explain(error))
             return
         if not data:
-            self._end(self._ended("it ended the connection"))
+            self._end(self._explain(None))
             return
         try:
             messages = self._session.receive(data)
         except RefusedError as error:
+            with contextlib.suppress(OSError):  # by our opening, a caller finds that it has called itself
+                self._sock.send(self._outbox)
             self._end(str(error))
             return
         if self._session.open and self._early:
@@ -139,7 +149,7 @@ class Stream:
             pass
         except OSError as error:
             if error.errno != errno.ENOTCONN:
-                self._end(self._ended(error.strerror or str(error)))
+                self._end(self._explain(error))
                 return
         self._watch()
 

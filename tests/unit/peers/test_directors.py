@@ -297,3 +297,41 @@ def test_the_masters_of_a_thousand_routers_are_compared(pair: Callable[..., Any]
 def test_without_virtual_servers_no_sync_daemon_is_waited_for(service: str) -> None:
     text = f"global_defs {{\nlvs_sync_daemon eth0\n@lvs_agent peer_key {'k' * 32}\n}}\n{service}"
     assert plan_peers(read(text, "conf").document).syncs is bool(service)
+
+
+def test_a_director_that_lists_itself_is_told_so(pair: Callable[..., Any]) -> None:
+    loop, (one, _told, _kernel, plan), _other = pair(0)
+    one.configure(replace(plan, peers=(("127.0.0.1", plan.port),)))
+    until(loop, lambda: not one.host.streams.find_stream("127.0.0.1"))
+    trouble = report(one)["directors"]["127.0.0.1"]["trouble"]
+    assert trouble == "that is this director's own address; remove the `peer` line"
+
+
+def test_a_director_that_the_other_does_not_list_gets_a_hint(pair: Callable[..., Any]) -> None:
+    loop, (one, _told, _kernel, plan), (two, *_rest, other) = pair(0)
+    two.configure(replace(other, peers=()))
+    one.configure(plan)
+    until(loop, lambda: not one.host.streams.find_stream("127.0.0.1"))
+    assert report(one)["directors"]["127.0.0.1"]["trouble"].endswith(": its file may lack `peer 127.0.0.1`")
+
+
+def test_a_closed_port_is_not_blamed_on_the_file(pair: Callable[..., Any]) -> None:
+    loop, (one, _told, _kernel, plan), _other = pair(0)
+    one.configure(plan)
+    until(loop, lambda: not one.host.streams.find_stream("127.0.0.1"))
+    assert report(one)["directors"]["127.0.0.1"]["trouble"] == "Connection refused"
+
+
+def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pair, monkeypatch) -> None:
+    """A busy parent passes this director's own new state on later than the link brings the other one's."""
+    monkeypatch.setattr("lvs_agent.peers.takeover_filter_io.run_program", lambda _words, _text: (True, ""))
+    loop, *both = pair(5)
+    (old, *_rest), (new, _told, kernel, _plan) = both
+    old.on_states({"VI_1": "MASTER"})
+    for one, _told, _kernel, plan in both:
+        one.configure(replace(plan, syncs=True, routers=(("VI_1", "51"),)))
+    until(loop, lambda: new.cluster.find_serving(loop.now()))
+    old.on_states({"VI_1": "BACKUP"})
+    until(loop, lambda: not new.cluster.find_serving(loop.now()))
+    new.on_states({"VI_1": "MASTER"})
+    until(loop, lambda: kernel.connections() and len(kernel.lines) >= 5)

@@ -81,7 +81,7 @@ def test_another_key() -> None:
 
 def test_itself_and_strangers() -> None:
     ours = opening(b"a" * NAME, b"1" * NUMBER)
-    assert "itself" in refused(Session(KEY, ours, caller=True), opening(b"a" * NAME, b"2" * NUMBER))
+    assert "own address" in refused(Session(KEY, ours, caller=True), opening(b"a" * NAME, b"2" * NUMBER))
     assert "language" in refused(Session(KEY, ours, caller=False), b"GET / HTTP/1.1\r\n")
     assert Session(KEY, ours, caller=False).receive(ours[:20]) == []
     assert len(ours) == OPENING == 64
