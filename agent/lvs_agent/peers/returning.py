@@ -36,13 +36,14 @@ class PeerState:
 @dataclass(frozen=True)
 class Peer:
     """The state of another director. `heard`: when its last message came; `given`: whether its connections have
-    arrived; `refused`: why it does not send them.
+    arrived; `refused`: why it does not send them; `served_at`: when it last reported that it serves.
     """
 
     said: PeerState = PeerState()
     heard: float = float("-inf")
     given: bool = False
     refused: str = ""
+    served_at: float = float("-inf")
 
 
 def is_alive(peer: Peer, now: float) -> bool:

@@ -140,8 +140,11 @@ class Directors:
             self._turn(self.loop.now())
 
     def on_taking_over(self) -> None:
-        """A virtual router is about to become MASTER, or has just done so: get the newest connections."""
-        self.handover.fetch(self.cluster.find_serving(self.loop.now()))
+        """A virtual router is about to become MASTER, or has just done so: get the newest connections. The former
+        master's report that it has yielded can arrive before this news.
+        """
+        since = self.loop.now() - returning.SILENCE
+        self.handover.fetch([name for name, peer in self.cluster.peers.items() if peer.served_at > since])
 
     def on_requests(self, requests: Mapping[str, tuple[str, float]]) -> None:
         """Take the operator's mastership requests: a director that stands by gives its clients away."""
@@ -291,7 +294,8 @@ class Directors:
         self._latest[name] = report
         now, before = self.loop.now(), self.cluster.peers[name]
         interrupted = name in self._silent or now >= self._expect_report(name)
-        self.cluster.peers[name] = replace(before, said=report.state, heard=now)
+        served_at = now if report.state.master else before.served_at
+        self.cluster.peers[name] = replace(before, said=report.state, heard=now, served_at=served_at)
         since = self.revision_differs.pop(name, now)
         if len({report.state.revision, self.cluster.here.revision} - {""}) > 1:
             self.revision_differs[name] = since
