@@ -87,6 +87,7 @@ class Directors:
         """By director: since when it has another revision than this one."""
         self._states: Mapping[str, str] = {}
         self._silent: set[str] = set()
+        self._failed_masters: set[str] = set()
         self._sequence = 0
         self._latest: dict[str, wire.Report] = {}
         self._started_at, self._sampled_at = loop.now(), -math.inf
@@ -212,8 +213,18 @@ class Directors:
         self._silent = {name for name, when in silent_at.items() if when <= now or name in self._silent}
         rivals = any(two_masters.lasting(self.both_master.get(name, {}), now) for name in self._find_answering())
         self.handover.check_partition(isolated=rivals or bool(self._silent))
+        self._check_failed_masters()
         due = min((when for when in silent_at.values() if when > now), default=None)
         self.loop.wake("partition", due, self._check_partition)
+
+    def _check_failed_masters(self) -> None:
+        """A master that has failed cannot give the connections whose sync packets were lost here, but a backup can."""
+        before, peers = self._failed_masters, self.cluster.peers
+        self._failed_masters = {name for name in self._silent if peers[name].said.master and self._find_masters()}
+        if self._failed_masters - before:
+            for name in self._find_answering():
+                if name not in self._silent:
+                    self.handover.request_all(name)
 
     def _expect_report(self, name: str) -> float:
         """When a director's silence becomes an interruption."""

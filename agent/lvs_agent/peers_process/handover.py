@@ -195,15 +195,19 @@ class Handover:
             for seconds in takeover.REFETCH_DELAYS:
                 self._loop.wake(("refetch", name, seconds), now + seconds, functools.partial(self._ask, name))
 
-    def catch_up(self, name: str) -> None:
-        """A director was out of reach, or master beside this one: get the connections that it had meanwhile."""
+    def request_all(self, name: str) -> None:
+        """Get the connections of a director that the sync daemon may not have brought here."""
         if not self._cluster.plan.syncs:
             return
         self.find_daemon()
         if self._cluster.here.syncid >= 0:
             self.outdated.add(name)
             self._ask(name)
-        if self._cluster.here.master:
+
+    def catch_up(self, name: str) -> None:
+        """A director was out of reach, or master beside this one: get the connections that it had meanwhile."""
+        self.request_all(name)
+        if self._cluster.plan.syncs and self._cluster.here.master:
             self._switch([name], takeover.Event.HEALED)
 
     def check_partition(self, *, isolated: bool) -> None:

@@ -170,4 +170,7 @@ REGRESSIONS = {
     "the clients look during the takeover at the end of peer_wait": Schedule(
         21419, 2, (Fault(0.74, 80.0, "stuck_parent", "d2", "d1"), Fault(1.23, 12.25, "stop", "d1", "d2"))
     ),
+    "the new master has missed a sync packet that another backup got": Schedule(
+        24523, 3, (Fault(8.0, 0.43, "partition", "d2"), Fault(20.43, 11.43, "stop", "d1")), keeps_connections=True
+    ),
 }
