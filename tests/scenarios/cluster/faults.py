@@ -205,9 +205,16 @@ def lost_ping_node(world, name, _other):
 
 def _request(world, name, kind):
     def end():
-        """If the VRRP process dies before it answers, the command fails (parent/relay.py) and is given again."""
+        """If the VRRP process ends before the parent has its answer, the command fails (parent/relay.py) and is given
+        again.
+        """
         process, answers = machine.vrrp, []
-        process.run(lambda: answers.append(machine.mastership.ask(2, "end", [name], 0)))
+
+        def ask():
+            machine.mastership.ask(2, "end", [name], 0)
+            machine.parent.soon(lambda: process.alive and answers.append("ok"))
+
+        process.run(ask)
 
         def await_answer():
             if not answers and world.machines.get(name) is machine:

@@ -173,4 +173,10 @@ REGRESSIONS = {
     "the new master has missed a sync packet that another backup got": Schedule(
         24523, 3, (Fault(8.0, 0.43, "partition", "d2"), Fault(20.43, 11.43, "stop", "d1")), keeps_connections=True
     ),
+    "a takeover is ended during a restart": Schedule(
+        23262,
+        2,
+        (Fault(2.85, 19.32, "takeover", "d1"), Fault(6.09, 19.87, "restart", "d1"), Fault(6.11, 20.48, "pause", "d1")),
+        shared=True,
+    ),
 }
