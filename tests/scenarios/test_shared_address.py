@@ -192,6 +192,19 @@ def test_a_new_master_waits_for_directors_that_it_cannot_see(world, fault, delay
     assert find_serving(world)
 
 
+@pytest.mark.parametrize("delay", [0.5, 1.0, 1.5, 2.0, 2.5])
+@pytest.mark.parametrize("fault", ["link_cut", "other_key"])
+def test_the_leader_waits_for_the_last_lease_of_a_director_that_it_cannot_see(world, fault, delay):
+    """At no moment would a client be answered twice if the switch flooded again."""
+    world.send_beacon = lambda _sender, _beacon: None
+    world.run(world.now + 2)
+    faults.BY_NAME[fault](world, "d1", "")
+    world.run(world.now + delay)
+    faults.stuck_peers(world, "d2", "")
+    world.run(world.now + 6)
+    assert find_serving(world) == {"d1"}
+
+
 def test_a_return_is_not_logged_as_the_end_of_a_standby(world):
     boot = faults.power_cut(world, "d1", "")
     world.run(world.now + 10)

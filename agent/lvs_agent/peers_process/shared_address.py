@@ -79,7 +79,7 @@ class SharedAddress:
         self.leader_at = self._resumed_at = self._master_beacon_at = -math.inf
         self._beacons: dict[bytes, tuple[Beacon, float]] = {}
         self._claimed_at: dict[str, float] = {}
-        """By director: when it last took part over the link, unless its beacon has since denied any claim."""
+        """By director on the link: when it may last have renewed its lease, unless its beacon has denied any claim."""
         self._followers: set[str] = set()
         """The directors to which the last other leader gave clients."""
         self.rivals: dict[str, float] = {}
@@ -162,7 +162,9 @@ class SharedAddress:
         if report.agreed and report.weights:
             self._followers = report.weights.keys() - {name}
         if report.weight and report.proposal and (name in self._claimed_at or len(self._claimed_at) < MAX_SENDERS):
-            self._claimed_at[name] = self._loop.now()
+            # without beacons, nothing will show that it renews its lease after the link has ended, and then gets stuck
+            is_seen = any(each.name == name for each in self.find_beacons(BEACON_TTL))
+            self._claimed_at[name] = self._loop.now() + (0.0 if is_seen else LEASE)
 
     def forget_claim(self, name: str) -> None:
         """A director has removed its rules. Its last beacon says so too, but may have overtaken an earlier report."""

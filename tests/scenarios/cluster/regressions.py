@@ -179,4 +179,15 @@ REGRESSIONS = {
         (Fault(2.85, 19.32, "takeover", "d1"), Fault(6.09, 19.87, "restart", "d1"), Fault(6.11, 20.48, "pause", "d1")),
         shared=True,
     ),
+    "a director whose beacons are lost gets stuck after its link has ended": Schedule(
+        48670,
+        2,
+        (
+            Fault(1.56, 3.67, "no_flooding", "d1"),
+            Fault(4.38, 7.97, "other_key", "d1"),
+            Fault(4.89, 3.96, "pause", "d2"),
+        ),
+        shared=True,
+        advert_int=0.5,
+    ),
 }
