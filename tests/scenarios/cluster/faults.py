@@ -113,8 +113,8 @@ def stopped_vrrp(world, name, other):
     machine, end = world.machines[name], stuck_vrrp(world, name, other)
     process = machine.vrrp
     machine.parent.run(lambda: machine.watch_vrrp(process))
-    world.watched.add(process)
-    return end
+    unwatch = _add(world, world.watched, process)
+    return lambda: (unwatch(), end())
 
 
 def pause(world, name, other):

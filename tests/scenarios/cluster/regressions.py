@@ -190,4 +190,7 @@ REGRESSIONS = {
         shared=True,
         advert_int=0.5,
     ),
+    "a VRRP process that was stopped once survives SIGKILL later": Schedule(
+        54034, 2, (Fault(1.03, 0.41, "stopped_vrrp", "d1"), Fault(15.09, 16.54, "stuck_vrrp", "d1")), pings=True
+    ),
 }
