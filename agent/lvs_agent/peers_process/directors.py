@@ -213,18 +213,27 @@ class Directors:
         self._silent = {name for name, when in silent_at.items() if when <= now or name in self._silent}
         rivals = any(two_masters.lasting(self.both_master.get(name, {}), now) for name in self._find_answering())
         self.handover.check_partition(isolated=rivals or bool(self._silent))
-        self._check_failed_masters()
+        self._check_failed_masters(now)
         due = min((when for when in silent_at.values() if when > now), default=None)
         self.loop.wake("partition", due, self._check_partition)
 
-    def _check_failed_masters(self) -> None:
-        """A master that has failed cannot give the connections whose sync packets were lost here, but a backup can."""
+    def _check_failed_masters(self, now: float) -> None:
+        """A master that has failed cannot give the connections whose sync packets were lost here, but a backup can.
+        With active_active, each move of clients fetches from all directors.
+        """
         before, peers = self._failed_masters, self.cluster.peers
-        self._failed_masters = {name for name in self._silent if peers[name].said.master and self._find_masters()}
-        if self._failed_masters - before:
+        self._failed_masters = {name for name in peers if self._has_failed(name, now)}
+        if self._failed_masters - before and self.cluster.plan.routers:
             for name in self._find_answering():
-                if name not in self._silent:
+                if name not in self._silent and not peers[name].said.returning:
                     self.handover.request_all(name)
+
+    def _has_failed(self, name: str, now: float) -> bool:
+        """Whether a director fell silent while it served, or is back so soon that it was not missed."""
+        peer = self.cluster.peers[name]
+        if peer.said.master:
+            return name in self._silent
+        return peer.said.returning and now - peer.served_at < returning.SILENCE
 
     def _expect_report(self, name: str) -> float:
         """When a director's silence becomes an interruption."""

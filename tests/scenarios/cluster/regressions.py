@@ -193,4 +193,11 @@ REGRESSIONS = {
     "a VRRP process that was stopped once survives SIGKILL later": Schedule(
         54034, 2, (Fault(1.03, 0.41, "stopped_vrrp", "d1"), Fault(15.09, 16.54, "stuck_vrrp", "d1")), pings=True
     ),
+    "a backup has missed a sync packet, and the failed master is back at once": Schedule(
+        64770,
+        3,
+        (Fault(8.0, 0.55, "partition", "d2"), Fault(20.55, 0.64, "power_cut", "d1")),
+        preempt=False,
+        keeps_connections=True,
+    ),
 }
