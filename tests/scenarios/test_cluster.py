@@ -23,6 +23,7 @@ REVEALED_BY = {
     "idle-third-is-waited-for": one_fault("power_cut", count=3),
     "no-fallback": one_fault("dead_peers", shared=True),
     "no-fetch-after-partition": one_fault("partition", keeps_connections=True),
+    "no-fetch-from-backups": REGRESSIONS["the new master has missed a sync packet that another backup got"],
     "no-partition-guard": one_fault("partition", duration=11.6, keeps_connections=True, advert_int=0.5),
     "unlinked-claims-are-ignored": one_fault("other_key", shared=True),
     "backup-without-link-takes-all": one_fault("power_cut", count=3, shared=True, advert_int=2.0),

@@ -9,6 +9,7 @@ from dataclasses import replace
 from unittest import mock
 
 from lvs_agent.peers import returning
+from lvs_agent.peers_process.directors import Directors
 from lvs_agent.peers_process.handover import Handover
 from lvs_agent.peers_process.share_rules import ShareRules
 from lvs_agent.peers_process.shared_address import SharedAddress
@@ -79,6 +80,7 @@ DEFECTS = {
     "idle-third-is-waited-for": _wait_for_idle_directors,
     "no-fallback": lambda: mock.patch.object(fallback, "step", lambda before, *_rest, master: (before, ())),
     "no-fetch-after-partition": lambda: _skip(Handover, "catch_up"),
+    "no-fetch-from-backups": lambda: _skip(Directors, "_check_failed_masters"),
     "no-partition-guard": lambda: _skip(Handover, "_set_guard"),
     "unlinked-claims-are-ignored": lambda: _change_inputs(unlinked_claim=False),
     "backup-without-link-takes-all": lambda: mock.patch.dict(

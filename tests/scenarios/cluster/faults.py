@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from lvs_agent.peers_process.directors import INTERRUPTION
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised
 
 from .machine import KEY, NFT_SECONDS
@@ -52,7 +53,14 @@ def _add(world, group, *members, splits=False):
 
 
 def partition(world, name, _other):
-    return _add(world, world.cut_off, name, splits=True)
+    def end():
+        heal()
+        if world.now - began < INTERRUPTION and name in world.machines:
+            lacking = world.connections.keys() - world.machines[name].kernel.connections
+            world.missed.update((name, number) for number in lacking)
+
+    began, heal = world.now, _add(world, world.cut_off, name, splits=True)
+    return end
 
 
 def one_way_loss(world, name, _other):

@@ -200,4 +200,11 @@ REGRESSIONS = {
         preempt=False,
         keeps_connections=True,
     ),
+    "only the failed master has a connection whose sync packet was missed": Schedule(
+        68243,
+        2,
+        (Fault(8.0, 0.52, "partition", "d2"), Fault(20.52, 10.18, "partition", "d1")),
+        advert_int=0.5,
+        keeps_connections=True,
+    ),
 }

@@ -74,6 +74,8 @@ class Cluster(World):
         self.split_until = -math.inf
         """Until then VRRP itself may have two masters."""
         self.connections, self.lost, self._count_opened, self._delayed = {}, [], 0, {}
+        self.missed = set()
+        """Directors and the connections that they lack after a partition that was too short to be noticed."""
 
     def boot(self, name):
         self.machines[name] = machine = Machine(self, name)
@@ -207,8 +209,7 @@ class Cluster(World):
         for number, cell in list(self.connections.items()):
             for name in self._find_receivers(number, cell):
                 reset = self._is_reset(name, number) and self.connections.pop(number, None) is not None
-                known = reset and any(number in each.kernel.connections for each in self.machines.values())
-                if known and not self._is_unprotected(name, number):
+                if reset and self._is_available(name, number) and not self._is_unprotected(name, number):
                     self.lost.append((self.now, name))
 
     def _find_receivers(self, number, cell):
@@ -217,6 +218,15 @@ class Cluster(World):
             if number not in machine.kernel.connections:
                 return self.find_answering(cell, self.neighbour)
         return ()
+
+    def _is_available(self, name, number):
+        """Whether another director has a connection. A limit in docs/guarantees.md: nobody knew that it was missed
+        here, so that director must still answer.
+        """
+        having = [each for each in self.machines.values() if number in each.kernel.connections]
+        if (name, number) in self.missed:
+            return any(self.is_link_open(name, each.name) and not each.peers.loop.stopped for each in having)
+        return bool(having)
 
     def _is_unprotected(self, name, number):
         """A limit in docs/guarantees.md: the sync daemon has not sent it yet, and nft is still setting the filter."""
