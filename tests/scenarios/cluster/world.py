@@ -206,10 +206,12 @@ class Cluster(World):
             kernel.connections.add(opened)
             self.at(self.now + SYNC_DELAY, lambda kernel=kernel: self._sync(kernel, opened))
         self.connections.pop(opened - 60, None)
+        self._forget_unavailable()
         for number, cell in list(self.connections.items()):
             for name in self._find_receivers(number, cell):
                 reset = self._is_reset(name, number) and self.connections.pop(number, None) is not None
-                if reset and self._is_available(name, number) and not self._is_unprotected(name, number):
+                known = reset and any(number in each.kernel.connections for each in self.machines.values())
+                if known and not self._is_unprotected(name, number):
                     self.lost.append((self.now, name))
 
     def _find_receivers(self, number, cell):
@@ -219,14 +221,12 @@ class Cluster(World):
                 return self.find_answering(cell, self.neighbour)
         return ()
 
-    def _is_available(self, name, number):
-        """Whether another director has a connection. A limit in docs/guarantees.md: nobody knew that it was missed
-        here, so that director must still answer.
-        """
-        having = [each for each in self.machines.values() if number in each.kernel.connections]
-        if (name, number) in self.missed:
-            return any(self.is_link_open(name, each.name) and not each.peers.loop.stopped for each in having)
-        return bool(having)
+    def _forget_unavailable(self):
+        """A limit in docs/guarantees.md: nobody knows that these were missed, so a director with them must stay."""
+        for name, number in self.missed:
+            having = (each for each in self.machines.values() if number in each.kernel.connections)
+            if not any(self.is_link_open(name, each.name) and not each.peers.loop.stopped for each in having):
+                self.connections.pop(number, None)
 
     def _is_unprotected(self, name, number):
         """A limit in docs/guarantees.md: the sync daemon has not sent it yet, and nft is still setting the filter."""
