@@ -28,5 +28,6 @@ action_groups:
     - keepalived_config
     - keepalived_config_info
     - real_server
+    - real_server_probe
     - real_server_state
     - segment_capture

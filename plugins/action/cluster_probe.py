@@ -21,11 +21,19 @@ class ActionModule(ActionBase):
         args = {"host": (task_vars or {})["inventory_hostname"], **self._task.args}
         if args.get("report"):
             return {**result, "changed": False, "report": args["report"], "engine": args.get("engine", "agent")}
-        answer = steps.run_installed(self, probe_io, args.get("version"), args)
-        if answer is None or answer.get(
-            "failed"
-        ):  # damaged files of the agent must not stop the play that repairs them
-            answer = old_python.explained(self._execute_module(module_args=args, task_vars=task_vars))
-        result.update(answer)
+        if _is_no_director(args):
+            name, options = "lvs.cluster.real_server_probe", {"expected": args["expected"]}
+            answer = self._execute_module(module_name=name, module_args=options, task_vars=task_vars)
+            result.update(old_python.explained(answer), engine=args.get("engine", "agent"))
+        else:
+            result.update(steps.run_reading(self, probe_io, args, task_vars))
         result.pop("invocation", None)
         return result
+
+
+def _is_no_director(args: dict[str, Any]) -> bool:
+    """False also for an invalid `expected`, which the module reports."""
+    try:
+        return not any(args["host"] in cluster["directors"] for cluster in args["expected"].values())
+    except (AttributeError, KeyError, TypeError):
+        return False

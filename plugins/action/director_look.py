@@ -16,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 
@@ -52,12 +52,7 @@ class ActionModule(KeepalivedConfig):
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
-        answer = steps.run_installed(self, look_io, args.get("version"), args)
-        if answer is None or answer.get(
-            "failed"
-        ):  # damaged files of the agent must not stop the play that repairs them
-            answer = old_python.explained(self._execute_module(module_args=args, task_vars=task_vars))
-        result.update(answer)
+        result.update(steps.run_reading(self, look_io, args, task_vars))
         result.pop("invocation", None)
         if "differs" not in result:
             return result

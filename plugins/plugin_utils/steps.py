@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import STARTED
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 
 if TYPE_CHECKING:
@@ -42,6 +43,17 @@ def run_installed(
     command = f"{task._compute_environment_string()} {program} {name} || cat >/dev/null"  # noqa: SLF001
     output = task._low_level_execute_command(command, in_data=request.encode())  # noqa: SLF001
     return parse_output(output["stdout"], output["stderr"])
+
+
+def run_reading(action: ActionBase, step: Any, args: Values, variables: Values | None) -> Values:
+    """The result of a step that changes nothing, and so can run again as a module if the installed one has failed.
+
+    Damaged files of the agent must not stop the play that repairs them.
+    """
+    answer = run_installed(action, step, args.get("version"), args)
+    if answer is None or answer.get("failed"):
+        return old_python.explained(action._execute_module(module_args=args, task_vars=variables))  # noqa: SLF001
+    return answer
 
 
 def parse_output(stdout: str, stderr: str) -> Values | None:

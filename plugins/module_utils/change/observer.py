@@ -33,6 +33,8 @@ from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View
 IP_VS = "/proc/net/ip_vs"
 REQUEST_INTERVAL = 0.4
 """The time in seconds between two ARP requests for an address."""
+MIN_LISTEN_TIME = 0.1
+"""Seconds. If reading the host has left less of an observation, the segment is observed for the whole time again."""
 PROBE_TIMEOUT = 0.8
 COMMAND_TIMEOUT = 100
 """Seconds. systemd itself waits 90 for a unit, and then says what is wrong."""
@@ -100,17 +102,20 @@ class Observer:
 
     def observe(self, seconds: float) -> View:
         """Listen for `seconds`, and return the state at the end of that time."""
+        ends = time.monotonic() + seconds
+        self.listen(0.0)  # the segment answers the first requests while the host is read
+        self._refresh_unit()
+        own = self._addresses.read()
         # The holder of the address of a DR service would wait in vain, because the real server has that address too.
-        futile = {name for name in self.expected.direct if name.split()[0] in self._addresses.read()}
+        futile = {name for name in self.expected.direct if name.split()[0] in own}
         probes = [Probe(name) for name in self.expected.probes if name not in futile]
-        self.listen(seconds)
+        left = ends - time.monotonic()
+        self.listen(left if left > MIN_LISTEN_TIME else seconds)
         now = time.monotonic()
         recent = max(2 * REQUEST_INTERVAL, seconds) + 0.3
         window = 3 * self.expected.advert_int + 1.0
         own = self._addresses.read()  # before the engine is asked, which can take seconds
-        # What systemd knows of the unit holds for as long as its main process lives.
-        if not os.path.exists(f"/proc/{self._unit[2]}"):
-            self._unit = _unit()
+        self._refresh_unit()
         engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
         table = read_text(IP_VS)
         holders = {
@@ -132,6 +137,11 @@ class Observer:
             engine.scripts,
             engine.checks,
         )
+
+    def _refresh_unit(self) -> None:
+        """What systemd knows of the unit holds for as long as its main process lives."""
+        if not os.path.exists(f"/proc/{self._unit[2]}"):
+            self._unit = _unit()
 
     def _holders(self, address: str, interface: str, since: float) -> frozenset[str]:
         """The MAC addresses that answered for an address on an interface since this time."""

@@ -21,13 +21,13 @@ from ..atomic_io import sync_folder
 from ..director_files import file_io as configuration
 from ..engine import layout
 from ..engine.commands import ENGINES, switch_back_script
+from ..paths import UNDO_SCRIPT as SCRIPT
 from .observer import run
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File
 
-FOLDER = "/var/lib/lvs-cluster/unconfirmed"
-SCRIPT = f"{FOLDER}/take-back"
+FOLDER = os.path.dirname(SCRIPT)
 OLD = f"{FOLDER}/old.conf"
 UNITS = "/etc/systemd/system"
 UNIT = "lvs-take-back.service"

@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
+import os
 import time
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ..change import undo
 from ..director_files import file_io
 from ..engine.systemd_io import ask_agent
-from ..paths import REVISION_FILE
+from ..paths import REVISION_FILE, UNDO_SCRIPT
 from ..segment.observe import PROTOCOL
 from . import director_checks, engine_state, facts_io, host_io, neighbours_io, ruleset, server_checks
 from .records import WARNING, Finding, format_endpoint, list_addresses
@@ -58,7 +58,7 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
     findings += _check_ports(expected, options.ports, facts)
     revision, _space, confirmed = host_io.read_text(REVISION_FILE).partition(" ")
     digest = file_io.digest(file_io.content(options.path) or b"")
-    if undo.armed():
+    if os.path.exists(UNDO_SCRIPT):
         cause = "a change is not confirmed, and will be reverted unless a play finishes it"
         findings.append(Finding(WARNING, "change-pending", cause, "run lvs.cluster.site"))
     elif revision and digest != confirmed:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ipaddress
+import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
@@ -14,11 +15,20 @@ from .director_checks import RP_FILTER
 from .records import format_endpoint, list_addresses
 
 if TYPE_CHECKING:
-    from .records import Description, Link, Path, Server, Service
+    from .records import Description, Link, Path, Report, Server, Service
 
 DISTANT_CLIENT = {4: "198.19.255.254", 6: "2001:2::ffff"}
 """Addresses for benchmarks (RFC 2544, RFC 5180), which stand for any client in a route lookup. Nothing is sent."""
 _PROTOCOLS = {"TCP": "6", "UDP": "17", "SCTP": "132"}  # names would need /etc/protocols
+
+
+def examine_server(clusters: Mapping[str, Description]) -> Report:
+    """The report of a host that is no director, or that cannot be examined without root. Raises host_io.ProbeError."""
+    if os.geteuid():
+        user = (host_io.run("id", "-un") or f"user {os.geteuid()}").strip()
+        return {"user": user, "root": False, "links": {}, "director": None, "paths": {}}
+    links = host_io.read_links()
+    return {"user": "root", "root": True, "links": links, "director": None, "paths": examine_paths(clusters, links)}
 
 
 def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -> dict[str, list[Path]]:

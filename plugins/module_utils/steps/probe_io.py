@@ -30,18 +30,14 @@ OPTIONS: Values = {
 
 def examine_host(params: dict[str, Any]) -> Report:
     """The report of this host. Raises host_io.ProbeError."""
-    if os.geteuid():
-        user = (host_io.run("id", "-un") or f"user {os.geteuid()}").strip()
-        return {"user": user, "root": False, "links": {}, "director": None, "paths": {}}
     cluster = next((one for one in params["expected"].values() if params["host"] in one["directors"]), None)
-    expected = cluster["directors"][params["host"]] if cluster else None
-    if cluster and expected and not expected["namespace"]:
-        expected["modules"] = expected["modules"] if params["modules"] is None else params["modules"]
-        peers = [address for addresses in cluster["addresses"].values() for address in addresses]
-        options = director_io.Options(params["path"], peers, params["ports"], params["wait"])
-        links, director = director_io.examine_director(expected, options)
-    else:
-        links, director = host_io.read_links(), None
+    if cluster is None or os.geteuid() or cluster["directors"][params["host"]]["namespace"]:
+        return server_io.examine_server(params["expected"])
+    expected = cluster["directors"][params["host"]]
+    expected["modules"] = expected["modules"] if params["modules"] is None else params["modules"]
+    peers = [address for addresses in cluster["addresses"].values() for address in addresses]
+    options = director_io.Options(params["path"], peers, params["ports"], params["wait"])
+    links, director = director_io.examine_director(expected, options)
     paths = server_io.examine_paths(params["expected"], links)
     return {"user": "root", "root": True, "links": links, "director": director, "paths": paths}
 
