@@ -91,7 +91,7 @@ def wrong(old, new):
     return CONFIG.replace(old, new)
 
 
-# What is wrong, what the play has to say about it, and on which hosts it is seen: on none but the controller, or on d2.
+# What is wrong, what the play has to say about it, and where it is found: on the controller, by the preflight, or on d2.
 MISTAKES = {
     "syntax": (wrong("protocol TCP", "protocl TCP"), "did you mean 'protocol'?", "controller"),
     "cluster rule": (
@@ -104,7 +104,7 @@ MISTAKES = {
         "has no server any more, it had",
         "director",
     ),
-    "no such interface": (wrong("interface eth0", "interface eth9"), "eth9", "director"),
+    "no such interface": (wrong("interface eth0", "interface eth9"), "eth9", "preflight"),
 }  # fmt: skip
 
 
@@ -205,7 +205,7 @@ class TestEngine:
         FIGURES.append(f"    another file on d1, d2: {longest}")
         assert all(seconds < BACK and back for seconds, back in longest.values()), longest
         assert longest["d1"][0] == 0, "the master is never touched after the backup was unhealthy"
-        if where == "controller":
+        if where != "director":
             assert longest["d2"][0] == 0
         assert figures["failed"] == {}, figures
         assert engine(cluster, "d2") == serving
