@@ -159,7 +159,7 @@ def test_a_script_without_a_pidfd_is_judged_and_ended_all_the_same(loop, monkeyp
         pids.append(pid)
         raise OSError(errno.EMFILE, "Too many open files")
 
-    monkeypatch.setattr(os, "pidfd_open", no_descriptor)
+    monkeypatch.setattr(os, "pidfd_open", no_descriptor, raising=False)
     outcome = verdict(loop, MiscCheck(("/bin/sleep", "60"), 1.0))
     assert (outcome.ok, outcome.text) == (False, "/bin/sleep: no end within 1 s")
     assert verdict(loop, MiscCheck(("/bin/true",), 5.0)).ok
@@ -168,14 +168,14 @@ def test_a_script_without_a_pidfd_is_judged_and_ended_all_the_same(loop, monkeyp
 
 def test_a_script_that_is_dropped_is_not_waited_for_and_reaped_later(loop, monkeypatch):
     pids = []
-    watch = os.pidfd_open
+    watch = getattr(os, "pidfd_open", lambda _pid: None)  # a Python built for an old kernel has none
 
-    def started(pid: int) -> int:
+    def started(pid: int) -> int | None:
         pids.append(pid)
         loop.stop()
         return watch(pid)
 
-    monkeypatch.setattr(os, "pidfd_open", started)
+    monkeypatch.setattr(os, "pidfd_open", started, raising=False)
     monkeypatch.setattr(subprocess.Popen, "wait", lambda *_: pytest.fail("waited"))
     runner = Runner(loop, lambda *_: None, lambda: 0.0)
     check = MiscCheck(("/bin/sleep", "60"), 50.0)

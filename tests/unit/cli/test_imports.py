@@ -80,7 +80,8 @@ def test_a_question_loads_what_sends_it(words):
     modules = loaded(*words)
     assert "lvs_agent.control.client" in modules
     assert not [name for name in modules if name.startswith(f"{LANGUAGE}.conf")]
-    assert modules & {*NEVER_FOR_ONE_ANSWER, "dataclasses", "logging"} == set()
+    by_argparse = {"dataclasses"} if "_colorize" in modules else set()  # since Python 3.14
+    assert modules & {*NEVER_FOR_ONE_ANSWER, "dataclasses", "logging"} <= by_argparse
 
 
 def test_a_list_of_the_kernels_table_loads_no_language():

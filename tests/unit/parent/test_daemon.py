@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import os
 import pathlib
-import select
 import signal
 import time
 
@@ -154,12 +153,24 @@ def test_stop_ends_all_and_leaves_no_files(agent: Agent, tmp_path) -> None:
             os.kill(pid, 0)
 
 
+def ends_within(pid: int, seconds: float) -> bool:
+    """Without pidfd_open, which a Python built for an old kernel lacks."""
+    limit = time.monotonic() + seconds
+    while time.monotonic() < limit:
+        try:
+            if pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].startswith("Z"):
+                return True
+        except (FileNotFoundError, ProcessLookupError):
+            return True
+        time.sleep(0.005)
+    return False
+
+
 def test_children_leave_when_the_parent_is_killed(agent: Agent) -> None:
-    watched = [os.pidfd_open(agent.child(name)) for name in ("vrrp", "checker")]
+    children = [agent.child(name) for name in ("vrrp", "checker")]
     os.kill(agent.pid, signal.SIGKILL)
-    for descriptor in watched:
-        assert select.select([descriptor], [], [], 10)[0]
-        os.close(descriptor)
+    for pid in children:
+        assert ends_within(pid, 10)
 
 
 @pytest.mark.parametrize(("sha256", "vrrp"), [("0", {"VI_1": "MASTER"}), ("1", {})], ids=["same file", "other file"])
@@ -197,11 +208,10 @@ def test_who_advertises_ends_when_its_successor_is_ready(tmp_path) -> None:
     """However long that takes: the parent before it is killed, the new children are late."""
     first = Agent(tmp_path, lonely=60.0)
     before = first.child("vrrp")
-    ends = os.pidfd_open(before)
     os.kill(first.pid, signal.SIGKILL)
     first.wait()
     second = Agent(tmp_path, late=1.0, wait=False)
-    assert select.select([ends], [], [], 20)[0]
+    assert ends_within(before, 20)
     assert time.monotonic() > second.began + 1.0, "it serves until the other is prepared"
     second.until(lambda: second.status()["processes"]["vrrp"]["ready"])
     assert second.status()["vrrp"]["handed"] is True
