@@ -40,6 +40,12 @@ def test_a_cluster_that_is_shown_has_no_mistake(text):
     assert check.check_all(inventory(said)).errors == []
 
 
+def test_the_recipe_for_ipv6_gets_no_warning():
+    (text,) = (block.text for block in pages.blocks(pages.HOWTO / "services.md") if "WEB6" in block.text)
+    outcome = check.check_all(inventory(yaml.safe_load(text)["lvs_cluster"]))
+    assert [*outcome.cluster_warnings, *(one for each in outcome.warnings.values() for one in each)] == []
+
+
 @pytest.mark.parametrize("line", [line for line in TYPED if "lvs.cluster." in line])
 def test_plays_and_modules_that_are_typed_are_there(line):
     for name in re.findall(r"lvs\.cluster\.(\w+)", line):
