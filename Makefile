@@ -5,8 +5,9 @@
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 PACKAGES = -p lvs_agent -p ansible_collections.lvs.cluster.plugins
 SCRIPTS = tools/run-tests tools/write-reference tools/write-monitoring tests/lab/hosts/lab tests/lab/hosts/web tools/release-check tests/lab/hosts/load
+KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_sync vrrp/test_vrrp_features vrrp/test_vrrp_vmac vrrp/test_vrrp_devices)
 
-.PHONY: help demo test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
+.PHONY: help demo test test-all unit coverage lint mypy sanity conformance parity interop bench fuzz storm announce connections drills monitoring plays pools safe floating firewalls versions chaos release-check docs setup lab-up lab-down lab-shell clean build/lvs-agent
 
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
@@ -19,7 +20,7 @@ test: setup            # all but the long tests below; the last line is `N passe
 	@tools/run-tests
 
 test-all: setup        # make test and every long part (hours)
-	@tools/setup chromium ldirectord cloudinit qemu firewalls frr promtool trixie
+	@tools/setup chromium ldirectord cloudinit qemu firewalls firewalld2 newkernel programs frr promtool trixie
 	@tools/run-tests --all
 	@python -m pytest -q tests/lab/monitoring tests/lab/interop
 
@@ -94,9 +95,18 @@ safe: setup            # bad changes, upgrades, rollbacks and undoing on lab hos
 floating: setup        # a floating address on lab hosts: HAProxy, PostgreSQL, an adopted pair (half an hour)
 	@tools/run-tests floating
 
-firewalls: setup       # NAT, DR and TUN behind real firewalld and ufw, on hosts in QEMU (an hour)
-	@tools/setup qemu firewalls
+firewalls: setup       # NAT, DR and TUN behind real firewalld and ufw; builds a kernel first (an hour)
+	@tools/setup firewalls firewalld2 newkernel
 	@tools/run-tests firewalls
+
+# Left out: what needs IPv6 before ip_vs is loaded, a writable home, or options that these kernels are built without.
+versions: setup        # nft 0.9.8, BIRD 3, and tests of VRRP and IPVS on Linux 5.10 and the newest of Debian's backports
+	@tools/setup programs oldkernel newkernel
+	@tools/run-tests versions
+	@LVS_LAB_KERNEL=old python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_ipvs_commands.py \
+	  -k 'not says_what_ipvsadm_says and not no_accept_drops'
+	@LVS_LAB_KERNEL=new python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_simulate.py tests/lab/vrrp/test_vrrp_vrf.py \
+	  -k 'not connections_of_real_traffic'
 
 chaos: setup           # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
 	@tools/run-tests chaos

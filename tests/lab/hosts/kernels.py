@@ -16,6 +16,8 @@ JAIL = Path(__file__).resolve().parents[1] / "uml" / "uml-jail"
 MODULES = "/usr/lib/uml/modules"
 QEMU = Path(__file__).resolve().parents[3] / ".cache" / "qemu"
 """Where `tools/setup qemu` puts the kernel, and a disk with its modules."""
+BUILT = QEMU.with_name("kernels")
+"""Where `tools/setup oldkernel newkernel` puts its kernels."""
 INIT = "/usr/sbin/host-init"
 
 
@@ -27,9 +29,12 @@ def _settings(host: HostSpec) -> list[str]:
 
 
 def user_mode_linux(host: HostSpec, folder: Path, image: Path, memory: str) -> list[str]:
-    """The image's own kernel, or this machine's."""
+    """The kernel that the host names, or the image's own, or this machine's."""
     own = image / "kernel"
-    if own.is_dir():  # its loader is in the present folder, see build-image
+    if host.kernel:
+        command = [f"{BUILT}/{host.kernel}/linux.uml", f"LAB_MODULES={BUILT}/{host.kernel}/modules"]
+        command += ["seccomp=auto"]  # faster than ptrace
+    elif own.is_dir():  # its loader is in the present folder, see build-image
         command = ["env", "-C", str(own), f"LD_LIBRARY_PATH={own}", "./linux.uml", f"LAB_MODULES={own}/modules"]
     else:
         version = subprocess.run(["linux.uml", "--version"], check=True, stdout=subprocess.PIPE, text=True)

@@ -18,13 +18,15 @@ class HostSpec:
     """A host: its name, and for eth0, eth1, ... the bridge and the address with prefix length. ssh uses eth0's.
 
     release: of Debian, bookworm or trixie. qemu: with Debian 12's kernel for virtual machines instead of User Mode
-    Linux; it has all families of nftables, and is slower.
+    Linux; it has all families of nftables, and is slower. kernel: a User Mode Linux in .cache/kernels instead of the
+    release's own; `new` has those families too.
     """
 
     name: str
     nets: tuple[tuple[str, str], ...]
     release: str = field(default_factory=usual_release)
     qemu: bool = False
+    kernel: str = ""
 
     @property
     def address(self) -> str:

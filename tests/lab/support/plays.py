@@ -57,12 +57,20 @@ systemctl list-unit-files --no-legend 'lvs*' 'keepalived*'
 """
 
 
-def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS, *, qemu=False):
-    """The hosts, bare but for their own network settings and a web server on the real servers."""
-    numbers = {name: NUMBERS[name] for name in names}
+def number_of(name):
+    """The last part of a host's addresses: d1 has 1, r1 has 11."""
+    return int(name[1:]) + 10 * name.startswith("r")
+
+
+def up(folder, ttl, names=tuple(NUMBERS), servers=SERVERS, kinds=None):
+    """The hosts, bare but for their own network settings and a web server on the real servers.
+
+    kinds: further fields of HostSpec, by the name of the host.
+    """
+    numbers = {name: number_of(name) for name in names}
     specs = (
-        HostSpec(name, (("lan", f"10.9.0.{number}/24"), ("back", f"10.9.1.{number}/24")), qemu=qemu)
-        for name, number in numbers.items()
+        HostSpec(name, (("lan", f"10.9.0.{n}/24"), ("back", f"10.9.1.{n}/24")), **(kinds or {}).get(name, {}))
+        for name, n in numbers.items()
     )
     cluster = Cluster.up(folder, Topology(hosts=tuple(specs), client=CLIENT), ttl=ttl)
     for name, number in numbers.items():
@@ -82,7 +90,7 @@ def quoted(text):
     return "'" + text.replace("'", "'\\''") + "'"
 
 
-def description(methods):
+def description(methods, servers=SERVERS):
     """The description of a cluster with a service by each method in each family."""
     routers, services = [], []
     for family in (4, 6):
@@ -93,7 +101,9 @@ def description(methods):
             {"name": f"V{family}", "interface": "eth0", "virtual_router_id": 50 + family,
              "virtual_ipaddress": addresses}
         )  # fmt: skip
-        back_addresses = [{"address": f"10.9.1.{n}" if family == 4 else f"fd00:91::{n}"} for n in (11, 12)]
+        back_addresses = [
+            {"address": f"10.9.1.{n}" if family == 4 else f"fd00:91::{n}"} for n in map(number_of, servers)
+        ]
         services += [
             {"address": VIPS[method][family], "port": 80, "protocol": "TCP", "lvs_sched": "rr", "lvs_method": method,
              "delay_loop": 3, "TCP_CHECK": {"connect_timeout": 3},
@@ -107,14 +117,15 @@ def description(methods):
     }
 
 
-def inventory(folder, cluster_description, servers=SERVERS):
+def inventory(folder, cluster_description, servers=SERVERS, directors=("d1", "d2")):
     """A file with the groups, the addresses and the description."""
     addresses = {
         name: {"lvs_address": [f"10.9.0.{n}", f"fd00:9::{n}", f"10.9.1.{n}", f"fd00:91::{n}"]}
-        for name, n in NUMBERS.items()
+        for name in (*directors, *servers)
+        for n in [number_of(name)]
     }
     groups = {
-        "directors": {"hosts": {name: addresses[name] for name in ("d1", "d2")}},
+        "directors": {"hosts": {name: addresses[name] for name in directors}},
         "real_servers": {"hosts": {name: addresses[name] for name in servers}},
     }
     path = folder / "inventory.yml"
@@ -149,10 +160,17 @@ def differences(cluster, before):
     return {name: (sorted(old - new), sorted(new - old)) for name, (old, new) in states.items() if old != new}
 
 
-def answers(cluster, method, family):
-    """Who answers ten requests to the virtual address; None when one of them is lost."""
+def reboot(cluster, *names):
+    for name in names:
+        cluster.ssh(name, "sync")
+        cluster.kill(name)
+    cluster.boot(*names)
+
+
+def answers(cluster, method, family, vip=None):
+    """Who answers ten requests to the virtual address, by default that of the method; None when one of them is lost."""
     source = (FAR if method == "NAT" else NEAR)[family]
-    vip = VIPS[method][family]
+    vip = vip or VIPS[method][family]
     url = f"http://[{vip}]/" if family == 6 else f"http://{vip}/"
     script = f"for i in $(seq 10); do curl -g -s -m 1 --interface {source} '{url}' || exit 1; echo; done"
     process = cluster.run(["sh", "-c", script], check=False)
@@ -163,3 +181,14 @@ def all_answer(cluster, methods, servers=SERVERS):
     """Whether every service is answered by its real servers in turn."""
     fair = dict.fromkeys(servers, 10 // len(servers))
     return all(answers(cluster, method, family) == fair for method in methods for family in (4, 6))
+
+
+def list_dark(cluster, methods):
+    """The methods and families whose service loses a request."""
+    return [(method, family) for method in methods for family in (4, 6) if not answers(cluster, method, family)]
+
+
+def list_holders(cluster, directors):
+    """The directors that have an address of the DR services."""
+    addresses = {name: cluster.ssh(name, "ip -o address").stdout for name in directors}
+    return [name for name, text in addresses.items() if any(f" {vip}/" in text for vip in VIPS["DR"].values())]

@@ -30,6 +30,8 @@ MEMORY = "512M"  # of a guest, unless the mark says mem=...
 HANDED_ON = ("CHAOS_FAULTS", "CHAOS_ROUNDS", "CHAOS_SEED", "CHAOS_SITES")
 HANDED_ON += ("COVERAGE_PROCESS_START", "PYTHONPATH", "RESTARTS", "ROUTED")
 """What a guest gets of the environment."""
+KERNEL = os.environ.get("LVS_LAB_KERNEL")
+"""A folder in .cache/kernels: the tests of both marks then run in guests with that kernel."""
 LOST = "the test's report never came: {why}\n\nLast words from there:\n{tail}"
 
 # Its own /run holds `ip netns` names, its own /sys shows the namespace's devices. The shell stays:
@@ -62,9 +64,10 @@ class Run:
         inner += [str(self.config.rootpath / nodeid) for nodeid in (item.nodeid for item in items)]
         if "COVERAGE_PROCESS_START" in os.environ:  # a guest can write to OUT only
             inner = ["sh", "-c", 'COVERAGE_FILE="$OUT/.coverage" exec "$@"', "sh", *inner]
-        if mark.name == "uml":
+        if mark.name == "uml" or KERNEL:
             memory = str(mark.kwargs.get("mem", MEMORY))
             command = ["setpriv", "--pdeathsig", "TERM", str(HERE / "uml" / "uml-run")]
+            command += ["-k", str(HERE.parents[1] / ".cache" / "kernels" / KERNEL)] if KERNEL else []
             command += ["-t", str(self.limit), "-m", memory, "-o", str(self.out)]
             command += ["-C", str(self.config.rootpath)]
             command += [word for name in HANDED_ON if name in os.environ for word in ("-e", name)]

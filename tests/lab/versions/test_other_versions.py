@@ -1,0 +1,62 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Debian 11's nft 0.9.8 and Debian 13's BIRD 3 accept what is written for them: `make versions`."""
+
+from __future__ import annotations
+
+import subprocess
+from ipaddress import ip_address
+from pathlib import Path
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
+
+from lvs_agent.link.guard import Guard
+from lvs_agent.shares.rules import Rules
+
+pytestmark = pytest.mark.netns(limit=60)
+
+CACHE = Path(__file__).parents[3] / ".cache"
+GUARD = Guard(frozenset(ip_address(one).packed for one in ("10.0.0.100", "fd00::100")), counters=True)
+SHARED = Rules(51, "lo", ("10.0.0.100",))
+ROUTERS = [{"address": "192.0.2.1", "as": 65000}, {"address": "2001:db8::1", "as": 65000, "bfd": True}]
+
+
+def run(*words):
+    done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    assert done.returncode == 0, done.stdout
+    return done.stdout
+
+
+def run_unpacked(folder, program, *arguments):
+    """Run a program of `tools/setup programs` with its own libraries."""
+    libraries = [*(CACHE / folder).glob("lib/*-linux-gnu"), *(CACHE / folder).glob("usr/lib/*-linux-gnu")]
+    loader = next(path for each in libraries for path in each.glob("ld-linux*.so.*"))
+    options = ["--inhibit-cache", "--library-path", ":".join(map(str, libraries))]
+    return run(loader, *options, CACHE / folder / "usr/sbin" / program, *arguments)
+
+
+@pytest.mark.parametrize(
+    ("rules", "earlier"),
+    [(GUARD, [f"inet {GUARD.table} in"]), (SHARED, [f"netdev {SHARED.table} in", f"arp {SHARED.table} out"])],
+    ids=["no_accept", "active_active"],
+)
+def test_an_old_nft_sets_the_rules_and_removes_the_chains_of_earlier_versions(rules, earlier):
+    assert "v0.9.8" in run_unpacked("nft", "nft", "--version")
+    for chain in earlier:
+        run("nft", f"add table {chain.rpartition(' ')[0]}; add chain {chain}")
+    run_unpacked("nft", "nft", rules.commands())
+    ruleset = run("nft", "list ruleset")
+    assert ("10.0.0.100" in ruleset, "chain in {" in ruleset, "chain out {" in ruleset) == (True, False, False)
+    run_unpacked("nft", "nft", rules.removal())
+    assert run("nft", "list ruleset") == ""
+
+
+def test_bird_3_accepts_the_file(tmp_path):
+    assert "version 3." in run_unpacked("bird3", "bird", "--version")
+    found, _findings = announce.read({"as": 65010, "routers": ROUTERS, "password": "secret"}, "announce")
+    file = tmp_path / "bird.conf"
+    file.write_text(bird_config.render(found, announce.TABLE, ["192.0.2.11"]))
+    output = run_unpacked("bird3", "bird", "-p", "-c", file)
+    # BIRD 2.0 does not know the option `authentication` of BGP, which BIRD 3 misses beside a password.
+    assert [line for line in output.splitlines() if not line.endswith("option, assuming MD5")] == []
