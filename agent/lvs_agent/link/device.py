@@ -44,11 +44,10 @@ def create(device: Device, base: int, sequence: int) -> bytes:
     return _message(RTM_NEWLINK, REQUEST | CREATE | EXCL, device.name, body, sequence)
 
 
-def adjust(device: Device, sequence: int) -> bytes:
-    """Disable the IPv6 address that the kernel derives from the MAC, and for a macvlan set INET."""
-    inet6 = attribute(_INET6_ADDR_GEN_MODE, struct.pack("=B", _GEN_NONE))
-    spec = nested(_AF_INET6, inet6) + _inet(INET) if device.mac else b""
-    return _message(RTM_NEWLINK, REQUEST, device.name, nested(_AF_SPEC, spec), sequence)
+def disable_link_local(name: str, sequence: int) -> bytes:
+    """Disable the IPv6 address that the kernel derives from the MAC."""
+    inet6 = nested(_AF_INET6, attribute(_INET6_ADDR_GEN_MODE, struct.pack("=B", _GEN_NONE)))
+    return _message(RTM_NEWLINK, REQUEST, name, nested(_AF_SPEC, inet6), sequence)
 
 
 def configure(name: str, values: Mapping[str, int], sequence: int) -> bytes:

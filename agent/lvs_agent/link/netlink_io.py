@@ -93,9 +93,13 @@ def batch(kernel_objects: Sequence[KernelObject], indexes: Mapping[str, int], *,
 
 
 def adjust_batch(devices: Sequence[Device]) -> Batch:
-    """The messages that configure our own interfaces after their creation."""
-    messages = tuple(device.adjust(each, sequence) for sequence, each in enumerate(devices))
-    return Batch(tuple(devices), messages, frozenset())
+    """The messages that configure our own macvlans after their creation.
+
+    Each family has its own message, because a kernel without IPv6 refuses the whole of one that names it.
+    """
+    inet = [device.configure(each.name, device.INET, sequence) for sequence, each in enumerate(devices)]
+    inet6 = [device.disable_link_local(each.name, sequence) for sequence, each in enumerate(devices, len(devices))]
+    return Batch((*devices, *devices), (*inet, *inet6), frozenset({errno.EAFNOSUPPORT}))
 
 
 def join_vrfs_batch(vrfs: Mapping[Device, int]) -> Batch:
