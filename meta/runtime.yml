@@ -30,4 +30,5 @@ action_groups:
     - real_server
     - real_server_probe
     - real_server_state
+    - real_server_weight
     - segment_capture

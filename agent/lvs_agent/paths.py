@@ -1,8 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The paths that the agent shares with the collection's modules."""
+"""The paths that the agent shares with the collection's modules, or between its processes."""
 
 from __future__ import annotations
+
+import os
 
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import (
     AGENT_STATE,
@@ -22,4 +24,10 @@ __all__ = [
     "REVISION_FILE",
     "SEARCH_PATH",
     "SYSTEM_SEARCH_PATH",
+    "find_weights_journal",
 ]
+
+
+def find_weights_journal(drains: str) -> str:
+    """The path of the weights that are set at run time. drains: that of the journal of drains."""
+    return os.path.join(os.path.dirname(drains), "weights.json")

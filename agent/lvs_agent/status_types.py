@@ -127,9 +127,12 @@ class _Server(TypedDict):
 
 
 class Server(_Server, total=False):
-    """A real server. `weight` is the one wanted in the table, None if it is not to be there."""
+    """A real server. `weight` is the one wanted in the table, None if it is not to be there. `runtime_weight`: set by
+    `lvs-agent weight` in place of `configured_weight`.
+    """
 
     load: Load
+    runtime_weight: int
 
 
 SorryServer = TypedDict("SorryServer", {"name": str, "in": bool})
@@ -165,6 +168,13 @@ class Drain(_Drain, total=False):
     seconds_left: float | None
     connections: int | None
     clients: int | None
+
+
+class Weight(TypedDict):
+    """A weight that `lvs-agent weight` has set for an address, or for one port of it."""
+
+    server: str
+    weight: int
 
 
 class Counters(TypedDict):
@@ -221,6 +231,7 @@ class CheckerHost(_CheckerHost, total=False):
     """The part of the checker without its services. `kernel` is "ok", or why the table is out of reach."""
 
     announced: Announced
+    weights: list[Weight]
 
 
 class Checker(CheckerHost):

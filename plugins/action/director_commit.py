@@ -185,7 +185,7 @@ class ActionModule(KeepalivedConfig):
         """The changes in the kernel's IPVS table, as a diff."""
         if preview["_table"] is None:
             return [{"prepared": "the kernel's IPVS table cannot be read in full: no lvs-agent and no ipvsadm there\n"}]
-        lines = guard.kernel_diff(old, wanted, preview["_table"], preview["_connections"])
+        lines = guard.kernel_diff(old, wanted, preview["_table"], preview["_connections"], preview.get("_weights", ()))
         for warning in guard.cut_connection_warnings(lines):
             # Shown now, because a warning in the task's result would appear after the change.
             self._display.warning(warning)

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from lvs_agent.ipvs.table import ServiceKey
+    from lvs_agent.status_types import Weight
 
 MAX_WATCHED_SERVICES = 50
 """The largest number of watched service addresses that no virtual router has. Each costs ARP requests on the
@@ -180,15 +181,21 @@ def _block_name(part: object, number: int) -> str:
 
 
 def kernel_diff(
-    old: model.Document | None, new: model.Document, saved: str, counts: Mapping[str, Sequence[int]]
+    old: model.Document | None,
+    new: model.Document,
+    saved: str,
+    counts: Mapping[str, Sequence[int]],
+    weights: Iterable[Weight] = (),
 ) -> list[str]:
     """One line for each change in the director's IPVS table, with the number of connections that it affects.
 
     saved: the table as `ipvsadm -Sn` prints it. counts: active and inactive connections by `service -> destination`.
+    weights: those that the agent has from `lvs-agent weight`.
     """
     preview, restore = bridge.table_diff, bridge.restore
     running = preview.Running() if old is None else preview.Running.of(preview.places(old))
-    return [_with_connections(line, counts) for line in preview.changes(new, restore.read(saved), running)]
+    changes = preview.changes(new, restore.read(saved), running, weights=weights)
+    return [_with_connections(line, counts) for line in changes]
 
 
 def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:

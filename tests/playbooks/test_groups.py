@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 FOLDER = Path(__file__).parents[2] / "playbooks"
-NAMES = ("drain", "drill", "rollback", "segment", "upgrade", "verify")
+NAMES = ("drain", "drill", "rollback", "segment", "upgrade", "verify", "weight")
 CLUSTER = {
     "vrrp_instances": [
         {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["192.0.2.80/24"]}

@@ -42,10 +42,11 @@ from ..ipvs.table import ServiceKey
 from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
+from ..paths import find_weights_journal
 from ..plan import checks as plan_checks
 from ..plan import mail as plan_mail
 from ..plan import process as plan_process
-from ..plan import runnable
+from ..plan import requested, runnable
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 from ..system import open_files_io
@@ -59,6 +60,7 @@ from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
 from .notices import CheckChange, Notices, default_user
 from .problems import list_problems
+from .runtime_weights import RuntimeWeights
 from .sync_daemons import FLUSH_TIME, SyncDaemons
 
 if TYPE_CHECKING:
@@ -141,7 +143,10 @@ def run(
         channel.send(messages.States(checker.handover()))
 
     def answer(request: messages.Request) -> None:
-        response = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
+        if request.kind == "weight":
+            response = checker.weights.handle_request(request.words, checker.plan.services.values())
+        else:
+            response = checker.drain(request.words) if request.kind == "drain" else checker.announce(*request.words)
         channel.send(messages.Answer(request.number, response))
 
     def answer_settled(question: messages.AskSettled) -> None:
@@ -160,7 +165,7 @@ def run(
         checker.status,
         problems=lambda: list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
         handlers={
-            messages.Journal: lambda message: checker.drains.open(message.path),
+            messages.Journal: lambda message: checker.open_journals(message.path),
             messages.Request: answer,
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: answer_settled,
@@ -201,6 +206,7 @@ class Checker:
         self.send_event: Callable[[StateEvent], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""
         self.drains = Drains(loop, time.time, self._on_drains_changed)
+        self.weights = RuntimeWeights(self._on_weights_changed)
         self.loads = Loads()
         self._load_changed: set[str] = set()
         """Virtual servers in which an agent's answer changed a weight since the last `_apply_verdicts`."""
@@ -224,12 +230,22 @@ class Checker:
 
     # -- start, reload, stop ---------------------------------------------------
 
+    def open_journals(self, drains: str) -> None:
+        """Load the drains from this file, and the weights that are kept beside it."""
+        self.drains.open(drains)
+        self.weights.open(find_weights_journal(drains))
+
+    def _apply_requests(self) -> None:
+        """Bring the plan in line with what operators have asked for."""
+        self.plan = requested.with_weights(self.plan, self.weights.overrides)
+
     def start(self, resume: Mapping[str, str]) -> None:
         """Adopt the kernel's table, bring it up to date and start the checks. Services of the previous checker that the
         document does not name are removed.
         """
         self.loop.watch(self.scripts.fileno(), select.EPOLLIN, self._on_scripts)
         self._set_process()
+        self._apply_requests()
         self.runner.context.paths.original.update(json.loads(resume.get(ACCEPT_LOCAL, "{}")))
         self.sync.configured = bool(resume.get("sync"))
         self.timeouts.configure(resume.get(TIMEOUTS, ""))
@@ -277,6 +293,7 @@ class Checker:
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self._set_process()
         self.plan = plan_checks.plan(document, default_user(document), before)
+        self._apply_requests()
         for line in checker_status.describe_removals(before.services, self.plan.services):
             log.info(*line)
         self.loads.configure(self.plan.services, before.services)
@@ -475,6 +492,10 @@ class Checker:
             and _takes_connections(plan_checks.entries_of(service, self.states[name], self.weights_time))
         ]
 
+    def _on_weights_changed(self) -> None:
+        self._apply_requests()
+        self._sync_table()
+
     def _on_drains_changed(self, is_restored: IsRestored) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""
         self._apply_verdicts()
@@ -518,6 +539,8 @@ class Checker:
             "sync_daemons": self.sync.status(),
             "kernel": self.table.access_error or "ok",
         }
+        if self.weights.overrides:
+            rest["weights"] = self.weights.status()
         announced = self.announcements.status() if self.announcements is not None else None
         if announced is not None:
             rest["announced"] = announced

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and writes the journal of drains, and reads the maintenance directory and /etc/hosts."""
+"""Reads and writes the journals of drains and weights, and reads the maintenance directory and /etc/hosts."""
 
 from __future__ import annotations
 

@@ -82,7 +82,7 @@ class Loads:
         effect = weights.LoadEffect(after.applied, after.drain, after.max_connections)
         if effect == weights.LoadEffect(before.applied, before.drain, before.max_connections):
             return None
-        weight = effect.weight(configured)
+        weight = effect.weight(service.pool.by_key[server].full_weight)
         if settings.dry_run:
             log.info("%s of %s would have weight %d by its agent", server, service.name, weight)
             return None
@@ -96,9 +96,9 @@ class Loads:
         load = self._loads.get((service.name, server))
         if load is None:
             return None
-        configured = service.pool.by_key[server].weight
+        full_weight = service.pool.by_key[server].full_weight
         return {
-            "weight": weights.LoadEffect(load.applied, load.drain).weight(configured),
+            "weight": weights.LoadEffect(load.applied, load.drain).weight(full_weight),
             "share": load.applied,
             "moving_to": round(load.share),
             "drained": load.drain,

@@ -69,11 +69,12 @@ def _service(
     for server in pool.servers:
         key = server.key
         slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
+        override = "" if server.override is None else f'"runtime_weight":{server.override},'
         servers.append(
             f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
             f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
             f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
-            f"{_load(service, str(key), loads)}"
+            f"{override}{_load(service, str(key), loads)}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
     head: Pool = {

@@ -87,6 +87,9 @@ COMMANDS: dict[str, Command] = {
     "undrain": Command(
         "cli.operate", "drain", "SERVER", "send a drained real server new connections again.", shared=True
     ),
+    "weight": Command(
+        "cli.weight", "main", "[SERVER N]", "give a real server another weight than the file does; --reset undoes it."
+    ),
     "withdraw": Command(
         "cli.operate",
         "announcement",

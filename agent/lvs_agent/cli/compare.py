@@ -34,9 +34,10 @@ def diff(arguments: list[str]) -> int:
         return UNREADABLE
     try:
         running = Running.of(unix.ask({"command": "places"}, options.socket)["places"])
+        weights = unix.ask({"command": "weights"}, options.socket).get("weights", ())
     except (OSError, ValueError, KeyError):
-        running = Running()  # without an agent, entries that the file does not name belong to other programs
-    lines = changes(config.document, current, running)
+        running, weights = Running(), ()  # without an agent, entries that the file does not name are of other programs
+    lines = changes(config.document, current, running, weights=weights)
     if options.format == "json":
         print(json.dumps(lines, indent=1))
     else:

@@ -75,6 +75,8 @@ def render(status: Status, *, colour: bool) -> str:
             lines += ["", *_service(screen, service, out)]
         if drains:
             lines += ["", screen.paint("Drained", "head"), *screen.table([_drain(row) for row in drains])]
+        weights = [[row["server"], f"weight {row['weight']}"] for row in checker.get("weights", ())]
+        lines += ["", screen.paint("Weights set at run time", "head"), *screen.table(weights)] if weights else []
         lines += _announced(screen, checker.get("announced"))
         lines += _table(screen, checker) if checker.get("counters") else []
     watchers = status.get("watchers") or {}
@@ -217,9 +219,11 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
     weight = f"weight {server['weight']}" if server["weight"] is not None else "not in the table"
     load = server.get("load")
     if load and server["weight"] is not None:
-        weight += f" of {server['configured_weight']}"
+        weight += f" of {server.get('runtime_weight', server['configured_weight'])}"
         if load["dry_run"]:
             weight += f", {load['weight']} by its agent"
+    if "runtime_weight" in server:
+        weight += f" (set at run time; the file has {server['configured_weight']})"
     notes, waiting = [], []
     for check in server["checks"]:
         if "text" in check:

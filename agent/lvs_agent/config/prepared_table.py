@@ -32,7 +32,7 @@ FORMAT = b"lvs-agent prepared table 1\n"
 MAX_FILE_SIZE = 256 << 20
 """The largest file in bytes; 10,000 real servers take 1.5 MB."""
 FILE, FOLDER, IDLE = "file ", "folder ", "idle "
-"""What is asked about a path: a file's content, a folder's names, and whether it drains no real server."""
+"""What is asked about a path: a file's content, a folder's names, and whether it holds no drain or weight."""
 NEVER = "?"
 """The answer to a question that has another one at each start."""
 _DIGEST_SIZE = 32

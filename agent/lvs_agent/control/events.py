@@ -112,6 +112,7 @@ TABLE_REPAIRED = _event(
 )
 TABLE_REFUSED = _event("table-refused", "46d1d9af3dd440f3951bc8cc9eddb5e7", "the kernel refuses %s", "change")
 DRAIN = _event("drain", "539bc950fc1a4092aac307276f67594e", "%s: %s, as asked", "real_server what")
+WEIGHT_REQUEST = _event("weight-request", "7b1e6c0d94a24f5c8e3f2a6d51c0b987", "%s: %s, as asked", "real_server what")
 ANNOUNCED = _event("announced", "3c8e0b5f6d3a4c0f9f0a4c7be2d95a61", "%s: %s", "address what")
 VRRP_STATE = _event(
     "vrrp-state",

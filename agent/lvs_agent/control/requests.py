@@ -18,6 +18,8 @@ from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]
+MAX_WEIGHT = 0x7FFFFFFF
+"""The kernel's largest weight."""
 _SERVER_FORM = "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
 
 
@@ -58,6 +60,17 @@ _DRAIN_LIMITS = {
 _SERVER = vol.All(vol.All(str, msg=_SERVER_FORM), _server)
 _DRAIN = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
 _DRAINS = vol.Schema({"server": _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
+_WEIGHT_FORM = f"weight is a number from 1 to {MAX_WEIGHT}; to send a server no connections, drain it"
+_WEIGHT = vol.Schema(
+    {
+        vol.Required("server", msg=_SERVER_FORM): _SERVER,
+        vol.Required("weight", msg=_WEIGHT_FORM): vol.Any(
+            None, vol.All(int, _not_boolean, vol.Range(1, MAX_WEIGHT)), msg=_WEIGHT_FORM
+        ),
+        vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
+    },
+    extra=vol.REMOVE_EXTRA,
+)
 
 
 def _validate(schema: vol.Schema, request: Mapping[str, object]) -> Mapping[str, Any]:
@@ -81,6 +94,12 @@ def _drain(kind: str, request: Mapping[str, object]) -> Message:
     return "drain", (kind, address, port, fields.get("deadline"), fields["floor"])
 
 
+def _weight(request: Mapping[str, object]) -> Message:
+    """A null for `weight` resets it."""
+    fields = _validate(_WEIGHT, request)
+    return "weight", ("weight", fields["server"], fields["weight"], fields["dry_run"])
+
+
 CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, object]], Message]]] = {
     "takeover": ("vrrp", functools.partial(_mastership, "takeover")),
     "standby": ("vrrp", functools.partial(_mastership, "standby")),
@@ -88,6 +107,8 @@ CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, object]], Message]]] = {
     "drain": ("checker", functools.partial(_drain, "drain")),
     "undrain": ("checker", functools.partial(_drain, "undrain")),
     "drains": ("checker", functools.partial(_drain, "drains")),
+    "weight": ("checker", _weight),
+    "weights": ("checker", lambda _request: ("weight", ("weights", None, None, False))),
     "announce": ("checker", lambda _request: ("announce", ("announce",))),
     "withdraw": ("checker", lambda _request: ("announce", ("withdraw",))),
     "announced": ("checker", lambda _request: ("announce", ("announced",))),

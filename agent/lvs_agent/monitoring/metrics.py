@@ -363,6 +363,13 @@ FAMILIES: tuple[Family, ...] = (
         _SERVER,
         _servers(lambda r: r["configured_weight"]),
     ),
+    Family(
+        "real_server_runtime_weight",
+        "gauge",
+        "The weight that `lvs-agent weight` has set in place of the configured one; none without that.",
+        _SERVER,
+        _servers(lambda r: r.get("runtime_weight")),
+    ),
     *_totals("virtual_server", "the virtual server", _SERVER[:1], _of_services),
     *_rates("virtual_server", _SERVER[:1], _of_services),
     *_totals("real_server", "the real server", _SERVER, _of_servers),

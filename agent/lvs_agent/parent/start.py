@@ -23,6 +23,7 @@ from ..config import trial_plans as planning
 from ..config.load import Config, Unreadable, load
 from ..ipc import handover_file
 from ..monitoring import traffic, traffic_io
+from ..paths import find_weights_journal
 from ..plan import parent as life
 from ..plan import process as plan_process
 from ..plan import runnable, table_diff
@@ -179,7 +180,8 @@ def _preparing(identity: str, daemon_options: Options, planner: _Planner) -> Cal
         )  # the last plan may be that of a refused file
         if planned is None:
             return
-        inputs = {**config.inputs, f"{prepared_table.IDLE}{daemon_options.journal}": ""}
+        journals = (daemon_options.journal, find_weights_journal(daemon_options.journal))
+        inputs = {**config.inputs, **{f"{prepared_table.IDLE}{journal}": "" for journal in journals}}
         prepared = prepared_table.prepare(config.document, planned, inputs)
         path, left = (
             prepared_table_io.path_of(os.path.dirname(daemon_options.journal)),

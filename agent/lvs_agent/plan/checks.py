@@ -218,7 +218,7 @@ def known_shares(service: Service, current: ipvs.Table) -> dict[str, int]:
         return {}
     weights_in_table = {destination.key: destination.weight for destination in current[place].destinations}
     destination = (
-        (str(each.key), each.weight, weights_in_table.get(destination_in(service, place, str(each.key)).key))
+        (str(each.key), each.full_weight, weights_in_table.get(destination_in(service, place, str(each.key)).key))
         for each in service.pool.servers
         if has_agent(service, str(each.key))
     )

@@ -4,19 +4,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import astuple, dataclass
 from typing import TYPE_CHECKING, Any
 
 from ..ipvs.diff import diff
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import ServiceKey
+from ..network import parse_server
 from ..pool import state
 from . import checks as plan_checks
+from .requested import with_weights
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..ipvs.table import Table
+    from ..status_types import Weight
 
 
 def kernel_table() -> Table:
@@ -51,13 +55,18 @@ class Running:
 
 
 def changes(
-    document: model.Document, current: Table, running: Running, planned: plan_checks.Plan | None = None
+    document: model.Document,
+    current: Table,
+    running: Running,
+    planned: plan_checks.Plan | None = None,
+    weights: Iterable[Weight] = (),
 ) -> list[str]:
     """One line per change. Servers of the running configuration keep their state in the kernel, new ones count as up
     (as at a reload), those the document no longer names are removed. Services of other programs stay. planned: the
-    plan of the document, if it is made already.
+    plan of the document, if it is made already. weights: those that the running agent has from `lvs-agent weight`.
     """
-    planned = planned or plan_checks.plan(document)
+    overrides = {parse_server(row["server"]): row["weight"] for row in weights}
+    planned = with_weights(planned or plan_checks.plan(document), overrides)
     states: dict[str, state.State] = {}
     for name, service in planned.services.items():
         adopted = plan_checks.known_up(service, current)

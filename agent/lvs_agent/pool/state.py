@@ -47,7 +47,7 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 @dataclass(frozen=True)
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
-    until they succeed.
+    until they succeed. override: the weight that an operator has set at run time (overrides.py).
     """
 
     key: Hashable
@@ -55,6 +55,12 @@ class Server:
     inhibit: bool = False
     checks: frozenset[Hashable] = NO_CHECKS
     alpha_checks: frozenset[Hashable] = NO_CHECKS
+    override: int | None = None
+
+    @property
+    def full_weight(self) -> int:
+        """Its weight in the table, unless checks, a load agent or a slow start change it."""
+        return self.weight if self.override is None else self.override
 
 
 @dataclass(frozen=True)
@@ -94,6 +100,11 @@ class ServerState(NamedTuple):
         """Its present weight while it is up."""
         extra = sum(delta for _check, delta in self.deltas) if self.deltas else 0
         return max(0, min(MAX_WEIGHT, server.weight + extra))
+
+    def table_weight(self, server: Server) -> int:
+        """As `weight`, with the override. That does not bring back a server which dynamic checks have set to 0."""
+        weight = self.weight(server)
+        return weight if server.override is None or (self.deltas and not weight) else server.override
 
 
 @dataclass(frozen=True)
@@ -240,7 +251,8 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
             continue
         if (server_state.up or server.key in held) and not state.sorry_in:
             load = state.loads.get(server.key)
-            weight = server_state.weight(server) if load is None else load.weight(server_state.weight(server))
+            weight = server_state.table_weight(server)
+            weight = weight if load is None else load.weight(weight)
             weight = slow_start.slow_start_share(pool.slow_start, weight, state.slow_starts.get(server.key), now)
             pool_entries.append(
                 PoolEntry(server.key, weight, max_connections=None if load is None else load.max_connections)

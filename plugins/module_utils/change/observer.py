@@ -304,6 +304,11 @@ def saved_table() -> str | None:
 _FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 
 
+def read_weights() -> list[dict[str, Any]]:
+    """The weights that the running agent has from `lvs-agent weight`."""
+    return list((ask_agent("weights") or {}).get("weights", ()))
+
+
 def connections() -> dict[str, tuple[int, int]]:
     """The active and inactive connections, by `service -> destination`."""
     return {

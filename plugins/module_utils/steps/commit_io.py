@@ -126,6 +126,7 @@ def look_step(task: Task) -> Values:
         "_anew": any(order[0] in ("start", "restart") for order in orders),
         "_wants_archive": bool(options["_version"]) and (options["_version"] != package.installed() or not is_running),
         "_table": observer.saved_table() if orders and options["_table"] else "",
+        "_weights": observer.read_weights() if orders and options["_table"] and wanted.engine == "agent" else [],
         "_connections": observer.connections(),
     }
 

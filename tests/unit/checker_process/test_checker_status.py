@@ -46,6 +46,7 @@ def checker(last, failed=False):
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
         drains=silent,
+        weights=SimpleNamespace(overrides={}),
         notices=silent,
         sync=silent,
         announcements=None,

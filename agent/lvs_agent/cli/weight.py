@@ -1,0 +1,37 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`lvs-agent weight`: sets the weight of a real server in the running agent."""
+
+from __future__ import annotations
+
+import sys
+
+from .operate import DONE, REFUSED, UNREADABLE, request_parser, send_request
+
+
+def main(arguments: list[str]) -> int:
+    """Set, reset or list weights; exit status 2 if it was refused."""
+    p = request_parser(
+        "weight",
+        "Give a real server another weight than the file does, until --reset. This persists across restarts."
+        " Without SERVER, list such weights. For this director only: the playbook lvs.cluster.weight asks all of them.",
+    )
+    p.add_argument("server", nargs="?", metavar="SERVER", help="ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT")
+    p.add_argument("weight", nargs="?", type=int, metavar="N", help="the weight, 1 or more; for 0 use lvs-agent drain")
+    p.add_argument("--reset", action="store_true", help="use the weight of the file again")
+    options = p.parse_intermixed_args(arguments)
+    request: dict[str, object] = {"command": "weights"}
+    if options.server is not None or options.reset:
+        if options.server is None or options.reset == (options.weight is not None):
+            p.error("write SERVER N to set a weight, or SERVER --reset")
+        request = {"command": "weight", "server": options.server, "weight": options.weight}
+    answer = send_request(request, options.socket)
+    if answer is None:
+        return UNREADABLE
+    if not answer["ok"]:
+        return REFUSED
+    for note in answer.get("notes", ()):
+        print(f"lvs-agent: {note}", file=sys.stderr)
+    for row in answer["weights"]:
+        print(f"{row['server']}  weight {row['weight']}")
+    return DONE

@@ -1,0 +1,34 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Applies to the checker's plan what operators have asked for at run time. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from ..pool.overrides import Overrides, find_weight
+
+if TYPE_CHECKING:
+    from .checks import Plan, Service
+
+
+def with_weights(planned: Plan, overrides: Overrides) -> Plan:
+    """The plan with exactly these weights in place of the file's. Unaffected services stay the same objects."""
+    return replace(planned, services={name: _with_weights(each, overrides) for name, each in planned.services.items()})
+
+
+def _with_weights(service: Service, overrides: Overrides) -> Service:
+    if not overrides and all(server.override is None for server in service.pool.servers):
+        return service
+    wanted = (
+        (server, find_weight(overrides, *service.destinations[str(server.key)].key)) for server in service.pool.servers
+    )
+    changed = {server.key: replace(server, override=weight) for server, weight in wanted if weight != server.override}
+    if not changed:
+        return service
+    destinations = dict(service.destinations)
+    for key, server in changed.items():
+        destinations[str(key)] = replace(destinations[str(key)], weight=server.full_weight)
+    servers = tuple(changed.get(server.key, server) for server in service.pool.servers)
+    return replace(service, pool=replace(service.pool, servers=servers), destinations=destinations)

@@ -1,0 +1,47 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_value=5 [-e weight_port=80]
+# ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_reset=true
+# Gives a real server another weight than the description does, on all directors, until it is reset. weight_server is an
+# address, or the name of a host in the inventory whose addresses are in lvs_address or ansible_host.
+# Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
+# server, or if one of the directors refuses, as one that runs keepalived does.
+- name: Find the directors
+  ansible.builtin.import_playbook: groups.yml
+
+- name: Set the weight of a real server, or reset it
+  hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
+  gather_facts: false
+  max_fail_percentage: 0
+  vars:
+    weight_known: "{{ hostvars[weight_server] | default({}) }}"
+    weight_addresses: "{{ weight_known.lvs_address | default(weight_known.ansible_host | default(weight_server)) }}"
+    weight_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'weight_seen') | list }}"
+  tasks:
+    - name: Check the variables
+      ansible.builtin.assert:
+        that:
+          - weight_server is defined
+          - (weight_value is defined) != (weight_reset | default(false) | bool)
+        fail_msg: give -e weight_server=HOST, and either -e weight_value=N or -e weight_reset=true
+        quiet: true
+
+    - name: See who has it, and whether its weight can be set
+      lvs.cluster.real_server_weight: &weight_asked
+        server: "{{ [weight_addresses] | flatten }}"
+        port: "{{ weight_port | default(omit) }}"
+        weight: "{{ weight_value | default(omit) }}"
+        state: "{{ 'present' if weight_value is defined else 'absent' }}"
+      check_mode: true
+      register: weight_seen
+      changed_when: false
+      failed_when: weight_seen is failed and weight_seen.real_servers is not defined
+
+    - name: Refuse a server that no director has
+      ansible.builtin.fail:
+        msg: "{{ weight_seen.msg }}"
+      when: weight_answers | rejectattr('real_servers', 'defined') | list == []
+
+    - name: Change the weight of the real server
+      lvs.cluster.real_server_weight: *weight_asked
+      when: weight_seen.real_servers is not defined
