@@ -41,3 +41,6 @@ breaking_changes:
     For users of an earlier commit - with ``enable_script_security``, a script needs a user (its own, ``script_user``, or the
     account ``keepalived_script``), as in keepalived.
   - For users of an earlier commit - copy ``extensions/monitoring/lvs-agent.rules.yml`` again; it has new and corrected alerts.
+  - >-
+    For users of an earlier commit - the role ``director`` sizes the IPVS connection table by the host's memory. That takes effect at
+    the next boot; until then the play and ``lvs-agent doctor`` warn with ``reboot-needed``. ``director_conn_tab_bits: 0`` turns it off.

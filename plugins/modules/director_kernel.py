@@ -13,6 +13,8 @@ description:
   - Loads modules, sets sysctls, and writes C(/etc/modules-load.d/lvs-director.conf) and
     C(/etc/sysctl.d/zz-lvs-director.conf) for the next boot. Warns if another file sets one of them to another
     value.
+  - Writes the size of the IPVS connection table to C(/etc/modprobe.d/00-lvs-director.conf) before it loads C(ip_vs).
+    A module that is loaded already keeps its size until the next boot.
   - M(lvs.cluster.keepalived_config) returns what a C(keepalived.conf) needs.
   - Stores the previous settings in C(/var/lib/lvs-cluster/host.json). O(state=absent) restores them; a module that
     is in use stays loaded.
@@ -33,6 +35,12 @@ options:
     description: The sysctls to set, as a mapping of their dotted names to values.
     type: dict
     default: {}
+  conn_tab_bits:
+    description:
+      - The IPVS connection table gets 2 to this power buckets, from 8 to 20. V(0) leaves the size to the kernel.
+      - By default it has one bucket for each 8 KiB of memory. An option of your own in C(modprobe.d) or on the kernel's
+        command line takes precedence.
+    type: int
   state:
     description: V(present) sets them, V(absent) restores all of them.
     type: str
@@ -59,6 +67,7 @@ EXAMPLES = r"""
 RETURN = r"""#"""
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table, connection_table_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.director import kernel, mistake
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import settle
 
@@ -68,6 +77,7 @@ def main() -> None:
         argument_spec={
             "modules": {"type": "list", "elements": "str", "default": []},
             "sysctls": {"type": "dict", "default": {}},
+            "conn_tab_bits": {"type": "int"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
@@ -77,7 +87,15 @@ def main() -> None:
     wrong = mistake(modules, sysctls)
     if wrong:
         module.fail_json(msg=wrong)
-    settle(module, "director", None if module.params["state"] == "absent" else kernel(modules, sysctls))
+    if module.params["state"] == "absent":
+        settle(module, "director", None)
+    try:
+        table = connection_table.choose(module.params["conn_tab_bits"], modules, connection_table_io.read_facts())
+    except ValueError as error:
+        module.fail_json(msg=str(error))
+    for warning in table.warnings:
+        module.warn(warning)
+    settle(module, "director", kernel(modules, sysctls, table.bits))
 
 
 if __name__ == "__main__":

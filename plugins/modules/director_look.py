@@ -39,6 +39,9 @@ options:
     description: Sysctls to set in addition to those that the file needs.
     type: dict
     default: {}
+  conn_tab_bits:
+    description: The size of the connection table, like O(lvs.cluster.director_kernel#module:conn_tab_bits).
+    type: int
   firewall:
     description: The firewall, like O(lvs.cluster.director_firewall#module:backend).
     type: str

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, Callable
 from ..director_files import file_io, output, scripts
 from ..engine import install_io as package
 from ..engine import layout
+from ..host import connection_table, connection_table_io, firewall_choice, linux_io, settings, sysctl_order
 from ..host import director as kernel
-from ..host import firewall_choice, linux_io, settings, sysctl_order
 from . import adverts, install_io, present_io
 from .director_io import Change
 from .revision import MARKER, Revision, format_marker, make_unique
@@ -62,13 +62,14 @@ def _describe_settings(host: Options, needs: Options, warn: Callable[[str], None
     if mistake:
         raise ChangeError(mistake)
     try:
+        table = connection_table.choose(host["conn_tab_bits"], modules, connection_table_io.read_facts())
         chosen = firewall_choice.choose(install_io.run_tool, needs["firewall"], host["firewall"])
     except ValueError as error:
         raise ChangeError(str(error)) from error
     for interface in chosen.unknown:
         warn(f"{interface}: no other director has a known address in reach, so nothing is limited there")
-    want = kernel.kernel(modules, sysctls)
-    for warning in (*chosen.warnings, *sysctl_order.warnings(want, linux_io.sysctl_files())):
+    want = kernel.kernel(modules, sysctls, table.bits)
+    for warning in (*table.warnings, *chosen.warnings, *sysctl_order.warnings(want, linux_io.sysctl_files())):
         warn(warning)
     return {"director": want, firewall_choice.OWNER: chosen.desired or {}}
 

@@ -10,6 +10,7 @@ import shlex
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..host import connection_table
 from . import ruleset
 from .records import ERROR, WARNING, Finding, list_addresses
 from .ruleset import Packet
@@ -41,6 +42,7 @@ class Facts(NamedTuple):
     engines: list[str]
     is_clock_synchronised: bool
     missing_units: tuple[str, ...] = ()
+    table_size: connection_table.Facts = connection_table.Facts()
 
 
 def check_director(expected: Expected, facts: Facts) -> list[Finding]:
@@ -97,18 +99,12 @@ def _check_host(expected: Expected, facts: Facts) -> Iterator[Finding]:
         others = " ".join(name for name in facts.engines[1:])
         cause = f"{' and '.join(facts.engines)} run at the same time, and may undo each other's changes"
         yield Finding(WARNING, "second-engine", cause, f"systemctl disable --now {others}")
-    connections = sum(facts.connections.values())
     if facts.firewall is None:
         remedy = "install nft and iptables-save"
         yield Finding(
             WARNING, "firewall-unknown", "the firewall's rules cannot be read, so they were not checked", remedy
         )
-    if facts.buckets and connections > MAX_CHAIN_LENGTH * facts.buckets:
-        bits = min(20, connections.bit_length())
-        cause = f"the IPVS connection table has {facts.buckets} buckets for {connections} connections"
-        remedy = f"echo 'options ip_vs conn_tab_bits={bits}' > /etc/modprobe.d/ip_vs.conf, then reboot"
-        if 2**bits > facts.buckets:
-            yield Finding(WARNING, "table-small", cause, remedy)
+    yield from _check_table_size(facts)
     count, limit = (int(facts.sysctls.get(name) or 0) for name in (CONNTRACK_COUNT, CONNTRACK_MAX))
     if limit and count > MAX_CONNTRACK_SHARE * limit:
         cause = f"connection tracking has {count} of at most {limit} entries, and drops new connections when it is full"
@@ -116,6 +112,20 @@ def _check_host(expected: Expected, facts: Facts) -> Iterator[Finding]:
     if expected["needs_clock"] and not facts.is_clock_synchronised:
         cause = "the clock is not synchronised, and auth_hmac refuses adverts with another time"
         yield Finding(WARNING, "clock", cause, "timedatectl set-ntp true")
+
+
+def _check_table_size(facts: Facts) -> Iterator[Finding]:
+    connections, pending = sum(facts.connections.values()), connection_table.find_pending(facts.table_size)
+    reboot = "reboot the directors one after the other when it suits you; do not unload ip_vs, which drops all clients"
+    bits = min(connection_table.MAX_BITS, connections.bit_length())
+    if facts.buckets and connections > MAX_CHAIN_LENGTH * facts.buckets and 2**bits > facts.buckets:
+        cause = f"the IPVS connection table has {facts.buckets} buckets for {connections} connections"
+        remedy = (
+            f"set director_conn_tab_bits: {bits}, or `options ip_vs conn_tab_bits={bits}` in /etc/modprobe.d; reboot"
+        )
+        yield Finding(WARNING, "table-small", cause, reboot if pending else remedy)
+    if pending:
+        yield Finding(WARNING, "reboot-needed", connection_table.describe_growth(pending, facts.table_size), reboot)
 
 
 def _check_router(router: Router, facts: Facts) -> Iterator[Finding]:

@@ -10,7 +10,7 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from ..host import ipvs_table
+from ..host import connection_table_io, ipvs_table
 from . import director_checks as checks
 from . import host_io
 from .records import name_service
@@ -43,6 +43,7 @@ def collect_facts(expected: Expected, links: dict[str, Link]) -> checks.Facts:
         engines=list_engines(),
         is_clock_synchronised=not expected["needs_clock"] or _is_clock_synchronised(),
         missing_units=tuple(name for name in expected["units"] if host_io.is_unit_missing(name)),
+        table_size=connection_table_io.read_facts(),
     )
 
 

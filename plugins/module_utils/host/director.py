@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
+from . import connection_table
 from .settings import Desired, Kind, Setting
 
 MODULES_FILE = "/etc/modules-load.d/lvs-director.conf"
@@ -41,12 +42,17 @@ def mistake(modules: Sequence[str], sysctls: Mapping[str, str]) -> str:
     return ""
 
 
-def kernel(modules: Sequence[str], sysctls: Mapping[str, str]) -> Desired:
-    """The settings for these modules and sysctls, and the files that apply them at boot."""
+def kernel(modules: Sequence[str], sysctls: Mapping[str, str], table_bits: int = 0) -> Desired:
+    """The settings for these modules and sysctls, and the files that apply them at boot.
+
+    table_bits: the size of the connection table, as connection_table.choose gives it.
+    """
     desired: dict[Setting, str] = {Setting(Kind.MODULE, name): "loaded" for name in modules}
     desired.update({Setting(Kind.SYSCTL, key): value for key, value in sysctls.items()})
     if modules:
         desired[Setting(Kind.FILE, MODULES_FILE)] = _HEAD + "".join(f"{name}\n" for name in sorted(set(modules)))
+    if table_bits:
+        desired[Setting(Kind.FILE, connection_table.FILE)] = f"{_HEAD}options ip_vs conn_tab_bits={table_bits}\n"
     if sysctls:
         desired[Setting(Kind.FILE, SYSCTL_FILE)] = _HEAD + "".join(f"{k} = {v}\n" for k, v in sorted(sysctls.items()))
     return desired

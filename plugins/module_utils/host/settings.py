@@ -24,6 +24,8 @@ from typing import Any, NamedTuple, Optional
 
 UNITS = "/etc/systemd/system"
 """The directory for units of the local administrator."""
+MODULE_OPTIONS = "/etc/modprobe.d"
+"""The directory for options of kernel modules. Its files are written before any module is loaded."""
 
 
 class Kind(enum.IntEnum):
@@ -166,6 +168,7 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
         for setting, value in sorted(desired.items())
         if facts.get(setting) != value
     ]
+    sets.sort(key=lambda step: not step.setting.name.startswith(MODULE_OPTIONS))
     files = {step.setting.name for step in sets if step.setting.kind is Kind.FILE}
     sets += [  # a running service uses the old file until it is restarted
         Step(setting, value, value)

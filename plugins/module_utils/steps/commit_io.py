@@ -39,6 +39,7 @@ _HOST_OPTIONS = {
     "scripts": {"type": "list", "elements": "dict", "default": []},
     "modules": {"type": "list", "elements": "str"},
     "sysctls": {"type": "dict", "default": {}},
+    "conn_tab_bits": {"type": "int"},
     "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
 }
 OPTIONS: Values = {

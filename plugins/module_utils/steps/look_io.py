@@ -19,7 +19,7 @@ from ..director_files import bird_io, scripts
 from ..engine import commands
 from ..engine import install_io as package
 from ..engine import systemd_io as service
-from ..host import director, firewall, firewall_choice, linux_io
+from ..host import connection_table, connection_table_io, director, firewall, firewall_choice, linux_io
 from ..host.module import differs
 from ..host.real_server import LINKS, owners
 from ..host.settings import ConflictError, Record, RecordError
@@ -33,6 +33,7 @@ OPTIONS: Values = {
     "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
     "modules": {"type": "list", "elements": "str"},
     "sysctls": {"type": "dict", "default": {}},
+    "conn_tab_bits": {"type": "int"},
     "firewall": {"type": "str", "choices": ["auto", *firewall.BACKENDS, "none"], "default": "auto"},
     "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
     "scripts": {"type": "list", "elements": "dict", "default": []},
@@ -69,7 +70,8 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
     needs = options["needs"]
     modules = options["modules"] if options["modules"] is not None else needs["modules"]
     sysctls = {str(k): str(v).strip() for k, v in {**needs["sysctls"], **options["sysctls"]}.items()}
-    if differs(run_tool, record, {"director": director.kernel(modules, sysctls)}):
+    table = connection_table.choose(options["conn_tab_bits"], modules, connection_table_io.read_facts())
+    if differs(run_tool, record, {"director": director.kernel(modules, sysctls, table.bits)}):
         yield "kernel"
     chosen = firewall_choice.choose(run_tool, needs["firewall"], options["firewall"])
     if differs(run_tool, record, {firewall_choice.OWNER: chosen.desired}):

@@ -22,6 +22,7 @@ SETTINGS: Mapping[str, object] = {
     "director_scripts": [],
     "director_sysctls": {},
     "director_kernel_modules": None,
+    "director_conn_tab_bits": None,
     "director_firewall": "auto",
 }
 """The variables that decide what a director does besides its file, with their defaults."""

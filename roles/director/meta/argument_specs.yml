@@ -73,6 +73,13 @@ argument_specs:
           - Use an empty list if the kernel has everything built in.
         type: list
         elements: str
+      director_conn_tab_bits:
+        description:
+          - The IPVS connection table gets 2 to this power buckets, from 8 to 20. V(0) leaves the size to the kernel.
+          - By default it has one bucket for each 8 KiB of the director's memory. An option of your own in
+            C(modprobe.d) or on the kernel's command line takes precedence.
+          - If C(ip_vs) is loaded already, the size takes effect at the next boot, and the play says so.
+        type: int
       director_sysctls:
         description:
           - Sysctls to set in addition to those that the configuration needs, by their name with dots.

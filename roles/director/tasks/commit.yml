@@ -8,6 +8,7 @@
       scripts: "{{ director_scripts }}"
       modules: "{{ director_kernel_modules | default(none) }}"
       sysctls: "{{ director_sysctls }}"
+      conn_tab_bits: "{{ director_conn_tab_bits | default(omit) }}"
       firewall: "{{ director_firewall }}"
     change: "{{ director_change | default({}) }}"
     watch: "{{ director_watch }}"

@@ -19,6 +19,7 @@
   lvs.cluster.director_kernel:
     modules: "{{ director_kernel_modules | default(director_written.needs.modules) }}"
     sysctls: "{{ director_written.needs.sysctls | combine(director_sysctls) }}"
+    conn_tab_bits: "{{ director_conn_tab_bits | default(omit) }}"
 
 - name: Allow VRRP from the other directors
   lvs.cluster.director_firewall:

@@ -14,6 +14,7 @@
     engine: "{{ director_engine }}"
     modules: "{{ director_kernel_modules | default(omit) }}"
     sysctls: "{{ director_sysctls }}"
+    conn_tab_bits: "{{ director_conn_tab_bits | default(omit) }}"
     firewall: "{{ director_firewall }}"
     service_manager: "{{ director_service_manager }}"
     scripts: "{{ director_scripts }}"

@@ -13,12 +13,13 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).parents[3]
-FOLDERS = ("/etc/systemd", "/etc/sysctl.d", "/etc/modules-load.d", "/var/lib")
+FOLDERS = ("/etc/systemd", "/etc/sysctl.d", "/etc/modules-load.d", "/etc/modprobe.d", "/var/lib")
 LEFT_BY_THE_COLLECTION = (
     "lvs-cluster",
     "lvs-agent",
     "sysctl.d/zz-lvs-*",
     "modules-load.d/lvs-*",
+    "modprobe.d/00-lvs-*",
     "systemd/system/lvs-*",
 )
 

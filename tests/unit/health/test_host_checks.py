@@ -19,10 +19,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
     Facts,
     check_director,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
 
 from .clusters import VIP, WEB, expect, links, router, service
 
 HEALTHY = Facts(links("192.0.2.1/24"), [], {}, [], {}, 4096, ["lvs-agent"], is_clock_synchronised=True)
+ENLARGED = connection_table.Facts(
+    options=(connection_table.Option(18, "a.conf"),), loaded_bits=12, unapplied=("a.conf",)
+)
 DR, NAT, MARK = router() + service(), router() + service("NAT"), router() + service(head="fwmark 3")
 STATEFUL = """*filter
 :INPUT DROP [0:0]
@@ -61,6 +65,11 @@ def marking(value):
         (router("virtual_routes {\n0.0.0.0/0 via 198.51.100.1\n}", "198.51.100.80/24"), {}, []),
         (DR, {"engines": ["lvs-agent", "keepalived"]}, ["warning second-engine"]),
         (DR, {"connections": {WEB: 100_000}}, ["warning table-small"]),
+        (DR, {"table_size": ENLARGED}, ["warning reboot-needed"]),
+        (DR, {"table_size": ENLARGED._replace(loaded_bits=18)}, []),
+        (DR, {"table_size": ENLARGED._replace(loaded_bits=0)}, []),
+        (DR, {"table_size": ENLARGED._replace(unapplied=())}, []),
+        (DR, {"table_size": ENLARGED._replace(is_built_in=True)}, []),
         (DR, {"sysctls": {CONNTRACK_COUNT: "950", CONNTRACK_MAX: "1000"}}, ["warning conntrack-full"]),
         (DR, {"is_clock_synchronised": False}, []),
         (DR, {"firewall": firewall(STATEFUL)}, ["error vrrp-blocked", "error port-closed"]),
