@@ -201,7 +201,7 @@ class Checker:
         self.document = document = runnable.without_unrunnable_scripts(document, log.warning)
         self.plan = plan_checks.plan(document, default_user(document), planned)
         self.states: dict[str, pool_state.State] = {}
-        self.runner = Runner(loop, self._on_result, random.random)
+        self.runner = Runner(loop, self._on_result, random.random, merge=True)
         self.notices = Notices(scripts.start)
         self.send_event: Callable[[StateEvent], None] | None = None
         """Passes changes on to SNMP; None while SNMP is off."""

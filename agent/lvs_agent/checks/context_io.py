@@ -44,11 +44,13 @@ class Context:
     def __init__(self, loop: Loop, on_result: OnResult) -> None:
         self.loop = loop
         self.on_result = on_result
+        self.tasks: dict[Key, Any] = {}
+        """The task of each check (task.py); equal checks may have the same one."""
         self.runs = 0
         self.local_errors: dict[str, int] = {}
         """The attempts that could not be made, by errno name; they gave no verdict."""
-        self.repeating: set[Key] = set()
-        """Failed checks that are run again at once, until they fail again or are up."""
+        self.repeating: set[object] = set()
+        """The tasks of failed checks that are run again at once, until they fail again or are up."""
         self.failing: dict[Key, str] = {}
         """The checks whose last attempt could not be made, and why."""
         self.slots = Slots(open_files_io.read_limit())

@@ -24,7 +24,7 @@ class FileTask(Task[FileCheck]):
 
     def on_timeout(self, _now: float) -> None:
         """Not used: there is no time limit."""
-        raise AssertionError(self.key)
+        raise AssertionError(self.keys)
 
     def abandon(self) -> None:
         """Nothing is in progress."""

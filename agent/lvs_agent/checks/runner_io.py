@@ -33,18 +33,24 @@ TASKS: dict[type, type[Task[Any]]] = {
     FileCheck: FileTask,
     BfdCheck: BfdTask,
 }
+_MERGED = frozenset((*get_args(StreamCheck), *get_args(DatagramCheck))) - {AgentCheck}
+"""Not scripts, which may have effects; not load agents, whose task remembers the last refusal."""
 REPEATS_PER_SECOND = 5000
 
 
 class Runner:
     """All checks of one process."""
 
-    def __init__(self, loop: Loop, on_result: OnResult, share: Callable[[], float]) -> None:
-        """share: returns a number from 0 to 1 for each new check, its position in the warmup."""
+    def __init__(self, loop: Loop, on_result: OnResult, share: Callable[[], float], *, merge: bool = False) -> None:
+        """share: returns a number from 0 to 1 for each new check, its position in the warmup. merge: equal checks over
+        the network run once (see task.py).
+        """
         self.loop = loop
         self.context = Context(loop, on_result)
         self._share = share
-        self._tasks: dict[Key, Task[Check]] = {}
+        self._merged = _MERGED if merge else frozenset()
+        self._tasks: dict[Key, Task[Check]] = self.context.tasks
+        self._siblings: dict[Check, list[Task[Check]]] = {}
 
     def load(
         self,
@@ -55,23 +61,51 @@ class Runner:
     ) -> None:
         """Run exactly these checks. Existing ones keep their verdicts; known(key) gives that of a new one, if known."""
         now = self.loop.now()
-        for key in [key for key in self._tasks if key not in checks]:
-            self._tasks.pop(key).retire()
-            self.context.forget(key)
+        self._remove([key for key in self._tasks if key not in checks])
         self.context.forget_certificates()
         self.context.texts.configure(
             {check.path for _schedule, check in checks.values() if check.__class__ is FileCheck}
         )
+        rescheduled: dict[tuple[Task[Check], Schedule], list[Key]] = {}
         for key, (schedule, check) in checks.items():
             task = self._tasks.get(key)
             if task is None:
                 state = initial_state(schedule, now, self._share(), up=known_verdict(key), reloaded=reloaded)
-                self._tasks[key] = TASKS[type(check)](self.context, key, schedule, check, state)
+                self._add(key, schedule, check, state, now)
             elif task.schedule is not schedule and task.schedule != schedule:
-                task.state = carry_over(schedule, task.state, now)
-                task.schedule = schedule
-                if task.started is None:
-                    task.wait()
+                rescheduled.setdefault((task, schedule), []).append(key)
+        for (before, schedule), keys in rescheduled.items():
+            task = before.split(keys)
+            task.state = carry_over(schedule, task.state, now)
+            task.schedule = schedule
+            if task.started is None:
+                task.wait()
+
+    def _add(self, key: Key, schedule: Schedule, check: Check, state: State, now: float) -> None:
+        siblings = self._siblings.get(check) if check.__class__ in self._merged else None
+        if siblings is None:
+            task = TASKS[type(check)](self.context, key, schedule, check, state)
+            if check.__class__ in self._merged:
+                self._siblings[check] = task.siblings
+            return
+        # With a warmup for each key, the first of many would always be at its beginning, for all servers at once.
+        state = state._replace(due=min(siblings[0].state.due, now + schedule.warmup))
+        for task in siblings:
+            if task.state == state and task.schedule == schedule and task not in self.context.repeating:
+                task.add_keys([key])
+                return
+        siblings[0].add_sibling(key, schedule, state)
+
+    def _remove(self, keys: list[Key]) -> None:
+        tasks = dict.fromkeys([self._tasks.pop(key) for key in keys])
+        for key in keys:
+            self.context.forget(key)
+        for task in tasks:
+            task.keys = [key for key in task.keys if key in self._tasks]
+            if not task.keys:
+                task.retire()
+                if not task.siblings and task.check.__class__ in self._merged:
+                    del self._siblings[task.check]
 
     def stop(self) -> None:
         """End all checks and their running attempts."""
@@ -88,14 +122,15 @@ class Runner:
     def repeat_failed(self) -> None:
         """Run the checks that have failed again now, because this host may have been cut off from the servers."""
         now, repeating = self.loop.now(), self.context.repeating
-        for key, task in self._tasks.items():
-            if task.state.up or key in repeating or isinstance(task, (FileTask, BfdTask)):
+        for task in dict.fromkeys(self._tasks.values()):
+            if task.state.up or task in repeating or isinstance(task, (FileTask, BfdTask)):
                 continue
             if task.started is None or not isinstance(task, ScriptTask):  # a user's script is not killed for this
                 task.abandon()
                 task.state = task.state._replace(due=min(task.state.due, now + len(repeating) / REPEATS_PER_SECOND))
                 task.wait()
-            repeating.add(key)
+                task.wake_siblings()
+            repeating.add(task)
 
     def set_bfd_states(self, bfd_sessions: Mapping[str, int]) -> None:
         """Take new states of BFD sessions."""

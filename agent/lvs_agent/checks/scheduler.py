@@ -23,7 +23,8 @@ class Schedule:
     fast_recovery: a recovering server is checked again at once. log_all_failures: report every failure of a server that
     is up, not only the one that takes it down. connects: the number of runs that only connect between two full ones,
     counted by `step` from 1; after a failure the next run is a full one. always_retry: retries apply to every run,
-    including the first and those of a server that is down (SMTP_CHECK).
+    including the first and those of a server that is down (SMTP_CHECK). rise: the successes in a row that bring a
+    server up again; with urls, each is a success of all of them.
     """
 
     delay_loop: float = 60.0
@@ -37,6 +38,7 @@ class Schedule:
     log_all_failures: bool = False
     connects: int = 0
     always_retry: bool = False
+    rise: int = 1
 
 
 class State(NamedTuple):
@@ -44,6 +46,7 @@ class State(NamedTuple):
 
     up: the present verdict. has_run: whether it is based on an outcome. failures: the retries used. step: the url of
     the next run. failed_step: the url that took the server down. due: when the next run starts (monotonic seconds).
+    successes: those in a row of a server that is still down, for `rise`.
     """
 
     up: bool
@@ -52,6 +55,7 @@ class State(NamedTuple):
     step: int
     failed_step: int | None
     due: float
+    successes: int = 0
 
 
 _make_state = partial(tuple.__new__, State)
@@ -64,7 +68,8 @@ def initial_state(
     """The state of a new check. share: from 0 to 1, when in the warmup it first runs.
 
     Until its first run it counts as up, with alpha as down. up: its verdict if it is known already (adopted table).
-    reloaded: it was added by a reload; unlike at a start it then has all its retries.
+    reloaded: it was added by a reload; unlike at a start it then has all its retries. `rise` applies only to a
+    server that is known to be down: otherwise the first result decides.
     """
     verdict = not schedule.alpha if up is None else up
     return State(
@@ -74,18 +79,36 @@ def initial_state(
         0,
         None,
         now + schedule.warmup * share,
+        schedule.rise - 1 if up is None and not verdict else 0,
     )
 
 
 def next_state(schedule: Schedule, state: State, ok: bool, started: float, now: float) -> State:
     """The state after a run from `started` to `now`. ok: whether it succeeded."""
+    after = _next_state_without_rise(schedule, state, ok, started, now)
+    return after if state.up or schedule.rise == 1 else _count_rise(schedule, state, after, ok)
+
+
+def _count_rise(schedule: Schedule, before: State, after: State, ok: bool) -> State:
+    if not ok:
+        if schedule.urls and before.successes and before.has_run:  # as after the failure that took it down
+            return after._replace(failed_step=before.step)
+        return after
+    # With one url, the run that repeats the failed one is a success of all urls too.
+    successes = before.successes + (after.up or schedule.urls == 1)
+    if not after.up:
+        return after._replace(successes=successes)
+    return after if successes >= schedule.rise else after._replace(up=False, step=0, successes=successes)
+
+
+def _next_state_without_rise(schedule: Schedule, state: State, ok: bool, started: float, now: float) -> State:
     if schedule.urls:
         return _next_url_state(schedule, state, ok, now)
     since = started if schedule.from_start else now
     if ok:
         step = (state.step + 1) % (schedule.connects + 1) if schedule.connects else 0
         due = since + schedule.delay_loop
-        return _make_state((True, True, 0, step, None, max(now, due)))
+        return _make_state((True, True, 0, step, None, max(now, due), 0))
     if schedule.always_retry and state.failures < schedule.retry:
         due = max(now, since + schedule.delay_before_retry)
         return State(state.up, state.has_run, state.failures + 1, 0, None, due)
@@ -122,7 +145,14 @@ def _after_good_url(schedule: Schedule, state: State, now: float) -> State:
     if not has_run:
         failures = schedule.retry
     immediate = schedule.fast_recovery and not (up and has_run)
-    return _make_state((up, has_run, failures, step, None, now if immediate else now + schedule.delay_loop))
+    return _make_state((up, has_run, failures, step, None, now if immediate else now + schedule.delay_loop, 0))
+
+
+def may_run_early(schedule: Schedule, state: State) -> bool:
+    """Whether the next run may come before it is due. Retries and `rise` may not: they stand for a length of time."""
+    if not state.has_run:
+        return not (schedule.always_retry and state.failures)
+    return not (state.successes or (state.failures and (state.up or schedule.always_retry)))
 
 
 def postpone(schedule: Schedule, state: State, now: float) -> State:

@@ -3,6 +3,11 @@
 """One check: its schedule, state, last attempt, and its timer on the event loop.
 
 Subclasses run the attempts (stream_io.py, script_io.py and others); scheduler.py evaluates the outcomes.
+
+Equal checks run once, in two ways. Those that also have the same schedule and state are one task with several keys, so
+that they cost no more than one. Tasks that differ in schedule or state are siblings: each evaluates for itself, but
+waits for a sibling's running attempt instead of starting another, and takes an outcome that comes shortly before it is
+due. No outcome is kept for later use.
 """
 
 from __future__ import annotations
@@ -12,7 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
 from .protocols.tcp import CONNECTED
-from .scheduler import Schedule, State, next_state, postpone
+from .scheduler import Schedule, State, may_run_early, next_state, postpone
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
@@ -45,19 +50,24 @@ CheckT_co = TypeVar("CheckT_co", bound=NamedCheck, covariant=True)
 
 
 class Task(Generic[CheckT_co]):
-    """One check. Subclasses implement the attempts: `start`, `on_timeout` and `abandon`."""
+    """One check. Subclasses implement the attempts: `start`, `on_timeout` and `abandon`.
 
-    __slots__ = ("check", "context", "key", "last", "loop", "schedule", "started", "state")
+    keys: the owner's keys that it stands for. siblings: the tasks with an equal check, this one among them.
+    """
+
+    __slots__ = ("check", "context", "keys", "last", "loop", "schedule", "siblings", "started", "state")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: CheckT_co, state: State) -> None:
         self.context = context
         self.loop = context.loop
-        self.key = key
+        self.keys = [key]
+        self.siblings: list[Task[CheckT_co]] = [self]
         self.schedule = schedule
         self.check = check
         self.state = state
         self.last: LastAttempt | None = None
         self.started: float | None = None
+        context.tasks[key] = self
         self.wait()
 
     def start(self, now: float) -> None:
@@ -80,10 +90,17 @@ class Task(Generic[CheckT_co]):
 
     def _on_due(self, now: float) -> None:
         suspended = self.context.suspended
-        if suspended is not None and suspended(self.key):
-            self.context.repeating.discard(self.key)
-            self.state = postpone(self.schedule, self.state, now)
-            self.wait()
+        if suspended is not None:
+            resting = [key for key in self.keys if suspended(key)]
+            if resting:
+                task = self.split(resting)
+                self.context.repeating.discard(task)
+                task.state = postpone(task.schedule, task.state, now)
+                task.wait()
+                if task is self:
+                    return
+        if len(self.siblings) > 1 and any(each.started is not None and self._can_use(each) for each in self.siblings):
+            self.context.slots.release(self)  # the sibling passes its outcome on, or calls `wake_siblings`
         elif self.context.slots.acquire(self, self._on_slot_free):
             self.start(now)
 
@@ -99,40 +116,114 @@ class Task(Generic[CheckT_co]):
     def end(self, outcome: Outcome) -> None:
         """Evaluate a finished attempt, schedule the next one, and report changes."""
         now = self.loop.now()
-        before, started = self.state, self.started if self.started is not None else now
-        after = self.state = next_state(self.schedule, before, outcome.ok, started, now)
-        self.last = _last((outcome, now, now - started))
+        last = _last((outcome, now, 0.0 if self.started is None else now - self.started))
         self.context.runs += 1
-        if self.context.failing:
-            self.context.failing.pop(self.key, None)
-        if self.context.repeating and self.key in self.context.repeating:
+        if len(self.siblings) == 1:
+            self._evaluate(last)
+        else:
+            self._share(last)
+
+    def _evaluate(self, last: LastAttempt) -> None:
+        outcome, now, duration = self.last = last
+        context, before = self.context, self.state
+        after = self.state = next_state(self.schedule, before, outcome.ok, now - duration, now)
+        if context.failing:
+            for key in self.keys:
+                context.failing.pop(key, None)
+        if context.repeating and self in context.repeating:
             if outcome.ok and not after.up:  # HTTP_GET needs a run for each url
                 after = self.state = after._replace(due=now)
             else:
-                self.context.repeating.discard(self.key)
+                context.repeating.discard(self)
         self.wait()
-        if self.context.on_attempt is not None:
-            self.context.on_attempt(self.key, after, outcome)
+        if context.on_attempt is not None:
+            for key in self.keys:
+                context.on_attempt(key, after, outcome)
         if outcome is CONNECTED and before.up and before.has_run:
             return  # nothing changed
         if outcome.warning:
-            self.context.warn(self.key, self.check.name, outcome.warning)
+            for key in self.keys:
+                context.warn(key, self.check.name, outcome.warning)
         has_weight = outcome.weight is not None or outcome.delta is not None or outcome.answer is not None
         has_weight = has_weight or (self.schedule.log_all_failures and not outcome.ok and before.up)
         if after.up is not before.up or after.has_run is not before.has_run or has_weight:
-            self.context.on_result(self.key, before, after, outcome)
+            for key in self.keys:
+                context.on_result(key, before, after, outcome)
 
     def postpone(self, error: OSError) -> None:
         """Handle an attempt that could not be made because of this host."""
-        self.context.repeating.discard(self.key)
+        self.context.repeating.discard(self)
         self.context.count_local_error(self.check.name, error)
-        self.context.failing[self.key] = f"{self.check.name}: {error}"
+        self.context.failing.update(dict.fromkeys(self.keys, f"{self.check.name}: {error}"))
         self.state = postpone(self.schedule, self.state, self.loop.now())
         self.wait()
 
     def retire(self) -> None:
         """Remove the check."""
         self.abandon()
-        self.context.repeating.discard(self.key)
+        self.context.repeating.discard(self)
         self.context.slots.release(self)
         self.loop.wake(self, None, self.start)
+        self.siblings.remove(self)
+        if self.started is not None:
+            self.wake_siblings()
+
+    # -- equal checks ----------------------------------------------------------
+
+    def add_keys(self, keys: list[Key]) -> None:
+        """Stand for these keys too."""
+        self.keys += keys
+        self.context.tasks.update(dict.fromkeys(keys, self))
+
+    def add_sibling(self, key: Key, schedule: Schedule, state: State) -> Task[CheckT_co]:
+        """Make a task with the same check."""
+        task = type(self)(self.context, key, schedule, self.check, state)
+        task.siblings = self.siblings
+        self.siblings.append(task)
+        return task
+
+    def split(self, keys: list[Key]) -> Task[CheckT_co]:
+        """The task for exactly these of its keys: a new sibling in the same state, or itself if they are all."""
+        if len(keys) == len(self.keys):
+            return self
+        task = self.add_sibling(keys[0], self.schedule, self.state)
+        task.add_keys(keys[1:])
+        task.last = self.last
+        if self in self.context.repeating:
+            self.context.repeating.add(task)
+        self.keys = [key for key in self.keys if self.context.tasks[key] is self]
+        return task
+
+    def wake_siblings(self) -> None:
+        """Let the siblings that waited for this task's attempt, and got no outcome, make their own."""
+        now = self.loop.now()
+        for task in self.siblings:
+            if task.started is None and task.state.due <= now and task not in self.context.slots.waiting:
+                task.wait()
+
+    def _can_use(self, source: Task[CheckT_co]) -> bool:
+        """Whether the present attempt of `source` asks what this task would ask now."""
+        repeating, suspended = self.context.repeating, self.context.suspended
+        return (
+            self.started is None
+            and self.state.step == source.state.step
+            and (self not in repeating or source in repeating)  # else it may have begun while this host was cut off
+            and (suspended is None or not any(map(suspended, self.keys)))
+        )
+
+    def _share(self, last: LastAttempt) -> None:
+        """Evaluate an attempt here, and in each sibling that is due or would be due before the next attempt."""
+        others = [task for task in self.siblings if task is not self and task._can_use(self)]  # noqa: SLF001
+        self._evaluate(last)
+        next_attempt = self.state.due
+        alike = {(self.schedule, self.state, self in self.context.repeating): self}
+        for task in sorted(others, key=lambda each: each.state.due):
+            due = task.state.due
+            if due <= last.at or (due < next_attempt and may_run_early(task.schedule, task.state)):
+                task._evaluate(last)  # noqa: SLF001
+                first = alike.setdefault((task.schedule, task.state, task in self.context.repeating), task)
+                if first is not task:
+                    first.add_keys(task.keys)
+                    task.retire()
+            next_attempt = min(next_attempt, task.state.due)
+        self.wake_siblings()

@@ -128,6 +128,7 @@ def _schedule(real: Real, declared: model.Check) -> Schedule:
         ),
         declared.connects or 0 if isinstance(declared, model.StreamCheck) else 0,
         isinstance(declared, model.SmtpCheck),
+        timing.rise,
     )
 
 

@@ -98,7 +98,7 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
     interval = track_check.interval(block)
     real = Real(document, *track_check.as_servers(block), None)
     for _key, (own, check) in checks_of(real, block.name, "", {}):
-        times = {"delay_loop": interval, "delay_before_retry": interval, "warmup": 0.0}
+        times = {"delay_loop": interval, "delay_before_retry": interval, "warmup": 0.0, "rise": 1}
         schedule = replace(own, retry=0, alpha=False, fast_recovery=True, from_start=True, always_retry=False, **times)  # type: ignore[arg-type]
         yield NetworkCondition(check.name, schedule, check)
 

@@ -31,7 +31,7 @@ def run_checks_once(document: model.Document) -> dict[CheckKey, Outcome]:
         if len(outcomes) == len(scheduled):
             loop.stop()
 
-    runner = Runner(loop, on_result, lambda: 0.0)
+    runner = Runner(loop, on_result, lambda: 0.0, merge=True)
     checks = plan_checks.plan(document, default_user(document)).checks
     scheduled = {key: (_ONCE, check) for key, (_schedule, check) in checks.items()}
     if scheduled:

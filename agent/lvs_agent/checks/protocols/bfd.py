@@ -37,7 +37,7 @@ class BfdTask(Task[BfdCheck]):
 
     def on_timeout(self, _now: float) -> None:
         """Not used: there is no time limit."""
-        raise AssertionError(self.key)
+        raise AssertionError(self.keys)
 
     def abandon(self) -> None:
         """Nothing is in progress."""

@@ -33,6 +33,7 @@ class Check(Declared):
     delay_loop: float | None = key(Seconds(0.000001), "seconds between checks")
     alpha: bool | None = key(OnOff(), "down until the first check succeeds")
     log_all_failures: bool | None = key(OnOff(), "log every failure")
+    rise: int | None = key(Int(1, 1000), "successes in a row until a failed server is up again", default=1, agent=True)
 
 
 @declared

@@ -6,7 +6,7 @@
 
 These are pure functions of the model. Instances inherit from global_defs. A check inherits from its real server, and
 that from its virtual server. Mistakes are not reported here but in conf/rules/: an invalid combination gives the
-values that keepalived would use.
+values that keepalived would use. Long because it has the defaults of all blocks, with a few lines for each.
 """
 
 from __future__ import annotations
@@ -47,6 +47,7 @@ class Timing:
     delay_before_retry: float
     connect_timeout: float
     alpha: bool
+    rise: int = 1
 
 
 def global_defs(document: model.Document) -> model.GlobalDefs:
@@ -343,6 +344,7 @@ def timing(virtual_server: model.VirtualServer, real_server: model.RealServer, c
         ),
         connect_timeout=connect_timeout(virtual_server, real_server, check),
         alpha=_first(check.alpha, real_server.alpha, virtual_server.alpha, otherwise=False),
+        rise=_first(check.rise, real_server.rise, virtual_server.rise, otherwise=1),
     )
 
 

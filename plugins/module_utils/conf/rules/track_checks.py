@@ -19,7 +19,13 @@ if TYPE_CHECKING:
 
 _UNIT_NAME = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\@-]+)?\Z")
 _OTHER_KEYWORD = {model.MiscCheck: "track_script", model.FileCheck: "track_file", model.BfdCheck: "track_bfd"}
-_REPLACED = {"retry": "fall", "delay_before_retry": "interval", "delay_loop": "interval", "alpha": "init_fail"}
+_REPLACED = {
+    "retry": "fall",
+    "delay_before_retry": "interval",
+    "delay_loop": "interval",
+    "alpha": "init_fail",
+    "rise": "rise",
+}
 _CHECK_RULES = (
     checks.sources_fit,
     checks.expressions_are_valid,
