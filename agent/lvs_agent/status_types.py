@@ -133,20 +133,28 @@ class Server(_Server, total=False):
 
     load: Load
     runtime_weight: int
+    backup: bool
 
 
 SorryServer = TypedDict("SorryServer", {"name": str, "in": bool})
 
 
-class Pool(TypedDict):
-    """A virtual server without its real servers."""
+BackupPool = TypedDict("BackupPool", {"in": bool, "threshold": int})
 
+
+class _Pool(TypedDict):
     name: str
     quorum: int
     hysteresis: int
     quorum_up: bool
     weight_sum: int
     sorry_server: SorryServer | None
+
+
+class Pool(_Pool, total=False):
+    """A virtual server without its real servers. `backup_pool`: only if some of these have `backup`."""
+
+    backup_pool: BackupPool
 
 
 class Service(Pool):

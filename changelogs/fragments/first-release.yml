@@ -22,6 +22,7 @@ major_changes:
     ``lvs-agent convert`` reads the files of ldirectord, heartbeat, piranha and ipvsadm, and turns keepalived.conf into the
     description.
   - "``lvs-agent weight`` and the playbook ``weight`` set the weight of a real server at run time, until it is reset."
+  - Checked backup servers (``backup_real_server``) take over when too many real servers fail, before the sorry server.
 breaking_changes:
   - >-
     For users of an earlier commit - a master repeats its gratuitous ARP every 5 seconds. ``garp_master_refresh 0`` turns that off.

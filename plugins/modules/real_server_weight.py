@@ -89,7 +89,7 @@ def list_places_of_file() -> list[plan.Place]:
     return [
         (None, plan.format_server(str(ipaddress.ip_address(real.address)), real.port or block.port or 0))
         for block in (document.virtual_servers if document else ())
-        for real in block.real_servers
+        for real in block.all_servers
     ]
 
 

@@ -180,7 +180,7 @@ def _from_keepalived(views: Mapping[str, View], directors: list[str], findings: 
     services: set[str] = set()
     for host, director in adopted.items():
         for block in director.document.virtual_servers:
-            servers |= {server.address for server in block.real_servers}
+            servers |= {server.address for server in block.all_servers}
             services |= {block.address} if block.address else set()
         findings += director.findings
         if "ldirectord" in views[host]["running"]:

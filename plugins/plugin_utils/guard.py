@@ -201,6 +201,8 @@ def kernel_diff(
 def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]) -> bool:
     """Whether a server has active connections and gets no clients under `new`. counts: as for `kernel_diff`."""
     busy = {name for name, (active, _inactive) in counts.items() if active}
+    if busy and any(server.backup_real_servers for server in new.virtual_servers):
+        return True  # which of two pools gets clients follows from the table
     servers = expected(new, "").servers if busy else {}
     return bool(busy - {f"{service} -> {server}" for service, names in servers.items() for server in names})
 

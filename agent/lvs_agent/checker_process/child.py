@@ -170,7 +170,7 @@ def run(
             messages.VrrpStates: lambda message: checker.on_vrrp_states(message.states),
             messages.AskSettled: answer_settled,
             messages.AskQuorums: lambda message: channel.send(
-                messages.Quorums({n: n in checker.states and checker.states[n].quorum_up for n in message.services})
+                messages.Quorums({n: _has_quorum(checker.states.get(n)) for n in message.services})
             ),
             messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },
@@ -237,7 +237,19 @@ class Checker:
 
     def _apply_requests(self) -> None:
         """Bring the plan in line with what operators have asked for."""
-        self.plan = requested.with_weights(self.plan, self.weights.overrides)
+        now = self.drains.clock()
+        self.plan = requested.with_drains(
+            requested.with_weights(self.plan, self.weights.overrides),
+            lambda address, port: self.drains.is_expired(address, port, now) is not None,
+        )
+
+    def _follow_requests(self) -> None:
+        """Apply changed requests and waiting verdicts. Backup servers may then take over or give way."""
+        self._apply_requests()
+        for name, service in self.plan.services.items():
+            if service.pool.failover_threshold is not None:
+                self._verdicts.setdefault(name, [])
+        self._apply_verdicts()
 
     def start(self, resume: Mapping[str, str]) -> None:
         """Adopt the kernel's table, bring it up to date and start the checks. Services of the previous checker that the
@@ -493,12 +505,12 @@ class Checker:
         ]
 
     def _on_weights_changed(self) -> None:
-        self._apply_requests()
+        self._follow_requests()
         self._sync_table()
 
     def _on_drains_changed(self, is_restored: IsRestored) -> None:
         """Update the table after drains changed, and begin the slow start of servers that serve again."""
-        self._apply_verdicts()
+        self._follow_requests()
         now = self.loop.now()
         for name, service in self.plan.services.items():
             if service.pool.slow_start:
@@ -582,6 +594,8 @@ class Checker:
         if state is not None:
             self.states[key.service] = state
             self._load_changed.add(key.service)
+            if self.plan.services[key.service].pool.failover_threshold is not None:
+                self._verdicts.setdefault(key.service, [])  # an agent can drain the last server of a pool
             self.loop.wake("verdicts", max(self.loop.now(), self._next_update), self._on_verdicts)
         return verdict_unchanged
 
@@ -703,6 +717,11 @@ class Checker:
         now = self.loop.now()
         self._next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
         return change_count
+
+
+def _has_quorum(state: pool_state.State | None) -> bool:
+    """For `quorum_of`. Serving backup servers count, or the instance would give up the address that they serve."""
+    return state is not None and (state.quorum_up or state.backup_in)
 
 
 def _takes_connections(entries: Iterable[Entry]) -> bool:

@@ -37,8 +37,8 @@ class Loads:
     ) -> pool_state.State:
         """Start with the shares in the kernel's table, so that a restart changes no weight. 0: it is drained."""
         for server, share in shares.items():
-            if not state.server_states[server].up:
-                continue  # then 0 is the weight of a failed server
+            if not state.server_states[server].up or service.pool.by_key[server].backup is not state.backup_in:
+                continue  # then 0 is the weight of a failed or idle server
             load = weights.Load(share, share, answered_at=now) if share else weights.Load(drain=True, answered_at=now)
             self._loads[service.name, server] = load
             state = pool_state.with_load(state, server, weights.LoadEffect(load.applied, load.drain))

@@ -161,7 +161,9 @@ def script_of(service: Service, effect: events.Effect) -> model.Script | None:
         return service.block.quorum_up
     if isinstance(effect, events.QuorumDown):
         return service.block.quorum_down
-    return None
+    if isinstance(effect, events.BackupIn):
+        return service.block.failover_up
+    return service.block.failover_down if isinstance(effect, events.BackupOut) else None
 
 
 def line_of(service: Service, effect: events.Effect) -> str | None:

@@ -70,11 +70,12 @@ def _service(
         key = server.key
         slow = key in state.slow_starts and now < state.slow_starts[key] + pool.slow_start
         override = "" if server.override is None else f'"runtime_weight":{server.override},'
+        backup = '"backup":true,' if server.backup else ""
         servers.append(
             f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
             f'"held":{_JSON_BOOLEANS[key in state.held]},"slow_start":{_JSON_BOOLEANS[slow]},'
             f'"configured_weight":{server.weight},"weight":{weights.get(key, "null")},'
-            f"{override}{_load(service, str(key), loads)}"
+            f"{backup}{override}{_load(service, str(key), loads)}"
             f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
         )
     head: Pool = {
@@ -85,6 +86,8 @@ def _service(
         "weight_sum": state.sum,
         "sorry_server": None if pool.sorry is None else {"name": str(pool.sorry), "in": state.sorry_in},
     }
+    if pool.failover_threshold is not None:
+        head["backup_pool"] = {"in": state.backup_in, "threshold": pool.failover_threshold}
     return f'{_json(head)[:-1]},"servers":[{",".join(servers)}]}}'
 
 
@@ -144,5 +147,7 @@ def describe(service: Service, effect: pool_events.Effect) -> tuple[object, ...]
         return events.QUORUM_UP, name, effect.sum, effect.threshold
     if isinstance(effect, pool_events.QuorumDown):
         return events.QUORUM_DOWN, name, effect.sum, effect.threshold
+    if isinstance(effect, (pool_events.BackupIn, pool_events.BackupOut)):
+        return events.BACKUP_POOL, name, "take over" if isinstance(effect, pool_events.BackupIn) else "give way"
     word = "takes over" if isinstance(effect, pool_events.SorryIn) else "is not needed any more"
     return events.SORRY_SERVER, service.pool.sorry, name, word

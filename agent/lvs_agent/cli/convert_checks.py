@@ -39,7 +39,7 @@ def compare(files: Sequence[tuple[str, str]], *, keepalived: bool) -> Comparison
         new_outcomes = run_checks_once(document)
         for block in document.virtual_servers:
             service = plan_checks.service_name(block)
-            for real in block.real_servers:
+            for real in block.all_servers:
                 server = plan_checks.server_name(block, real.address, effective.real_server_port(block, real))
                 outcomes = [
                     outcome for key, outcome in new_outcomes.items() if (key.service, key.server) == (service, server)

@@ -206,6 +206,8 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     kind = "good" if alive == len(servers) else "doubt" if alive else "bad"
     count = screen.paint(f"{alive} of {len(servers)} up", kind)
     quorum = "" if service["quorum_up"] else screen.paint("  no quorum", "bad")
+    if "backup_pool" in service and service["backup_pool"]["in"]:
+        quorum += screen.paint("  the backup servers serve", "doubt")
     yield f"{screen.paint(service['name'], 'head')}  {count}{quorum}"
     rows = [_server(server, drained) for server in servers]
     sorry = service["sorry_server"]
@@ -224,7 +226,7 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
             weight += f", {load['weight']} by its agent"
     if "runtime_weight" in server:
         weight += f" (set at run time; the file has {server['configured_weight']})"
-    notes, waiting = [], []
+    notes, waiting = ["backup server"] if server.get("backup") else [], []
     for check in server["checks"]:
         if "text" in check:
             notes.append(f"{check['check']} {check['text']}, {duration(check['age'])} ago")

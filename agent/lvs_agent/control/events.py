@@ -104,6 +104,9 @@ SORRY_SERVER = _event(
     "sorry server %s of %s %s",
     "sorry_server virtual_server what",
 )
+BACKUP_POOL = _event(
+    "backup-pool", "c4a95f3e1d7b4e0c9b62d8f07a3e5c14", "the backup servers of %s %s", "virtual_server what"
+)
 TABLE_REPAIRED = _event(
     "table-repaired",
     "2d4579fe90cf4f1da7e3deeab99a14f8",

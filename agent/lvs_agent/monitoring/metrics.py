@@ -348,6 +348,22 @@ FAMILIES: tuple[Family, ...] = (
             ((each["name"],), float(each["sorry_server"]["in"])) for each in _services(s) if each["sorry_server"]
         ),
     ),
+    Family(
+        "backup_pool_in",
+        "gauge",
+        "1 while the backup servers serve in place of the primary ones.",
+        ("virtual_server",),
+        lambda s: (
+            ((each["name"],), float(each["backup_pool"]["in"])) for each in _services(s) if "backup_pool" in each
+        ),
+    ),
+    Family(
+        "real_server_backup",
+        "gauge",
+        "1 for each backup server.",
+        _SERVER,
+        _servers(lambda r: 1.0 if r.get("backup") else None),
+    ),
     Family("real_server_up", "gauge", "1 while no check is failed.", _SERVER, _servers(lambda r: float(r["alive"]))),
     Family(
         "real_server_weight",

@@ -15,7 +15,7 @@ from ..problem import CRITICAL, SEVERITIES, WARNING, Problem
 from . import status_tracking
 
 if TYPE_CHECKING:
-    from ..status_types import Checker, Peers
+    from ..status_types import Checker, Peers, Service
 
 
 def collect(status: Mapping[str, Any], reported: Iterable[Problem] = ()) -> list[Problem]:
@@ -122,8 +122,22 @@ def _of_checker(status: Mapping[str, Any]) -> Iterator[Problem]:
             text = f"the router {router} gets no routes: its BGP session is in state {state}"
             yield Problem("bgp-session-down", CRITICAL, router, f"{text}; birdc show protocols all")
     for service in checker.get("services", ()):
-        name, servers = service["name"], service["servers"]
-        if servers and not any(server["alive"] for server in servers):
-            yield Problem("all-servers-down", CRITICAL, name, f"{name}: every server is down")
-        elif not service["quorum_up"]:
-            yield Problem("no-quorum", CRITICAL, name, f"{name}: no quorum")
+        yield from _of_service(service)
+
+
+def _of_service(service: Service) -> Iterator[Problem]:
+    name = service["name"]
+    primaries = [server["alive"] for server in service["servers"] if not server.get("backup")]
+    backups = [server["alive"] for server in service["servers"] if server.get("backup")]
+    if "backup_pool" in service and service["backup_pool"]["in"]:
+        text = f"{name}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
+        yield Problem("backup-pool-serves", WARNING, name, text)
+    elif primaries and not any(primaries):
+        text = (
+            "every primary server is down, and no backup server can serve" if any(backups) else "every server is down"
+        )
+        yield Problem("all-servers-down", CRITICAL, name, f"{name}: {text}")
+    elif not service["quorum_up"]:
+        yield Problem("no-quorum", CRITICAL, name, f"{name}: no quorum")
+    elif backups and not any(backups):
+        yield Problem("backup-pool-down", WARNING, name, f"{name}: every backup server is down")

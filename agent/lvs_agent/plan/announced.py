@@ -20,7 +20,9 @@ if TYPE_CHECKING:
     from .checks import Service
 
 PREFERRED, LAST_RESORT = 100, 200
-"""The metrics: every virtual server of the address has its quorum; or only some have, or a sorry server answers."""
+"""The metrics: every virtual server of the address has its quorum; or only some have, or a sorry or backup server
+answers.
+"""
 PROTOCOL = 76
 """The protocol number of all these routes, by which the agent knows its own (/etc/iproute2/rt_protos has no such)."""
 BLACKHOLE, LOCAL, LOCAL_TABLE = 6, 2, 255  # RTN_BLACKHOLE, RTN_LOCAL, RT_TABLE_LOCAL
@@ -42,7 +44,7 @@ def metrics(services: Iterable[tuple[Service, pool_state.State]]) -> dict[str, i
     for service, state in services:
         for place in service.services:
             if place.key.address:
-                standings.setdefault(place.key.address, []).append((state.quorum_up, state.sorry_in))
+                standings.setdefault(place.key.address, []).append((state.quorum_up, state.sorry_in or state.backup_in))
     return {address: _metric(states) for address, states in standings.items()}
 
 

@@ -53,7 +53,7 @@ def checked(document: model.Document) -> frozenset[str]:
     """The sessions that BFD_CHECKs use."""
     if not document.bfd_instances:
         return frozenset()
-    servers = (server for block in document.virtual_servers for server in block.real_servers)
+    servers = (server for block in document.virtual_servers for server in block.all_servers)
     checks = (check for server in servers for check in server.checks)
     return frozenset(check.name for check in checks if isinstance(check, model.BfdCheck) and check.name is not None)
 

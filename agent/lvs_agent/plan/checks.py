@@ -41,7 +41,7 @@ class Service:
     """One virtual_server: its unique name, its block, its services in the kernel, its pool.
 
     destinations: by server key, with the configured weight; DR and TUN servers have the service's port. real_servers:
-    the blocks by server key, for notifications. paths: the private services for data_path checks.
+    the blocks by server key, backup servers included. paths: the private services for data_path checks.
     """
 
     name: str
@@ -200,7 +200,18 @@ def known_up(
         serves = weight is not None and (weight > 0 or drained is False or not server.inhibit or not expected.weight)
         is_up[str(server.key)] = serves or bool(drained)
         has_configured_server = has_configured_server or weight is not None
-    return is_up if has_configured_server or not weights_in_table or is_sorry_active(service, current) else None
+    if not has_configured_server and weights_in_table and not is_sorry_active(service, current):
+        return None
+    return is_up if service.pool.failover_threshold is None else _with_idle_backups(service, is_up, current)
+
+
+def _with_idle_backups(service: Service, is_up: dict[str, bool], current: ipvs.Table) -> dict[str, bool]:
+    """The table says nothing about backup servers that are not needed, so these begin as at a first start."""
+    assumed = {**is_up, **{str(each.key): not each.alpha_checks for each in service.pool.servers if each.backup}}
+    all_up = {**is_up, **{str(each.key): True for each in service.pool.servers if each.backup}}
+    failed, had_quorum = failed_checks(service, all_up), not is_sorry_active(service, current)
+    is_needed = pool_state.initial_state(service.pool, failed, had_quorum=had_quorum)[0].backup_in
+    return is_up if is_needed else assumed
 
 
 def has_agent(service: Service, server: str) -> bool:
@@ -278,7 +289,7 @@ def _service(
         weight = effective.weight(outer, real_server)
         destinations[key] = ipvs.Destination(real_server.address, shared.port, weight=weight, **shared.destination)
         if checks is None:
-            servers.append(pool_state.Server(key, weight, shared.inhibit))
+            servers.append(pool_state.Server(key, weight, shared.inhibit, backup=shared.backup))
             continue
         mark = plan_paths.data_path_mark(name, key, marks) if shared.data_path else 0
         own = dict(checks_of(Real(document, outer, real_server, script_user, mark), name, key, shared.schedules))
@@ -290,7 +301,7 @@ def _service(
             paths += private
             marks.update(entry.service.key.fwmark for entry in private)
         alpha = frozenset([key for key, (schedule, _check) in own.items() if schedule.alpha]) or pool_state.NO_CHECKS
-        servers.append(pool_state.Server(key, weight, shared.inhibit, frozenset(own), alpha))
+        servers.append(pool_state.Server(key, weight, shared.inhibit, frozenset(own), alpha, backup=shared.backup))
     if not servers or not services:
         return None
     sorry = _sorry(block, destinations)
@@ -306,13 +317,14 @@ def _service(
         block.floor or 0,
         block.slow_start or 0.0,
         next(filter(None, map(_load_settings, blocks)), None),
+        (block.failover_threshold or 100) if servers[-1].backup else None,
     )
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths))
 
 
 def _load_settings(block: model.VirtualServer) -> weights.LoadSettings | None:
     """How weights follow the load agents; None if the block has none."""
-    if block.agent_check is None and all(real.agent_check is None for real in block.real_servers):
+    if block.agent_check is None and all(real.agent_check is None for real in block.all_servers):
         return None
     defaults = weights.LoadSettings()
 
@@ -371,7 +383,7 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
     )
     for block in document.virtual_servers:
         valid_block = None
-        for real_server in block.real_servers:
+        for real_server in block.all_servers:
             settings = real_server.settings()
             if settings == valid_block:
                 continue

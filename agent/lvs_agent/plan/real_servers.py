@@ -7,6 +7,7 @@ It is computed once for consecutive servers with the same settings, which are mo
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -23,8 +24,11 @@ if TYPE_CHECKING:
 class Shared:
     """destination: keyword arguments for ipvs.table.Destination. schedules: filled by checkers.checks_of."""
 
-    def __init__(self, first: model.VirtualServer, block: model.VirtualServer, server: model.RealServer) -> None:
+    def __init__(
+        self, first: model.VirtualServer, block: model.VirtualServer, server: model.RealServer, *, backup: bool
+    ) -> None:
         """first: the first virtual_server block of the service. block: the one that contains the server."""
+        self.backup = backup
         self.port = effective.real_server_port(first, server)
         self.destination: dict[str, Any] = {
             "upper": server.uthreshold or 0,
@@ -41,11 +45,11 @@ class Shared:
 def with_shared(
     blocks: Sequence[model.VirtualServer],
 ) -> Iterator[tuple[model.VirtualServer, model.RealServer, Shared]]:
-    """The real servers of all blocks for one service, each with its block."""
-    for block in blocks:
+    """The real servers of all blocks for one service, then their backup servers, each with its block."""
+    for backup, block in itertools.product((False, True), blocks):
         previous = None
-        for server in block.real_servers:
+        for server in block.backup_real_servers if backup else block.real_servers:
             settings = server.settings()
             if settings != previous:
-                previous, shared = settings, Shared(blocks[0], block, server)
+                previous, shared = settings, Shared(blocks[0], block, server, backup=backup)
             yield block, server, shared

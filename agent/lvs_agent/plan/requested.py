@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Callable
 
 from ..pool.overrides import Overrides, find_weight
 
@@ -16,6 +16,23 @@ if TYPE_CHECKING:
 def with_weights(planned: Plan, overrides: Overrides) -> Plan:
     """The plan with exactly these weights in place of the file's. Unaffected services stay the same objects."""
     return replace(planned, services={name: _with_weights(each, overrides) for name, each in planned.services.items()})
+
+
+def with_drains(planned: Plan, is_drained: Callable[[str, int], bool]) -> Plan:
+    """The plan in which pools with backup servers know their drained servers. is_drained: by address and port."""
+    services = {name: mark_drained(each, is_drained) for name, each in planned.services.items()}
+    return replace(planned, services=services)
+
+
+def mark_drained(service: Service, is_drained: Callable[[str, int], bool]) -> Service:
+    """As `with_drains`, for one service; the same object if nothing changes."""
+    if service.pool.failover_threshold is None:
+        return service
+    servers = tuple(
+        replace(server, drained=is_drained(*service.destinations[str(server.key)].key))
+        for server in service.pool.servers
+    )
+    return service if servers == service.pool.servers else replace(service, pool=replace(service.pool, servers=servers))
 
 
 def _with_weights(service: Service, overrides: Overrides) -> Service:

@@ -128,7 +128,10 @@ class _Scripts:
 
     def filter_virtual_server(self, block: model.VirtualServer) -> model.VirtualServer:
         """A virtual server and its real servers with runnable scripts only."""
-        block = self.filter_block(block, ("quorum_up", "quorum_down"))
+        block = self.filter_block(block, ("quorum_up", "quorum_down", "failover_up", "failover_down"))
+        backups = tuple(self._server(each) for each in block.backup_real_servers)
+        if not _unchanged(backups, block.backup_real_servers):
+            block = replace(block, backup_real_servers=backups)
         servers = tuple(self._server(each) for each in block.real_servers)
         return block if _unchanged(servers, block.real_servers) else replace(block, real_servers=servers)
 

@@ -107,7 +107,7 @@ def mark_family(block: model.VirtualServer) -> int:
     """The family of a firewall mark: ip_family, else that of the servers without TUN, else that of all servers."""
     if block.ip_family is not None:
         return AF_INET6 if block.ip_family == "inet6" else AF_INET
-    servers = [(effective.forwarding(block, item).method, _family(item.address)) for item in block.real_servers]
+    servers = [(effective.forwarding(block, item).method, _family(item.address)) for item in block.all_servers]
     if block.sorry_server is not None:
         servers.append((effective.sorry_forwarding(block).method, _family(block.sorry_server.address)))
     plain = [family for method, family in servers if method != "TUN"]

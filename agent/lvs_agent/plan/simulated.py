@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Computes a virtual server's table after real servers are drained, fail, are added or change weights. Pure.
 
-It uses the real pool code, including quorum, sorry server, floor and inhibit_on_failure.
+It uses the real pool code, including quorum, backup servers, sorry server, floor and inhibit_on_failure.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from ..network import format_endpoint
 from ..pool import state as pool_state
 from ..simulate import outcome, servers
 from .checks import Service, destination_in, entries_of, server_name
+from .requested import mark_drained
 
 _EVERYWHERE: dict[int, str] = {AF_INET: "0.0.0.0/0", AF_INET6: "2000::/3"}
 _FIRST_PORT, _PORTS = 32768, 28232
@@ -93,6 +94,8 @@ class _Simulation:
 
     def after(self, before: pool_state.State) -> pool_state.State:
         """The pool after all events."""
+        drained = {self.service.destinations[key].key for key in self.drained}
+        self.service = mark_drained(self.service, lambda address, port: (address, port) in drained)
         state, _effects = pool_state.initial_state(self.service.pool, {}, had_quorum=before.quorum_up)
         down = [pool_state.Verdict(key, "", up=False) for key in self.failed]
         return pool_state.step(self.service.pool, state, down)[0]
@@ -110,6 +113,8 @@ def change(service: Service, events: Sequence[Event]) -> Changed | None:
     if events and not applied:
         return None
     after = simulation.after(before)
+    if after.backup_in and not before.backup_in:
+        simulation.notes.append("the backup servers take over: all clients go to them")
     if after.sorry_in and not before.sorry_in:
         simulation.notes.append("the quorum is lost: all clients go to the sorry server")
     current = servers.update_list((), _desired_servers(service, before, ()))

@@ -64,5 +64,25 @@ class SorryOut(NamedTuple):
     """The sorry server is not needed any more."""
 
 
-Effect = Union[ServerUp, ServerDown, ServerHeld, ServerFree, WeightChanged, QuorumUp, QuorumDown, SorryIn, SorryOut]
+class BackupIn(NamedTuple):
+    """The backup servers take over; failover_up follows."""
+
+
+class BackupOut(NamedTuple):
+    """The backup servers give way; failover_down follows."""
+
+
+Effect = Union[
+    ServerUp,
+    ServerDown,
+    ServerHeld,
+    ServerFree,
+    WeightChanged,
+    QuorumUp,
+    QuorumDown,
+    SorryIn,
+    SorryOut,
+    BackupIn,
+    BackupOut,
+]
 """One change to report, in order. The table itself follows from `table_entries`."""

@@ -9,6 +9,10 @@ the sorry server or, without one, the servers that are up.
 Two options that keepalived does not have, both off by default. floor: the number of servers that stay in the table even
 if their checks fail; such a server is held: it counts as up until enough others are. slow_start: the seconds in which
 the weight of a server that recovers or is undrained grows from a small share to the full value.
+
+Backup servers count for neither quorum nor floor. While they take over (backup.py), the table has only them.
+
+Long because each of these rules depends on the running sums of one update.
 """
 
 from __future__ import annotations
@@ -22,8 +26,11 @@ from typing import (
     NamedTuple,
 )
 
+from . import backup
 from . import weights as slow_start
 from .events import (
+    BackupIn,
+    BackupOut,
     Effect,
     QuorumDown,
     QuorumUp,
@@ -47,7 +54,8 @@ NO_CHECKS: frozenset[Hashable] = frozenset()
 @dataclass(frozen=True)
 class Server:
     """A server of the pool. inhibit: weight 0 instead of removal when down. alpha_checks: checks that count as failed
-    until they succeed. override: the weight that an operator has set at run time (overrides.py).
+    until they succeed. override: the weight that an operator has set at run time (overrides.py). drained:
+    only set in a pool with backup servers; the drains themselves are applied to the finished table.
     """
 
     key: Hashable
@@ -56,6 +64,8 @@ class Server:
     checks: frozenset[Hashable] = NO_CHECKS
     alpha_checks: frozenset[Hashable] = NO_CHECKS
     override: int | None = None
+    backup: bool = False
+    drained: bool = False
 
     @property
     def full_weight(self) -> int:
@@ -78,6 +88,8 @@ class Pool:
     slow_start: float = 0.0
     load_settings: LoadSettings | None = None
     """How weights follow the servers' load agents; None: there are no agents."""
+    failover_threshold: int | None = None
+    """The percentage of failed primary servers at which the backup servers take over; None: there are none."""
 
     @cached_property
     def by_key(self) -> Mapping[Hashable, Server]:
@@ -111,7 +123,7 @@ class ServerState(NamedTuple):
 class State:
     """The state of a pool. server_states: by key. sum: the weights of the servers that are up. held: failed servers
     kept by the floor, the longest held first. slow_starts: when each server's slow start began. loads: the effect of
-    the load agents on the weights.
+    the load agents on the weights. backup_in: the backup servers serve.
     """
 
     server_states: Mapping[Hashable, ServerState] = field(default_factory=dict)
@@ -121,6 +133,7 @@ class State:
     held: tuple[Hashable, ...] = ()
     slow_starts: Mapping[Hashable, float] = field(default_factory=dict)
     loads: Mapping[Hashable, LoadEffect] = field(default_factory=dict)
+    backup_in: bool = False
 
 
 class Verdict(NamedTuple):
@@ -167,7 +180,9 @@ def step(pool: Pool, state: State, verdicts: Iterable[Verdict], now: float = 0.0
 
 
 def with_load(state: State, server: Hashable, load: LoadEffect) -> State:
-    """The pool after a load agent's answer changed its server's weight or limit."""
+    """The pool after a load agent's answer changed its server's weight or limit. A `step` has to follow if there are
+    backup servers.
+    """
     return replace(state, loads={**state.loads, server: load})
 
 
@@ -202,9 +217,12 @@ def reload(
         server_states[server.key] = ServerState(failed_checks.get(server.key, NO_CHECKS), deltas)
     sorry_in = old.sorry_in and pool.sorry is not None and (old_pool is None or old_pool.sorry == pool.sorry)
     held = tuple(key for key in old.held if pool.floor and key in server_states and not server_states[key].up)
+    held = tuple(key for key in held if not pool.by_key[key].backup)
     slow_starts = old.slow_starts if pool.slow_start else {}
     loads = old.loads if pool.load_settings is not None else {}
-    update = _Update(pool, server_states, State({}, 0, old.quorum_up, sorry_in, held, slow_starts, loads))
+    update = _Update(
+        pool, server_states, State({}, 0, old.quorum_up, sorry_in, held, slow_starts, loads, old.backup_in)
+    )
     counted_as_up = {key: server_state.up or key in old.held for key, server_state in old.server_states.items()}
     update.effects += [ServerDown(key) for key, was_up in counted_as_up.items() if was_up and key not in server_states]
     counted_as_up = {
@@ -236,9 +254,8 @@ def removal_effects(pool: Pool, state: State) -> tuple[Effect, ...]:
 
 
 def _server_downs(state: State) -> tuple[Effect, ...]:
-    return tuple(
-        ServerDown(key) for key, server_state in state.server_states.items() if server_state.up or key in state.held
-    )
+    up = (key for key, server_state in state.server_states.items() if server_state.up or key in state.held)
+    return (*map(ServerDown, up), *([BackupOut()] if state.backup_in else ()))
 
 
 def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry, ...]:
@@ -249,7 +266,7 @@ def table_entries(pool: Pool, state: State, now: float = 0.0) -> tuple[PoolEntry
         server_state = state.server_states[server.key]
         if server.key == pool.sorry and state.sorry_in:
             continue
-        if (server_state.up or server.key in held) and not state.sorry_in:
+        if (server_state.up or server.key in held) and not state.sorry_in and server.backup is state.backup_in:
             load = state.loads.get(server.key)
             weight = server_state.table_weight(server)
             weight = weight if load is None else load.weight(weight)
@@ -289,10 +306,13 @@ class _Update:
         self.servers = pool.by_key
         self.server_states = dict(server_states)
         self.quorum_up = state.quorum_up
-        self.sorry_in = state.sorry_in
+        self.before = state
+        # Until `result`, this is what it would be without backup servers.
+        self.sorry_in = state.sorry_in or (state.backup_in and not state.quorum_up and pool.sorry is not None)
         self.now = now
         self.held = OrderedDict.fromkeys(state.held)
-        self.up_count = sum(1 for server_state in self.server_states.values() if server_state.up) if pool.floor else 0
+        primaries = (server.key for server in pool.servers if not server.backup)
+        self.up_count = sum(self.server_states[key].up for key in primaries) if pool.floor else 0
         self.slow_starts = dict(finish_slow_start(pool, state, now).slow_starts)
         self.loads = state.loads
         self.effects: list[Effect] = []
@@ -306,7 +326,8 @@ class _Update:
 
     def share(self, key: Hashable) -> int:
         """Its contribution to the sum of weights."""
-        return self.server_states[key].weight(self.servers[key]) if self.counts_as_up(key) else 0
+        server = self.servers[key]
+        return self.server_states[key].weight(server) if self.counts_as_up(key) and not server.backup else 0
 
     def release_held(self) -> None:
         """Release held servers that the floor no longer needs, the longest held first."""
@@ -344,8 +365,8 @@ class _Update:
         after = ServerState(failed, tuple(item for item in deltas.items() if item[1]))
         share = self.share(key)
         self.server_states[key] = after
-        self.up_count += after.up - before.up
-        floor_applied = bool(self.pool.floor) and self._apply_floor(key, before, after)
+        self.up_count += 0 if server.backup else after.up - before.up
+        floor_applied = bool(self.pool.floor) and not server.backup and self._apply_floor(key, before, after)
         self.sum += self.share(key) - share
         if floor_applied:
             pass
@@ -391,4 +412,26 @@ class _Update:
         }
         loads = self.loads and {key: load for key, load in self.loads.items() if key in self.server_states}
         state = State(self.server_states, self.sum, self.quorum_up, self.sorry_in, tuple(self.held), slow_starts, loads)
-        return state, tuple(self.effects)
+        if self.pool.failover_threshold is None and not self.before.backup_in:
+            return state, tuple(self.effects)
+        return _choose_servers(self.pool, self.before, state, self.effects)
+
+
+def _choose_servers(
+    pool: Pool, before: State, state: State, effects: Iterable[Effect]
+) -> tuple[State, tuple[Effect, ...]]:
+    """Let the backup servers take over or give way. state, effects: as they would be without backup servers."""
+    standings: dict[bool, list[backup.Standing]] = {False: [], True: []}
+    for server in pool.servers:
+        server_state, load = state.server_states[server.key], state.loads.get(server.key)
+        is_available = server_state.table_weight(server) > 0 and not server.drained and not (load and load.drain)
+        standings[server.backup].append(backup.Standing(server_state.up, is_available))
+    threshold = pool.failover_threshold or 100
+    backup_in = backup.takes_over(standings[False], standings[True], threshold, quorum_up=state.quorum_up)
+    after = replace(state, backup_in=backup_in, sorry_in=state.sorry_in and not backup_in)
+    changes: list[Effect] = [effect for effect in effects if not isinstance(effect, (SorryIn, SorryOut))]
+    if after.backup_in is not before.backup_in:
+        changes.append(BackupIn() if after.backup_in else BackupOut())
+    if after.sorry_in is not before.sorry_in:
+        changes.append(SorryIn() if after.sorry_in else SorryOut())
+    return after, tuple(changes)

@@ -63,7 +63,7 @@ def name_by_content(document: model.Document | None, engine: str | None) -> str:
         return "none"
     services = [
         (one.address, one.port, one.fwmark, one.group, one.lvs_sched, one.persistence_timeout)
-        + tuple((server.address, server.port, server.weight) for server in one.real_servers)
+        + tuple((server.address, server.port, server.weight) for server in one.all_servers)
         for one in document.virtual_servers
     ]
     routers = [(one.values["virtual_router_id"], one.addresses) for one in list_routers(document)]

@@ -9,7 +9,7 @@ stay down, and real servers that answered ARP for the virtual address before may
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -19,6 +19,7 @@ from ..segment.frames import SHARED_MAC
 NOBODY: frozenset[str] = frozenset()
 SELF = "this host"
 FAULT = "FAULT"
+ANY_GROUP = "group"
 HOLD_NAME = "lvs_cluster_hold"
 """The name of the track_file that keeps an instance in FAULT during a hold."""
 RIVALS, ABANDONED = "holders", "abandoned"
@@ -48,7 +49,9 @@ class View:
     adverts: the source addresses that send adverts for a virtual router. up: the real
     servers that accept connections, by virtual service. local: the services for which this host is a real server.
     reached: whether `address port` answers. scripts: whether each tracked script succeeds, once that is known.
-    checks: the same for each vrrp_track_check.
+    checks: the same for each vrrp_track_check. waiting: the servers that are up but get no connections, because the
+    other pool of their virtual server does, by virtual service. ANY_GROUP stands for the services of groups, and the
+    port 0 for that of the service.
     """
 
     engine: str = ""
@@ -62,6 +65,7 @@ class View:
     reached: Mapping[str, bool] = field(default_factory=dict)
     scripts: Mapping[str, bool] = field(default_factory=dict)
     checks: Mapping[str, bool] = field(default_factory=dict)
+    waiting: Mapping[str, frozenset[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -178,8 +182,8 @@ def _services(before: View, after: View, expected: Expected) -> Iterator[Complai
         had, have = before.up.get(service, NOBODY) & servers, after.up.get(service, NOBODY) & servers
         if had and not have:
             yield Complaint(f"up {service}", f"{service} has no server any more, it had {_format_servers(had)}", 0.3)
-        elif had - have:
-            yield Complaint(f"up {service}", f"{service} lost {_format_servers(had - have)}", FOREVER)
+        elif lost := frozenset(server for server in had - have if not _is_waiting(after, service, server)):
+            yield Complaint(f"up {service}", f"{service} lost {_format_servers(lost)}", FOREVER)
     local = before.local | after.local
     for probe in expected.probes:
         address, port = probe.split()
@@ -194,6 +198,36 @@ def _services(before: View, after: View, expected: Expected) -> Iterator[Complai
             continue
         if before.reached.get(probe) and not after.reached.get(probe) and not moved:
             yield Complaint(f"probe {probe}", f"{probe} answers no more", 2.5)
+
+
+def _is_waiting(view: View, service: str, server: str) -> bool:
+    """Whether a server is out of the table only because the primary and the backup servers have changed places."""
+    waiting = view.waiting.get(service, view.waiting.get(ANY_GROUP, NOBODY))
+    return server in waiting or f"{server.rpartition(':')[0]}:0" in waiting
+
+
+def list_waiting(services: Iterable[Mapping[str, Any]]) -> dict[str, frozenset[str]]:
+    """`View.waiting` from the services in the agent's status."""
+    waiting: dict[str, frozenset[str]] = {}
+    for service in services:
+        if "backup_pool" in service:
+            idle = (one for one in service["servers"] if one.get("backup", False) != service["backup_pool"]["in"])
+            place = _name_service(service["name"])
+            waiting[place] = waiting.get(place, NOBODY) | {_name_server(one["name"]) for one in idle if one["alive"]}
+    return waiting
+
+
+def _name_service(name: str) -> str:
+    """The name in a View for one in the agent's status: `[192.0.2.1]:tcp:80`, `FWM 5`, `FWM 5 IPv6` or `[GROUP]:0`."""
+    if name.startswith("FWM "):
+        return " ".join(name.split()[:2])
+    words = name.rpartition("]:")[2].split(":")
+    return f"{words[0].upper()} {_name_server(name)}" if len(words) == 2 else ANY_GROUP
+
+
+def _name_server(name: str) -> str:
+    address, _protocol, port = name.rsplit(":", 2)
+    return format_endpoint(address.strip("[]"), port)
 
 
 def _format_servers(servers: frozenset[str]) -> str:

@@ -28,7 +28,7 @@ from ..host.real_server import LINKS
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from . import keepalived_io
-from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View
+from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View, list_waiting
 
 IP_VS = "/proc/net/ip_vs"
 REQUEST_INTERVAL = 0.4
@@ -136,6 +136,7 @@ class Observer:
             {probe.name: probe.answered(now) for probe in probes},
             engine.scripts,
             engine.checks,
+            engine.waiting,
         )
 
     def _refresh_unit(self) -> None:
@@ -255,7 +256,8 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
     states = {name: _state(each) for name, each in instances.items()}
     tracking = (status.get("vrrp") or {}).get("tracking") or {}
     scripts, checks = _verdicts(tracking, "script"), _verdicts(tracking, "check")
-    return View(engine, deaths, tuple(problems), states, scripts=scripts, checks=checks)
+    waiting = list_waiting((status.get("checker") or {}).get("services", ()))
+    return View(engine, deaths, tuple(problems), states, scripts=scripts, checks=checks, waiting=waiting)
 
 
 def _verdicts(tracking: dict[str, Any], kind: str) -> dict[str, bool]:

@@ -154,7 +154,7 @@ class _Pieces:
             for server in servers:
                 for rule in SERVER_RULES:
                     rule(context, server)
-                check_real_servers(context, server, server.real_servers)
+                check_real_servers(context, server, server.all_servers)
             piece.findings_by_place[()] = _self_contained(context.findings, context.left_out)
         self.servers.update(map(id, servers))
         self.findings += [shift_finding(finding, lines) for finding in piece.findings_by_place[()]]
@@ -197,12 +197,13 @@ class _Pieces:
         values.setdefault(entry.attribute, []).append(combined)
 
     def _large_server(self, server: model.VirtualServer, pieces: list[tuple[Piece, int]]) -> None:
-        around = tuple((name, value) for name, value in sorted(vars(server).items()) if name != "real_servers")
+        around = tuple(item for item in sorted(vars(server).items()) if not item[0].endswith("real_servers"))
         for piece, lines in pieces:
             findings = piece.findings_by_place.get(around)
             if findings is None:
                 context = RuleContext(model.Document(), lambda block, piece=piece: [_part(piece, block, 0)])  # type: ignore[misc]
-                check_real_servers(context, server, piece.values.get("real_servers", ()))
+                reals = (*piece.values.get("real_servers", ()), *piece.values.get("backup_real_servers", ()))
+                check_real_servers(context, server, reals)
                 piece.findings_by_place.clear()
                 findings = piece.findings_by_place[around] = _self_contained(context.findings, context.left_out)
             self.findings += [shift_finding(one, lines) for one in findings]

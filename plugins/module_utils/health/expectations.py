@@ -104,13 +104,14 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
 
 
 def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:
-    for real in server.real_servers:
+    for position, real in enumerate(server.all_servers):
         method = effective.forwarding(server, real).method
         yield {
             "address": _normalise(real.address),
             "port": (real.port if method == "NAT" else 0) or service_port,
             "method": method,
             "sorry": False,
+            "backup": position >= len(server.real_servers),
             "check_port": _find_check_port(server, real),
         }
     if server.sorry_server is not None:
@@ -120,6 +121,7 @@ def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[
             "port": (server.sorry_server.port if method == "NAT" else 0) or service_port,
             "method": method,
             "sorry": True,
+            "backup": False,
             "check_port": 0,
         }
 
@@ -169,7 +171,7 @@ def _list_sources(document: model.Document) -> dict[str, str]:
             named[instance.mcast_src_ip] = f"mcast_src_ip of vrrp_instance {instance.name}"
             named[instance.unicast_src_ip] = f"unicast_src_ip of vrrp_instance {instance.name}"
     for server in document.virtual_servers:
-        for real in server.real_servers:
+        for real in server.all_servers:
             named.update({getattr(check, "bindto", None): f"bindto for {real.address}" for check in real.checks})
     if effective.global_defs(document).dynamic_interfaces:
         return {}

@@ -65,6 +65,7 @@ class Server(TypedDict):
     port: int
     method: str
     sorry: bool
+    backup: bool
     check_port: int
 
 

@@ -20,7 +20,7 @@ The description can also have these entries, for which keepalived has no keyword
   vrrp_instances[].unicast_peer    `directors` stands for the addresses of the other directors
   virtual_servers[].real_servers   the name of a group or host, or a list that contains such names. A list item can have
                                    `group` or `host` instead of `address`. The host variable lvs_real_server sets
-                                   further keywords for that host.
+                                   further keywords for that host. The same holds for backup_real_servers.
   virtual_servers[].TCP_CHECK, ... (or checks) the checks of each of its real servers that has none of its own
   {by_director: {d1: ..., d2: ...}}   in place of any value or list item (conf/mapping/directors.py)
   announce                         the routers to which all directors announce the virtual addresses (announce.py)
@@ -193,7 +193,7 @@ class _Deriving:
             del service[key]
             bad = unknown_key(key, CHECKS)
             self.findings.append(mapping.PathFinding(ERROR, "unknown-keyword", bad.message, bad.help, f"{path}.{key}"))
-        for word in ("real_server", "real_servers"):
+        for word in ("real_server", "real_servers", "backup_real_server", "backup_real_servers"):
             if word in service:
                 service[word] = self._real_servers(service, service[word], f"{path}.{word}", checks)
         return service

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.placing import place
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs as lvs_rules
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
@@ -72,6 +73,7 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
         by_level[finding.level].append(output.masked_as_in(rendered, text))
     if engine == "keepalived" and not by_level["error"]:
         by_level["error"] += track_scripts.list_refusals(reading.document, text, file)
+        by_level["error"] += _refuse_backup_pools(reading.document, file)
     return Checked(by_level["error"], by_level["warning"], None if by_level["error"] else reading.document)
 
 
@@ -113,9 +115,20 @@ def needs(document: model.Document) -> Needs:
     return Needs(sorted(modules), sysctls)
 
 
+def _refuse_backup_pools(document: model.Document, file: str) -> list[str]:
+    """An error for each virtual server with backup servers, which keepalived would skip."""
+    return [
+        f"{file}: error[agent-only]: keepalived does not know backup_real_server, so the backup servers of"
+        f" virtual_server {lvs_rules.name(server)} would never take over\n"
+        "  help: use director_engine: agent, or a sorry_server, which is not checked"
+        for server in document.virtual_servers
+        if server.backup_real_servers
+    ]
+
+
 def keeps_udp_clients(virtual_server: model.VirtualServer) -> bool:
     """Whether a service binds UDP clients to one of several servers."""
-    has_choice = len(virtual_server.real_servers) + (virtual_server.sorry_server is not None) > 1
+    has_choice = len(virtual_server.all_servers) + (virtual_server.sorry_server is not None) > 1
     return effective.protocol(virtual_server) == "UDP" and not virtual_server.ops and has_choice
 
 
@@ -144,7 +157,7 @@ def masters(documents: Mapping[str, model.Document]) -> list[str]:
 def methods(virtual_server: model.VirtualServer) -> set[str]:
     """The forwarding methods of the real servers and the sorry server of this virtual server."""
     default = virtual_server.lvs_method
-    each = [server.lvs_method or default for server in virtual_server.real_servers]
+    each = [server.lvs_method or default for server in virtual_server.all_servers]
     if virtual_server.sorry_server:
         each.append(virtual_server.sorry_server_lvs_method or default)
     return {forwarding.method if forwarding else "NAT" for forwarding in each}

@@ -35,8 +35,8 @@ class Destination(NamedTuple):
 
 
 def destinations(server: model.VirtualServer) -> Iterator[Destination]:
-    """The real servers and the sorry server."""
-    for real in server.real_servers:
+    """The real servers, the backup servers and the sorry server."""
+    for real in server.all_servers:
         yield Destination(real.address, effective.real_server_port(server, real), effective.forwarding(server, real))
     if server.sorry_server is not None:
         port = effective.sorry_server_port(server)

@@ -117,7 +117,7 @@ def _services(document: model.Document, marks: Sequence[Mark]) -> dict[str, list
         by_method["nat"] += service if behind or not is_direct else []
         for protocol, port in dict.fromkeys((one.protocol, one.port) for one in service):
             by_method["nat_servers"] += [Endpoint(one.address, protocol, str(one.port or port)) for one in behind]
-        for real in server.real_servers:
+        for real in server.all_servers:
             for check in real.checks:
                 if isinstance(check, model.ConnectOptions) and check.data_path:
                     address, number = effective.check_target(server, real, check)
@@ -139,7 +139,7 @@ def _check_ports(document: model.Document) -> list[int]:
         {
             effective.check_target(server, real, one)[1]
             for server in document.virtual_servers
-            for real in server.real_servers
+            for real in server.all_servers
             for one in real.checks
             if isinstance(one, (model.TcpCheck, model.HttpGet, model.SmtpCheck))
         }

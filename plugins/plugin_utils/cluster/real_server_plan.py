@@ -94,7 +94,7 @@ def ports(document: model.Document, addresses: Collection[str], marks: Sequence[
                 distinct[endpoints.Endpoint(own, endpoint.protocol, str(port or endpoint.port)), own, True] = None
             else:
                 distinct[endpoint, own, True] = None
-        for real in server.real_servers:
+        for real in server.all_servers:
             for check in real.checks if real.address == own else ():
                 if isinstance(check, model.ConnectOptions) and not isinstance(check, model.PingCheck):
                     address, number = effective.check_target(server, real, check)

@@ -100,7 +100,7 @@ def _check_times(document: model.Document, address: str) -> Iterator[float]:
     for service in document.virtual_servers:
         if not service.address or not _same_address(service.address, address):
             continue
-        for server in service.real_servers:
+        for server in service.all_servers:
             # A real server is removed as soon as one of its checks fails, so the fastest check counts.
             times = [
                 _longest_time(effective.timing(service, server, check))

@@ -55,12 +55,16 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
 
     serving: the directors that get its clients. Without any, the best table of a backup is shown.
     """
-    servers = [server for server in service["servers"] if not server["sorry"]]
     failures = {host: _list_failures(survey, host, service, paths) for host in serving or survey.directors}
-    director = (max if serving else min)(failures, key=lambda host: len(failures[host]))
-    down = failures[director]
-    up = [server for server in servers if _name_server(server) not in down]
-    text = f"{len(up)} of {len(servers)} servers up" + ("" if serving else f" at {director}, which gets no clients")
+    pools = {host: _find_serving_pool(survey, host, service) for host in failures}
+    left_up = {host: [one for one in pools[host] if _name_server(one) not in failures[host]] for host in failures}
+    director = (min if serving else max)(left_up, key=lambda host: len(left_up[host]))
+    servers, down, up = pools[director], failures[director], left_up[director]
+    is_backup = any(server["backup"] for server in servers)
+    text = f"{len(up)} of {len(servers)} {'BACKUP ' * is_backup}servers up"
+    text += "" if serving else f" at {director}, which gets no clients"
+    idle = [server for server in service["servers"] if not server["sorry"] and server not in servers]
+    waiting = [server for server in idle if _name_server(server) not in down]
     names = {endpoint: paths.get((service["name"], endpoint), (endpoint,))[0] for endpoint in down}
     reasons = join_names([f"{names[endpoint]} ({reason})" for endpoint, reason in down.items()])
     runs_checks = not service["suspended"] and any(report["engine"] for report in survey.directors.values())
@@ -75,12 +79,23 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
         remedy = "start the service on the real servers, and let the directors and the clients reach its port"
         return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy)), *latent], [])
     problems, results = _judge_paths(survey, service, up, serving, paths)
+    # A server of the other pool has no clients yet, so its faults are warnings.
+    faults, _results = _judge_paths(survey, service, waiting, serving, paths)
+    latent += [Problem(host, one._replace(level=WARNING)) for host, one in faults]
     parts = [
         text,
+        f"{len(waiting)} of {len(idle)} {'primary' if is_backup else 'backup'} servers ready" if idle else "",
         f"down: {reasons}" if down else "",
         *(f"{words} {join_names(each)}" for words, each in results if each),
     ]
     return Result("; ".join(filter(None, parts)), problems + latent, results[-1][1])
+
+
+def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[Server]:
+    """The backup servers if one of them gets clients from this director, else the primary ones."""
+    table = survey.directors[director]["table"]
+    is_backup = any(one["backup"] and find_weight(table, service, one) for one in service["servers"])
+    return [one for one in service["servers"] if not one["sorry"] and one["backup"] == is_backup]
 
 
 def _list_latent_problems(
@@ -96,12 +111,15 @@ def _name_server(server: Server) -> str:
 
 
 def _list_failures(survey: Survey, director: str, service: Service, paths: Paths) -> dict[str, str]:
-    """Why each server that is down gets no clients from this director."""
+    """Why each server that is down gets no clients from this director. One of the idle pool needs no weight."""
     report, failures = survey.directors[director], {}
+    pool = _find_serving_pool(survey, director, service)
+    needs_weight = {_name_server(server) for server in pool}
     for server in service["servers"]:
         endpoint = _name_server(server)
         reason = report["reasons"].get(f"{service['name']} {endpoint}", "")
-        if not server["sorry"] and (reason or not find_weight(report["table"], service, server)):
+        lacks_weight = endpoint in needs_weight and not find_weight(report["table"], service, server)
+        if not server["sorry"] and (reason or lacks_weight):
             known = paths.get((service["name"], endpoint))
             causes = [finding.cause for finding in survey.list_findings(known[1]["findings"] if known else ())]
             unexplained = "drained, weight 0, or its check fails" if report["engine"] else f"{director} runs no engine"

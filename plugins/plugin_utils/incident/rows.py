@@ -32,7 +32,8 @@ _RANKS: tuple[tuple[str, ...], ...] = (
     (
         *_SERVER,
         *("server-removed", "service-removed"),
-        *(*_QUORUM, "server-held", "server-free", "sorry-server", "drain", "weight-request", "mastership-request"),
+        *(*_QUORUM, "server-held", "server-free", "sorry-server", "backup-pool", "drain"),
+        *("weight-request", "mastership-request"),
         *("mastership-request-over", "mastership-request-ended", "segment-finding", "vrrp-addresses-taken"),
         *("advert-refused", "timer-late", "table-repaired", "table-refused"),
     ),

@@ -3,7 +3,8 @@
 """The how-to pages as pasted, from an installed archive, on the addresses that they show: `make plays`.
 
 Tests follow one another.
-Other pages: test_switch.py, test_page_molecule.py, test_page_shared_address.py, and announce/test_site_announce.py.
+Other pages: test_switch.py, test_page_molecule.py, test_page_shared_address.py, test_page_backup_pool.py, and
+announce/test_site_announce.py.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
-from plugin_utils.inventories import inventory
+from plugin_utils.inventories import GROUPS, inventory
 
 from lvs_agent.cli.commands import COMMANDS
 
@@ -37,7 +37,8 @@ def test_a_cluster_that_is_shown_has_no_mistake(text):
     said = yaml.safe_load(text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32))[
         "lvs_cluster"
     ]
-    assert check.check_all(inventory(said)).errors == []
+    groups = {name: hosts if name == "directors" else [*hosts, "r3"] for name, hosts in GROUPS.items()}
+    assert check.check_all(inventory(said, groups, r3={"lvs_address": ["192.0.2.13", "2001:db8::13"]})).errors == []
 
 
 def test_the_recipe_for_ipv6_gets_no_warning():

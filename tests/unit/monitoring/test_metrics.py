@@ -72,6 +72,7 @@ STATUS = {
             {
                 "name": "[192.0.2.80]:tcp:80",
                 "traffic": TRAFFIC,
+                "backup_pool": {"in": False, "threshold": 100},
                 "quorum_up": True,
                 "sorry_server": {"name": "s", "in": False},
                 "servers": [
@@ -80,6 +81,7 @@ STATUS = {
                         "alive": True,
                         "configured_weight": 5,
                         "runtime_weight": 3,
+                        "backup": True,
                         "weight": 3,
                         "load": LOAD,
                         "checks": [CHECK, CHECK],
@@ -90,6 +92,7 @@ STATUS = {
                         "alive": False,
                         "configured_weight": 5,
                         "runtime_weight": 3,
+                        "backup": True,
                         "weight": None,
                         "checks": [{"check": "TCP_CHECK", "up": False}],
                     },

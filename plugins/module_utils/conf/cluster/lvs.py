@@ -36,6 +36,11 @@ def _shape(server: VirtualServer) -> dict[str, object]:
         "quorum": server.quorum or 1,
         "hysteresis": server.hysteresis or 0,
         "sorry_server": server.sorry_server,
+        "failover_threshold": server.failover_threshold or 100,
+        "backup_real_servers": {
+            (real.address, effective.real_server_port(server, real), effective.weight(server, real))
+            for real in server.backup_real_servers
+        },
     }
 
 
@@ -74,7 +79,7 @@ def _compare(cluster: Cluster, director: Director, at: int, server: VirtualServe
     for attribute, value in _shape(server).items():
         if value != reference_shape[attribute]:
             path: tuple[str | int, ...] = ("virtual_servers", at)
-            if getattr(server, attribute) is not None:
+            if getattr(server, attribute) not in (None, ()):
                 path = (*path, attribute)
             message = f"{title}: {attribute} is not that of {reference}"
             cluster.warning("service-differs", director, path, message, help_text)
@@ -156,7 +161,7 @@ def nat_has_a_gateway(cluster: Cluster) -> None:
         services = {server.address for server in director.document.virtual_servers}
         for at, server in enumerate(director.document.virtual_servers):
             holder = _holder(director, server.address)
-            real = next((one for one in server.real_servers if effective.forwarding(server, one).method == "NAT"), None)
+            real = next((one for one in server.all_servers if effective.forwarding(server, one).method == "NAT"), None)
             if holder is None or real is None or _gateway(director, holder, services, real.address):
                 continue
             message = (

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # ruff: noqa: TC001 - key() declares a keyword and returns a dataclass field; annotations are for readers
 
-"""virtual_server, real_server, sorry_server and virtual_server_group."""
+"""virtual_server, real_server, backup_real_server, sorry_server and virtual_server_group."""
 
 from __future__ import annotations
 
@@ -137,6 +137,26 @@ class VirtualServer(Declared):
     )
     agent_dry_run: bool | None = key(Flag(), "only log what the agents would change", agent=True)
     real_servers: tuple[RealServer, ...] = key(Blocks(RealServer), "servers", word="real_server", many=True)
+    failover_threshold: int | None = key(
+        Int(1, 100),
+        "percentage of the real servers that must have failed for the backup servers to take over",
+        default=100,
+        agent=True,
+    )
+    failover_up: Script | None = key(ScriptLine(), "script run when the backup servers take over", agent=True)
+    failover_down: Script | None = key(ScriptLine(), "script run when the backup servers give way", agent=True)
+    backup_real_servers: tuple[RealServer, ...] = key(
+        Blocks(RealServer),
+        "servers with the keywords of real_server that take the place of those, before the sorry server",
+        word="backup_real_server",
+        many=True,
+        agent=True,
+    )
+
+    @property
+    def all_servers(self) -> tuple[RealServer, ...]:
+        """The real servers, then the backup servers."""
+        return self.real_servers + self.backup_real_servers
 
 
 @declared

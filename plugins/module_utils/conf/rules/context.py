@@ -134,7 +134,7 @@ class RuleContext:
     def named_checks(self) -> list[Any]:
         """The checks of all real servers that refer to another block by its name."""
         if self._named is None:
-            servers = (real for virtual in self.document.virtual_servers for real in virtual.real_servers)
+            servers = (real for virtual in self.document.virtual_servers for real in virtual.all_servers)
             self._named = [check for real in servers for check in real.checks if check.__class__ in _NAMED]
         return self._named
 

@@ -86,7 +86,9 @@ def scripts(document: model.Document) -> Iterator[tuple[Declared, str, model.Scr
     for virtual in document.virtual_servers:
         yield virtual, "quorum_up", virtual.quorum_up
         yield virtual, "quorum_down", virtual.quorum_down
-        for real in virtual.real_servers:
+        yield virtual, "failover_up", virtual.failover_up
+        yield virtual, "failover_down", virtual.failover_down
+        for real in virtual.all_servers:
             if real.notify_up is not None or real.notify_down is not None:
                 yield real, "notify_up", real.notify_up
                 yield real, "notify_down", real.notify_down

@@ -53,11 +53,11 @@ def servers_are_explicit(context: RuleContext, server: model.VirtualServer) -> N
 
 
 def _needs_method(server: model.VirtualServer) -> bool:
-    return not server.real_servers or any(real.lvs_method is None for real in server.real_servers)
+    return not server.all_servers or any(real.lvs_method is None for real in server.all_servers)
 
 
 def _protocol(context: RuleContext, server: model.VirtualServer) -> None:
-    checks = [check for real in server.real_servers for check in real.checks]
+    checks = [check for real in server.all_servers for check in real.checks]
     for check in checks:
         if isinstance(check, _TCP_CHECKS):
             message = f"virtual_server {name(server)} names no protocol: keepalived makes it UDP, under {check.keyword}"
@@ -153,7 +153,7 @@ def ports_of_groups_can_be_reached(context: RuleContext) -> None:
         if server.group not in ports:
             continue
         targets: list[tuple[int | None, str, Declared, str]] = [
-            (real.port, effective.forwarding(server, real).method, real, "") for real in server.real_servers
+            (real.port, effective.forwarding(server, real).method, real, "") for real in server.all_servers
         ]
         if server.sorry_server is not None:
             targets.append(
@@ -228,9 +228,7 @@ def _sorry(context: RuleContext, server: model.VirtualServer) -> None:
     if method != "NAT" and sorry.port and server.fwmark is not None:
         message = f"{method} of a firewall mark changes no port: {sorry.port} is ignored"
         context.warning("port-ignored", message, server, "sorry_server", word=2)
-    same = next(
-        (real for real in server.real_servers if (real.address, real.port) == (sorry.address, sorry.port)), None
-    )
+    same = next((real for real in server.all_servers if (real.address, real.port) == (sorry.address, sorry.port)), None)
     if same is not None and effective.inhibit_on_failure(server, same) != bool(server.sorry_server_inhibit):
         message = f"{sorry.address} is a real server too: keepalived inhibits the sorry server only if it does that one"
         help_text = "write both inhibit_on_failure and sorry_server_inhibit, or neither"
@@ -247,6 +245,23 @@ def sorry_words_need_a_sorry_server(context: RuleContext, server: model.VirtualS
         elif context.line(server, word) < context.line(server, "sorry_server"):
             message = f"{word} stands before sorry_server: keepalived ignores it"
             context.warning("wrong-order", message, server, word, help_text="move it behind sorry_server", word=0)
+
+
+def backup_servers_fit(context: RuleContext, server: model.VirtualServer) -> None:
+    """A server is in one pool only, and the words of the backup pool need a backup server."""
+    if not server.backup_real_servers:
+        for word in ("failover_threshold", "failover_up", "failover_down"):
+            if getattr(server, word) is not None and context.lacks(server, "backup_real_servers", filled=False):
+                context.warning("useless-option", f"{word} without backup_real_server is ignored", server, word, word=0)
+        return
+    seen = {(real.address, effective.real_server_port(server, real)) for real in server.real_servers}
+    for real in server.backup_real_servers:
+        identity = (real.address, effective.real_server_port(server, real))
+        if identity in seen:
+            message = f"backup_real_server {real.address} {real.port or ''}".rstrip() + " is there already"
+            help_text = "a server is either a real server or a backup server, and only once"
+            context.error("duplicate-server", message, real, help_text=help_text)
+        seen.add(identity)
 
 
 def persistence_makes_sense(context: RuleContext, server: model.VirtualServer) -> None:
@@ -339,6 +354,7 @@ SERVER_RULES = (
     families_match,
     quorum_can_be_reached,
     sorry_words_need_a_sorry_server,
+    backup_servers_fit,
     persistence_makes_sense,
     scheduler_words_fit,
 )
@@ -351,7 +367,7 @@ def check_virtual_servers(context: RuleContext) -> None:
             continue
         for rule in SERVER_RULES:
             rule(context, server)
-        check_real_servers(context, server, server.real_servers)
+        check_real_servers(context, server, server.all_servers)
 
 
 def addresses_are_no_sources(context: RuleContext) -> None:
@@ -361,7 +377,7 @@ def addresses_are_no_sources(context: RuleContext) -> None:
         server.address
         for server in context.document.virtual_servers
         if server.address is not None and ":" in server.address
-        for real in server.real_servers
+        for real in server.all_servers
         if effective.forwarding(server, real).method != "NAT"
     }
     for instance in context.document.vrrp_instances if on_servers else ():

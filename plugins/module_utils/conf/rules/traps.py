@@ -114,7 +114,7 @@ def hashed_clients_find_a_server(context: RuleContext) -> None:
             continue
         if not (server.sh_fallback if server.lvs_sched == "sh" else server.mh_fallback):
             _refused(context, server)
-        for real in server.real_servers:
+        for real in server.all_servers:
             for check in real.checks:
                 if isinstance(check, model.MiscCheck) and check.misc_dynamic:
                     message = f"each change of a weight moves clients to other servers under {server.lvs_sched}"
@@ -124,9 +124,9 @@ def hashed_clients_find_a_server(context: RuleContext) -> None:
 
 def _refused(context: RuleContext, server: model.VirtualServer) -> None:
     flag = f"{server.lvs_sched}-fallback"
-    for real in server.real_servers:
+    for real in server.all_servers:
         empty = effective.weight(server, real) == 0
-        if empty or (real.checks and effective.inhibit_on_failure(server, real)):
+        if empty or ((real.checks or server.backup_real_servers) and effective.inhibit_on_failure(server, real)):
             when = "has weight 0" if empty else "fails and stays with weight 0"
             message = f"clients that {server.lvs_sched} gives to {real.address} are refused while it {when}"
             context.warning("hash-without-fallback", message, real, help_text=f"write {flag} in the virtual server")
@@ -136,7 +136,7 @@ def _refused(context: RuleContext, server: model.VirtualServer) -> None:
 def agents_move_weights_that_can_move(context: RuleContext) -> None:
     """A load agent must not change the weights of a hash scheduler, and it cannot reduce a weight of 1."""
     for server in context.document.virtual_servers:
-        with_agent = [real for real in server.real_servers if real.agent_check or server.agent_check]
+        with_agent = [real for real in server.all_servers if real.agent_check or server.agent_check]
         block = server if server.agent_check or not with_agent else with_agent[0]
         if not with_agent:
             continue
@@ -155,7 +155,7 @@ def clients_of_udp_can_leave(context: RuleContext) -> None:
     if read_sysctl is None or read_sysctl("net/ipv4/vs/expire_nodest_conn") != "0":
         return
     for server in context.document.virtual_servers:
-        if effective.protocol(server) == "UDP" and not server.ops and len(server.real_servers) > 1:
+        if effective.protocol(server) == "UDP" and not server.ops and len(server.all_servers) > 1:
             message = "clients that keep their port stay with a server that is gone, as long as they send"
             help_text = "sysctl net.ipv4.vs.expire_nodest_conn=1 (director_sysctls), or ops"
             context.warning("udp-clients-stay", message, server, help_text=help_text)
