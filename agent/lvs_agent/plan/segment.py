@@ -37,7 +37,7 @@ def routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
 
 
 def servers(document: model.Document) -> frozenset[str]:
-    """The addresses of the real servers, without sorry servers, because these are often the director itself."""
+    """The addresses of the real and backup servers, without sorry servers, which are often the director itself."""
     return frozenset(
-        str(ip_address(server.address)) for service in document.virtual_servers for server in service.real_servers
+        str(ip_address(server.address)) for service in document.virtual_servers for server in service.all_servers
     )

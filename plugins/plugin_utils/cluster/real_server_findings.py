@@ -53,7 +53,7 @@ def _sticky_udp(document: model.Document, sysctls: Mapping[str, object]) -> Iter
     name = director_needs.EXPIRE_SYSCTL
     expires = str({**director_needs.needs(document).sysctls, **sysctls}.get(name)) == "1"
     for server in filter(director_needs.keeps_udp_clients, document.virtual_servers):
-        if not expires or any(effective.inhibit_on_failure(server, real) for real in server.real_servers):
+        if not expires or any(effective.inhibit_on_failure(server, real) for real in server.all_servers):
             yield (
                 f"{server.address or server.group} {server.port or ''}: warning[udp-clients-stay]: clients that keep"
                 " their port stay with a server that has failed, as long as they send\n"

@@ -63,7 +63,7 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
     is_backup = any(server["backup"] for server in servers)
     text = f"{len(up)} of {len(servers)} {'BACKUP ' * is_backup}servers up"
     text += "" if serving else f" at {director}, which gets no clients"
-    idle = [server for server in service["servers"] if not server["sorry"] and server not in servers]
+    idle = [server for server in service["servers"] if not server["sorry"] and server["backup"] != is_backup]
     waiting = [server for server in idle if _name_server(server) not in down]
     names = {endpoint: paths.get((service["name"], endpoint), (endpoint,))[0] for endpoint in down}
     reasons = join_names([f"{names[endpoint]} ({reason})" for endpoint, reason in down.items()])

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs, render
-from plugin_utils.inventories import inventory
+from plugin_utils.inventories import inventory_of_pages
 
 SITE = Path(__file__).parents[3] / "docs"
 BLOCK = re.compile(
@@ -29,7 +29,7 @@ EXAMPLES = [
 def test_an_example_passes(text):
     said = yaml.safe_load(re.sub(r"\{\{ vault_\w+ \}\}", "geheim" * 6, text))
     description = said["lvs_cluster"]
-    known = inventory(description)
+    known = inventory_of_pages(description)
     mades, documents = {}, {}
     for host in ("d1", "d2"):
         made = render.of_host(description, host, known, "lvs_cluster")

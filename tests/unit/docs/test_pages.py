@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
-from plugin_utils.inventories import GROUPS, inventory
+from plugin_utils.inventories import inventory_of_pages
 
 from lvs_agent.cli.commands import COMMANDS
 
@@ -37,13 +37,12 @@ def test_a_cluster_that_is_shown_has_no_mistake(text):
     said = yaml.safe_load(text.replace("{{ vault_auth_pass }}", "secret").replace("{{ vault_peer_key }}", "k" * 32))[
         "lvs_cluster"
     ]
-    groups = {name: hosts if name == "directors" else [*hosts, "r3"] for name, hosts in GROUPS.items()}
-    assert check.check_all(inventory(said, groups, r3={"lvs_address": ["192.0.2.13", "2001:db8::13"]})).errors == []
+    assert check.check_all(inventory_of_pages(said)).errors == []
 
 
 def test_the_recipe_for_ipv6_gets_no_warning():
     (text,) = (block.text for block in pages.blocks(pages.HOWTO / "services.md") if "WEB6" in block.text)
-    outcome = check.check_all(inventory(yaml.safe_load(text)["lvs_cluster"]))
+    outcome = check.check_all(inventory_of_pages(yaml.safe_load(text)["lvs_cluster"]))
     assert [*outcome.cluster_warnings, *(one for each in outcome.warnings.values() for one in each)] == []
 
 

@@ -21,7 +21,7 @@ from plugin_utils.inventories import CLUSTER, SERVICE, inventory
 from lvs_agent.checker_process import status
 from lvs_agent.cli import status_text
 from lvs_agent.monitoring import problems
-from lvs_agent.plan import announced, simulated, table_diff
+from lvs_agent.plan import announced, segment, simulated, table_diff
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan.requested import with_weights
 from lvs_agent.pool import state
@@ -111,6 +111,10 @@ def test_an_idle_backup_server_begins_as_at_a_first_start(line, up):
 def test_problems_and_announcements(down, expected, metric):
     assert [f"{one.severity} {one.code}" for one in problems.collect(report(*fail(write(), *down)))] == expected
     assert announced.metrics([fail(write(), *down)]) == {"192.0.2.80": metric}
+
+
+def test_the_segment_knows_them_as_real_servers():
+    assert segment.servers(conf.read(write(), "x").document) == {R1, R2, R3}
 
 
 def test_the_screen_marks_backup_servers_and_their_weights():

@@ -31,3 +31,9 @@ def inventory(description=None, groups=GROUPS, **variables):
     hosts = {name: {**own, **said, **variables.get(name, {})} for name, own in HOSTS.items()}
     hosts.update({name: own for name, own in variables.items() if name not in hosts})
     return Inventory(groups, hosts.__getitem__)
+
+
+def inventory_of_pages(description):
+    """The hosts that the manual's examples name: those of `inventory`, and a third real server."""
+    groups = {name: hosts if name == "directors" else [*hosts, "r3"] for name, hosts in GROUPS.items()}
+    return inventory(description, groups, r3={"lvs_address": ["192.0.2.13", "2001:db8::13"]})
