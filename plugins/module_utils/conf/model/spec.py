@@ -94,11 +94,14 @@ def _around() -> dict[type, tuple[tuple[str, type], ...]]:
     while todo:
         name, block = todo.pop()
         seen.add((name, block))
+        first_words: dict[type, str] = {}  # real_server stands for backup_real_server too
         for word, entry in spec(block).words.items():
             if entry.mode == BLOCK:
-                outer.setdefault(entry.kind.block, {})[name] = block
-                if (word, entry.kind.block) not in seen:
-                    todo.append((word, entry.kind.block))
+                first_words.setdefault(entry.kind.block, word)
+        for inner, word in first_words.items():
+            outer.setdefault(inner, {})[name] = block
+            if (word, inner) not in seen:
+                todo.append((word, inner))
     return {block: tuple(names.items()) for block, names in outer.items()}
 
 
