@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
-from plugin_utils.inventories import inventory_of_pages
+from plugin_utils.inventories import inventory, inventory_of_pages
 
 from lvs_agent.cli.commands import COMMANDS
 
@@ -42,7 +42,7 @@ def test_a_cluster_that_is_shown_has_no_mistake(text):
 
 def test_the_recipe_for_ipv6_gets_no_warning():
     (text,) = (block.text for block in pages.blocks(pages.HOWTO / "services.md") if "WEB6" in block.text)
-    outcome = check.check_all(inventory_of_pages(yaml.safe_load(text)["lvs_cluster"]))
+    outcome = check.check_all(inventory(yaml.safe_load(text)["lvs_cluster"]))
     assert [*outcome.cluster_warnings, *(one for each in outcome.warnings.values() for one in each)] == []
 
 
