@@ -134,7 +134,7 @@ build/lvs-agent:       # the runnable agent of this checkout
 	@tools/setup venv
 	@mkdir -p build
 	@printf '#!/bin/sh\nPYTHONPATH=%s exec %s -m lvs_agent "$$@"\n' \
-	  "$(CURDIR)/agent:$$(python conftest.py)" "$(CURDIR)/.venv/bin/python" > $@ && chmod 755 $@
+	  "$(CURDIR)/agent:$$(python conftest.py)$$(printf ':%s' "$(CURDIR)"/agent/[hj]*.whl)" "$(CURDIR)/.venv/bin/python" > $@ && chmod 755 $@
 
 clean:                 # remove what was built in the checkout
 	-@python3 tests/lab/hosts/lab down 2>/dev/null

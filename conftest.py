@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the checkout importable: ansible_collections.lvs.cluster (by a link), lvs_agent, the jeepney beside it."""
+"""Makes the checkout importable: ansible_collections.lvs.cluster (by a link), lvs_agent, and wheels beside it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ def link() -> pathlib.Path:
 
 
 collections = link()
-for folder in (collections, ROOT / "agent", *(ROOT / "agent").glob("jeepney-*.whl")):
+wheels = [wheel for name in ("jeepney", "h2", "hpack", "hyperframe") for wheel in ROOT.glob(f"agent/{name}-*.whl")]
+for folder in (collections, ROOT / "agent", *wheels):
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))
 os.environ["ANSIBLE_COLLECTIONS_PATH"] = str(collections)

@@ -17,6 +17,9 @@ major_changes:
   - >-
     Linked directors keep connections when one returns, and can serve one address together. Any number can serve behind
     BGP routers.
+  - >-
+    HTTP checks can send a method, headers, a login, a body and the PROXY header, also over HTTP/2. There are ``GRPC_CHECK``
+    and ``rise``. Equal checks of several services run once.
   - An instance can track a check, a systemd unit or a quorum without a script. Weights can follow the real servers' load.
   - >-
     ``lvs-agent convert`` reads the files of ldirectord, heartbeat, piranha and ipvsadm, and turns keepalived.conf into the

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.host.keepalived_setup import Setup
 
-_PASSWORD = re.compile(r"^\s*(?:@\S+\s+)?(?:auth_pass|password|passwd|secret|key)\s", re.MULTILINE)
+_PASSWORD = re.compile(r"^\s*(?:@\S+\s+)?(?:auth_pass|password|passwd|secret|key|username|header)\s", re.MULTILINE)
 _HAS_INCLUDE = re.compile(r"^\s*(?:@\S+\s+)*include[rmwba]?[ \t]", re.MULTILINE)
 _PROCESS_BY_NAME = re.compile(r"^[^#\n]*\b(killall|pkill|pidof|pgrep)\b[^\n|;&]*\bkeepalived\b", re.MULTILINE)
 _SCRIPT_NEEDS = (

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, TypeVar
 from ..text import octets
 from .outcome import Conversation, Outcome
 from .path_io import Paths
+from .protocols import proxy
 from .protocols.http import HttpCheck
 from .protocols.tcp import CONNECTED, TcpCheck
 from .task import Task
@@ -192,6 +193,9 @@ class StreamTask(Task[StreamCheckT_co]):
         if outcome is not None:
             self.close(outcome)
             return
+        proxy_protocol = getattr(self.check, "proxy_protocol", None)
+        if proxy_protocol:
+            data = proxy.encode_header(proxy_protocol, sock.getsockname()[:2], self.target) + data
         self.extend_deadline()
         if self.send(sock, data) and bits & _READABLE:
             self.ready(bits)

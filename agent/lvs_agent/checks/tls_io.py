@@ -60,7 +60,7 @@ class TlsConversation(Conversation):
     @property
     def has_total_timeout(self) -> bool:
         """As in keepalived's SSL_GET, the whole answer has one connect_timeout from the request on."""
-        return self._open and isinstance(self._inner, HttpConversation)
+        return self._open and (isinstance(self._inner, HttpConversation) or self._inner.has_total_timeout)
 
     def on_read_error(self, text: str) -> Outcome:
         """Evaluate the data so far, because some servers reset the connection after their answer."""
@@ -102,6 +102,8 @@ class TlsConversation(Conversation):
     def _handshake(self) -> Outcome | None:
         self._object.do_handshake()
         self._open = True
+        if self._tls.alpn and self._object.selected_alpn_protocol() != self._tls.alpn:
+            return Outcome(False, f"TLS: the server does not offer {self._tls.alpn} by ALPN")
         if self._tls.expiry:  # now, because OpenSSL refuses it after an end without close_notify
             self._expires = (self._object.getpeercert() or {}).get("notAfter")
         return self._write(self._inner.opened())
@@ -133,6 +135,8 @@ def create_context(tls: Tls) -> ssl.SSLContext:
     if not tls.verify:
         tls_context.check_hostname = False
         tls_context.verify_mode = ssl.CERT_NONE
+    if tls.alpn:
+        tls_context.set_alpn_protocols([tls.alpn])
     if tls.certificate:
         tls_context.load_cert_chain(tls.certificate, tls.key, tls.password)
     if tls.ca:

@@ -13,7 +13,8 @@ class Tls:
 
     enable_sni: send sni_name or, if that is None, the virtual host of the url or the check. verify: the certificate
     must be trusted and match the server name, or else the address. expiry: warn so many days before the certificate
-    expires, 0 for never. compliant: end TLS with a close_notify (tls_compliant).
+    expires, 0 for never. compliant: end TLS with a close_notify (tls_compliant). alpn: the
+    protocol that the server must agree to.
     """
 
     enable_sni: bool = False
@@ -25,6 +26,7 @@ class Tls:
     verify: bool = False
     expiry: int = 0
     compliant: bool = False
+    alpn: str | None = None
 
 
 class Secured:

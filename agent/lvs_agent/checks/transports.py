@@ -8,6 +8,7 @@ from typing import Union
 
 from .protocols.dns import DnsCheck
 from .protocols.ftp import FtpCheck
+from .protocols.grpc import GrpcCheck
 from .protocols.http import HttpCheck
 from .protocols.ldap import LdapCheck
 from .protocols.load_agent import AgentCheck
@@ -23,6 +24,8 @@ from .protocols.smtp import SmtpCheck
 from .protocols.tcp import TcpCheck
 from .protocols.udp import UdpCheck
 
-SecuredCheck = Union[HttpCheck, SimpletcpCheck, FtpCheck, ImapCheck, PopCheck, LdapCheck, NntpCheck, SipStreamCheck]
+SecuredCheck = Union[
+    HttpCheck, SimpletcpCheck, FtpCheck, ImapCheck, PopCheck, LdapCheck, NntpCheck, SipStreamCheck, GrpcCheck
+]
 StreamCheck = Union[SecuredCheck, TcpCheck, SmtpCheck, MysqlCheck, PgsqlCheck, AgentCheck]
 DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck]

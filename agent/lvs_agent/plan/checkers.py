@@ -17,7 +17,7 @@ from ..checks.endpoint import Endpoint
 from ..checks.protocols import track_file
 from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.dns import DnsCheck, encode_query
-from ..checks.protocols.http import HttpCheck, Url
+from ..checks.protocols.http import HttpCheck, Url, make_login_header
 from ..checks.protocols.load_agent import AgentCheck
 from ..checks.protocols.match import Match
 from ..checks.protocols.misc import MiscCheck
@@ -28,6 +28,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..checks.protocols.udp import PAYLOAD, UdpCheck
 from ..checks.scheduler import Schedule
 from ..checks.tls_settings import Tls
+from ..text import octets
 
 if TYPE_CHECKING:
     from ..checks.runner_io import Check
@@ -203,15 +204,12 @@ def _check(real: Real, declared: model.Check, part: Any) -> Check:
     if isinstance(declared, model.OwnCheck):
         from .own_checks import own_check  # noqa: PLC0415 - twelve protocols that few files use
 
-        return own_check(real.block, declared, end)
+        return own_check(real.block, real.server, declared, end)
     raise AssertionError(declared)
 
 
 def _http(real: Real, declared: model.HttpGet) -> HttpCheck:
-    urls = tuple(
-        Url(url.path or "/", url.digest, effective.status_codes(url), url.virtualhost, _match(url))
-        for url in declared.urls
-    )
+    urls = tuple(map(_url, declared.urls))
     host = declared.virtualhost or real.server.virtualhost or real.block.virtualhost
     tls = None
     if isinstance(declared, model.SslGet):
@@ -226,9 +224,18 @@ def _http(real: Real, declared: model.HttpGet) -> HttpCheck:
             bool(declared.tls_verify),
             effective.tls_expiry(declared) if declared.tls_verify else 0,
             bool(declared.tls_compliant or any(getattr(url, "tls_compliant", None) for url in declared.urls)),
+            "h2" if declared.http2 else None,
         )
-    protocol = (declared.http_protocol or "1.0").upper()
-    return HttpCheck(_endpoint(real, declared), urls, host, protocol, tls)
+    protocol = "2" if declared.http2 else (declared.http_protocol or "1.0").upper()
+    return HttpCheck(_endpoint(real, declared), urls, host, protocol, tls, declared.proxy_protocol)
+
+
+def _url(url: model.HttpUrl) -> Url:
+    headers = tuple((each.name, each.value) for each in url.header)
+    if url.username is not None:
+        headers += (make_login_header(url.username, url.password or ""),)
+    request = url.method or "GET", headers, octets(url.body or "")
+    return Url(url.path or "/", url.digest, effective.status_codes(url), url.virtualhost, _match(url), *request)
 
 
 def _match(url: model.HttpUrl) -> Match | None:
@@ -265,7 +272,7 @@ def unsupported_settings(real: Real, declared: object) -> Iterator[str]:
             yield f"{declared.name} is not a name of the DNS"
     if not isinstance(declared, model.HttpGet):
         return
-    if (declared.http_protocol or "").upper().endswith("K"):
+    if not declared.http2 and (declared.http_protocol or "").upper().endswith("K"):
         yield f"http_protocol {declared.http_protocol} is not done by this version"
     check = _http(real, declared)
     for name in filter(None, dict.fromkeys(check.server_name(step) for step in range(check.steps))):

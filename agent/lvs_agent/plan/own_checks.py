@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -12,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
 
 from ..checks.protocols.ftp import FtpCheck
+from ..checks.protocols.grpc import GrpcCheck
 from ..checks.protocols.ldap import LdapCheck
 from ..checks.protocols.mail import ImapCheck, PopCheck
 from ..checks.protocols.mysql import MysqlCheck
@@ -41,8 +43,10 @@ def unescape(text: str) -> bytes:
     return octets(_ESCAPE.sub(decode_escape, text))
 
 
-def own_check(block: model.VirtualServer, declared: model.OwnCheck, end: Endpoint) -> Check:
+def own_check(block: model.VirtualServer, server: model.RealServer, declared: model.OwnCheck, end: Endpoint) -> Check:
     """Make the check from its block. block: the virtual server."""
+    if isinstance(declared, model.GrpcCheck):
+        return _grpc(declared, declared.virtualhost or server.virtualhost or block.virtualhost, end)
     if isinstance(declared, model.SipCheck):
         return _sip(block, declared, end)
     return _MAKERS[type(declared)](declared, end)
@@ -61,6 +65,12 @@ def _sip(block: model.VirtualServer, declared: model.SipCheck, end: Endpoint) ->
     if transport == "TCP":
         return SipStreamCheck(end, declared.login, _tls(declared))
     return SipCheck(end, declared.login)
+
+
+def _grpc(declared: model.GrpcCheck, host: str | None, end: Endpoint) -> Check:
+    tls, headers = _tls(declared), tuple((each.name, each.value) for each in declared.header)
+    tls = tls and replace(tls, alpn="h2")
+    return GrpcCheck(end, declared.service or "", host, headers, tls, declared.proxy_protocol)
 
 
 def _simpletcp(declared: model.SimpletcpCheck, end: Endpoint) -> Check:

@@ -3,8 +3,9 @@
 """Tests whether the checks of a configuration can fail: runs each against simulated faulty servers on loopback.
 
 A check used for many servers is tested once, and each url of an HTTP check separately. Addresses, ports, source
-addresses and firewall marks are replaced, time limits shortened, and wrong content is served without TLS. A script runs
-in a network namespace of its own, in which nothing answers. A check that still succeeds does not detect the fault.
+addresses and firewall marks are replaced, time limits shortened, and wrong content is served without TLS and the
+PROXY header. A script runs in a network namespace of its own, in which nothing answers. A check that still succeeds
+does not detect the fault.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from ..checker_process.notices import default_user
 from ..checks.endpoint import Endpoint
 from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.dns import DnsCheck
+from ..checks.protocols.grpc import GrpcCheck
 from ..checks.protocols.http import HttpCheck
 from ..checks.protocols.misc import MiscCheck
 from ..checks.protocols.ping import PingCheck
@@ -36,7 +38,7 @@ from ..checks.scheduler import Schedule
 from ..checks.stream_io import StreamTask
 from ..loop import Loop
 from ..plan import checks as plan_checks
-from .faulty_servers_io import LOOPBACK, Stubs
+from .faulty_servers_io import LOOPBACK, Answer, Stubs
 
 if TYPE_CHECKING:
     from ..checks.outcome import Outcome
@@ -61,8 +63,12 @@ class Fault(enum.Enum):
     CLOSED = "closed port"
     WRONG = "wrong answer"
     PAGE = "wrong page"
+    NOT_SERVING = "not serving"
     SILENT = "no answer"
     SLOW = "dripping answer"
+
+
+_WRONG_CONTENT = (Fault.PAGE, Fault.NOT_SERVING)
 
 
 @dataclass
@@ -128,6 +134,8 @@ def faults(check: Check) -> Iterator[Fault]:
     yield Fault.WRONG
     if isinstance(check, HttpCheck):
         yield Fault.PAGE
+    if isinstance(check, GrpcCheck):
+        yield Fault.NOT_SERVING
     yield Fault.SILENT
     if _kind(check) == _STREAM:
         yield Fault.SLOW
@@ -200,14 +208,24 @@ def _directed_to(check: Check, fault: Fault, stubs: Stubs) -> Check:
         port = stubs.silent(kind)
     elif fault is Fault.SLOW:
         port = stubs.dripping(STUB_TIMEOUT / 2)
-    elif fault is Fault.PAGE:
-        port = stubs.wrong(kind, lambda data: _PAGE if data else b"")
+    elif fault in _WRONG_CONTENT:
+        port = stubs.wrong(kind, _answer_with_wrong_content(check))
     elif isinstance(check, DnsCheck):
         port = stubs.wrong(kind, _encode_refusal)
     else:
         port = stubs.wrong(kind, lambda _data: _JUNK)
     redirected = _with_endpoint(check, Endpoint(LOOPBACK, port, STUB_TIMEOUT))
-    return replace(redirected, tls=None) if fault is Fault.PAGE and isinstance(redirected, HttpCheck) else redirected
+    if fault in _WRONG_CONTENT and isinstance(redirected, (HttpCheck, GrpcCheck)):
+        return replace(redirected, tls=None, proxy_protocol=None)
+    return redirected
+
+
+def _answer_with_wrong_content(check: Check) -> Answer:
+    if isinstance(check, HttpCheck) and check.http_protocol != "2":
+        return lambda data: _PAGE if data else b""
+    from . import http2_answers  # noqa: PLC0415 - h2 takes time, and few files need it
+
+    return http2_answers.answer_with_page if isinstance(check, HttpCheck) else http2_answers.answer_not_serving
 
 
 def _encode_refusal(query: bytes) -> bytes:
@@ -220,7 +238,11 @@ def describe_check(check: Check) -> str:
     if isinstance(check, HttpCheck):
         url = check.urls[0]
         criteria = [name for name, at in (("digest", url.digest), ("regex", url.match)) if at is not None]
-        return f"{check.name} {url.path}" + (f" ({', '.join(criteria)})" if criteria else "")
+        criteria += ["HTTP/2"] if check.http_protocol == "2" else []
+        request = url.path if url.method == "GET" else f"{url.method} {url.path}"
+        return f"{check.name} {request}" + (f" ({', '.join(criteria)})" if criteria else "")
+    if isinstance(check, GrpcCheck):
+        return f"{check.name} {check.service}".rstrip()
     if isinstance(check, SimpletcpCheck):
         return f"{check.name} {check.receive.pattern!r}"
     if isinstance(check, DnsCheck):
@@ -241,6 +263,8 @@ def suggest_remedy(proof: Proof) -> str:
     if isinstance(check, TcpCheck):
         return "it sees only that connections are taken: a check that talks sees more"
     if isinstance(check, HttpCheck):
+        if check.urls[0].method == "HEAD":
+            return "HEAD gets only the status: GET with digest or regex tests the page"
         return "it tests only the status: digest or regex tests the page"
     if isinstance(check, UdpCheck):
         return "silence is good for it: require_reply, with the bytes of a good answer, sees more"

@@ -30,6 +30,9 @@ _USED = 8  # only so many characters of auth_pass are used, and messages quote o
 _MIN_SECRET_LENGTH = 4  # a shorter secret is only masked in quotes, because it is a part of many other words
 _FIRST = re.compile(r"(?:^|[{}|])[ \t]*(?:@\S+[ \t]+)?([A-Za-z_][\w-]*)", re.MULTILINE)
 _SECRET_LIKE = re.compile(r"pass|pwd|secret|psk", re.IGNORECASE)
+_COMMON_WORDS = ("header", "username")
+"""Secret keywords that also occur in commands, paths and log lines. They count only where a keyword can stand."""
+_BEFORE_KEYWORD = r"""(?:^[+-]?|[{}|#!)]|[@$]\w+[ \t=]|@lvs_agent[^"'\n]*?[ \t])[ \t]*"""
 _DEFINITION = re.compile(
     r"^[ \t]*(?:@\S+[ \t]+)?(?:\$(?P<name>\w+)=[ \t]*(?=\S)(?P<value>(?:.*\\\r?\n)*.*)"
     r"|~(?:SEQ|LST)\([ \t({]*(?P<of>\w+)(?P<list>[^)\n]*))",
@@ -49,9 +52,9 @@ def _secret() -> tuple[Keyword, ...]:
 
 
 @cache
-def _declared() -> dict[str, int]:
-    """The names of the secret keywords, each with the number of words before the secret."""
-    return {word: one.kind.before_secret for one in _secret() for word in (one.word, *one.legacy)}
+def _declared() -> dict[str, str]:
+    """The names of the secret keywords, each with the pattern of the words before the secret."""
+    return {word: one.kind.public_words for one in _secret() for word in (one.word, *one.legacy)}
 
 
 def keys() -> frozenset[str]:
@@ -68,11 +71,11 @@ def _misspelt(word: str) -> bool:
 @cache
 def _lines(misspelt: frozenset[str]) -> re.Pattern[str]:
     """A pattern that matches the text before a secret."""
-    # The number can be missing; with a path, it is another keyword of the same name.
-    number = r"(?:[ \t:=]+[0-9]+)?(?![ \t:=]+/)"
-    words = [word + number * before for word, before in _declared().items()] + [re.escape(word) for word in misspelt]
-    alternatives = "|".join(sorted(words, key=len, reverse=True))
-    return re.compile(rf"(?<![\w$/.])(?:{alternatives})[ \t]*[:= \t][ \t]*(?=[^\s#!])")
+    patterns = {word: word + before for word, before in _declared().items()}
+    common = "|".join(patterns.pop(word) for word in _COMMON_WORDS)
+    alternatives = "|".join(sorted([*patterns.values(), *map(re.escape, misspelt)], key=len, reverse=True))
+    keyword = rf"(?<![\w$/.])(?:{alternatives})|{_BEFORE_KEYWORD}(?:{common})"
+    return re.compile(rf"(?:{keyword})[ \t]*[:= \t][ \t]*(?=[^\s#!])", re.MULTILINE)
 
 
 class Span(NamedTuple):
@@ -87,7 +90,7 @@ def spans(text: str) -> list[Span]:
     misspelt = frozenset(word for word in set(_FIRST.findall(text)) if _misspelt(word))
     result: list[Span] = []
     for lead in _lines(misspelt).finditer(text):
-        if not result or lead.start() >= result[-1].end:
+        if not result or lead.end() > result[-1].end:
             result.append(_trimmed(text, lead.end(), text.find("\n", lead.end())))
     if "$" not in text:
         return result

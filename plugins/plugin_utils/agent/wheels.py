@@ -12,7 +12,8 @@ import zipimport
 
 FOLDER = pathlib.Path(__file__).absolute().parents[3] / "agent"
 VOLUPTUOUS = "voluptuous-0.16.0-py3-none-any.whl"
-WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl", VOLUPTUOUS)
+HTTP2 = ("h2-4.3.0-py3-none-any.whl", "hpack-4.1.0-py3-none-any.whl", "hyperframe-6.1.0-py3-none-any.whl")
+WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl", VOLUPTUOUS, *HTTP2)
 
 
 def load_library(wheel: str) -> None:

@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
+    agent_checks,
     bird_config,
     endpoints,
     firewall_needs,
@@ -74,6 +75,8 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
     if engine == "keepalived" and not by_level["error"]:
         by_level["error"] += track_scripts.list_refusals(reading.document, text, file)
         by_level["error"] += _refuse_backup_pools(reading.document, file)
+        by_level["error"] += agent_checks.list_refusals(reading.document, text, file)
+        by_level["warning"] += agent_checks.list_warnings(reading.document, file)
     return Checked(by_level["error"], by_level["warning"], None if by_level["error"] else reading.document)
 
 

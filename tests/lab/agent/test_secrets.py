@@ -46,6 +46,21 @@ virtual_server 192.0.2.80 3306 {{
         @lvs_agent     login lvs
         @lvs_agent     passwd {MARK}
         @lvs_agent }}
+        @lvs_agent GRPC_CHECK {{
+        @lvs_agent     connect_ip 127.0.0.1
+        @lvs_agent     connect_port 9650
+        @lvs_agent     header authorization "Bearer {MARK}"
+        @lvs_agent }}
+        HTTP_GET {{
+            connect_ip 127.0.0.1
+            connect_port 9650
+            url {{
+                path /
+                @lvs_agent header X-Token {MARK}
+                @lvs_agent username {MARK}
+                @lvs_agent password {MARK}
+            }}
+        }}
         @lvs_agent IMAP_CHECK {{
         @lvs_agent     login lvs
         @lvs_agent     passwd {MARK}

@@ -14,6 +14,7 @@ from limit_trials import Row
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import ldap, mysql, pgsql
 from lvs_agent.checks.protocols.ftp import FtpCheck
+from lvs_agent.checks.protocols.grpc import GrpcCheck
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.mail import ImapCheck, PopCheck
 from lvs_agent.checks.protocols.match import MAX_BODY_SIZE, Match
@@ -135,6 +136,19 @@ def greeting(times: int) -> list[Callable[..., Any]]:
     return [lambda: [size.to_bytes(3, "little") + b"\0", b"\x0a" + b"5" * (size - 1)]]
 
 
+def serving(times: int) -> list[Callable[..., Any]]:
+    """A gRPC server whose SERVING is followed by so many bytes of fields that mean nothing."""
+
+    def frame(kind: int, flags: int, payload: bytes, stream: int = 1) -> bytes:
+        return len(payload).to_bytes(3, "big") + bytes([kind, flags, 0, 0, 0, stream]) + payload
+
+    message = b"\x08\x01" + b"\x10\0" * 32000 * times
+    body = b"\0" + len(message).to_bytes(4, "big") + message
+    head = frame(4, 0, b"", 0) + frame(1, 4, b"\x88\0\x0ccontent-type\x10application/grpc")
+    parts = [frame(0, 0, body[at : at + 16000]) for at in range(0, len(body), 16000)]
+    return [lambda: [head, *parts, frame(1, 5, b"\0\x0bgrpc-status\x010")]]
+
+
 # row, its check, what the server says, which verdict the edge has and which ten times as much
 CHECKS = {
     "HTTP header": (Row("health checks", "HTTP_GET, SSL_GET"), lambda end: HttpCheck(end, (Url("/"),)), False,
@@ -149,6 +163,7 @@ CHECKS = {
     "SIMPLETCP": (TEXT, lambda end: SimpletcpCheck(end, b"x", Found()), False, lambda n: [lines(n, tail=b"needle", filling=b"x")], "matches", "no match in"),
     "SIP": (TEXT, SipStreamCheck, False, lambda n: [lines(n, head=b"SIP/2.0 200 OK\r\n", tail=b"\r\n\r\n", filling=b"x")], "closed", "without an end"),
     "SIP, provisional": (TEXT, SipStreamCheck, False, lambda n: [lines(n, tail=b"", filling=b"SIP/2.0 100 Trying\r\n\r\n")], "closed", "without an end"),
+    "GRPC": (Row("health checks", "GRPC"), GrpcCheck, False, serving, "SERVING", "not that of the health service"),
     "LDAP": (WIRE, ldap.LdapCheck, False, entries, "finds the entry", "an element of"),
     "PGSQL": (WIRE, lambda end: pgsql.PgsqlCheck(end, "a", "b", query="x"), False, rows, "gives a row", "not PostgreSQL's"),
     "MYSQL": (WIRE, lambda end: mysql.MysqlCheck(end, "a", "b"), True, greeting, "", "not MySQL's"),

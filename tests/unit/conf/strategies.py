@@ -10,6 +10,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import (
     blocks,
     expressions,
+    http_lines,
     iprules,
     ipvs_lines,
     items,
@@ -277,6 +278,10 @@ VALUES: dict[type, Any] = {
     scalars.Word: lambda kind: words_of(kind.longest),
     expressions.ExpressionWord: lambda _kind: st.sampled_from(
         ["ok", "^\\d+ \\w", "a\"b'c", "\\\\", "a$A$", "é\udcff\x011", "x{2}#!", "[[:alpha:]]", "include", "\\"]
+    ),
+    http_lines.EscapedText: lambda _kind: argument.filter(bool),
+    http_lines.HeaderLine: lambda _kind: st.builds(
+        model.HttpHeader, plain, st.sampled_from(["a", "Bearer a.b=", "\"x\", 'y'", "$A #!{", "é\udcff\t\\", "include"])
     ),
     scalars.OptionalWord: lambda kind: st.just("") | words_of(kind.longest),
     scalars.Words: lambda kind: st.lists(

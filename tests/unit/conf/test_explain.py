@@ -21,6 +21,7 @@ _WORDS = {"receive-only", "flag-1", "flag-2", "flag-3", "sh-port", "sh-fallback"
     "ttl-propagate",
     "utf-8",
 }
+_WORDS |= {"content-length", "content-type", "keep-alive", "proxy-connection", "transfer-encoding"}  # HTTP headers
 _CODE = re.compile(r'"([a-z0-9]+(?:-[a-z0-9]+)+|unused|contradiction)"')
 SOURCES = [file for file in FOLDER.rglob("*.py") if file.parent.name not in ("explain", "model")]
 # plugins/test_description and convert/test_explanations have those

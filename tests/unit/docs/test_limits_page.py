@@ -13,7 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.incident import captur
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import program_io as load
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, packets, report, rows
 
-from lvs_agent.checks.protocols import dialogue, http, ldap, match, pgsql, simpletcp, sip, smtp
+from lvs_agent.checks.protocols import dialogue, grpc, http, ldap, match, pgsql, simpletcp, sip, smtp
 from lvs_agent.config import prepared_table
 from lvs_agent.control import client, logs, unix
 from lvs_agent.monitoring import http_io
@@ -47,6 +47,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("requests at one time", [load.MAX_CLIENTS, load.MAX_CLIENTS_PER_ADDRESS]),
         ("time for a request", [load.CLIENT_LIMIT]),
         ("time for a `command`", [load.COMMAND_LIMIT]),
+        ("GRPC", [grpc.MAX_ANSWER_SIZE]),
         ("HTTP_GET, SSL_GET", [http.MAX_HEADER_SIZE, match.MAX_BODY_SIZE]),
         ("SMTP, FTP, IMAP, POP, NNTP, SIMPLETCP, SIP", [dialogue.MAX_REPLY_SIZE]),
         ("LDAP, PGSQL, MYSQL", [ldap.MAX_MESSAGE_SIZE >> 20]),

@@ -18,6 +18,7 @@ from lvs_agent.prove.checks_can_fail import Fault, describe_check
 
 URL, DIGEST = model.HttpUrl(path="/"), "0" * 32
 LOGIN = {"login": "me", "passwd": "pw"}
+POST = {"method": "POST", "body": "{}", "username": "me", "password": "pw"}
 WRONG, SILENT, SLOW, PAGE = Fault.WRONG, Fault.SILENT, Fault.SLOW, Fault.PAGE
 # Each check, and the faults that it does not see.
 CHECKS = {
@@ -43,6 +44,12 @@ CHECKS = {
     "RADIUS_CHECK as me": (model.RadiusCheck(secret="s", **LOGIN), []),
     "SIP_CHECK": (model.SipCheck(), []),
     "SIP_CHECK as me": (model.SipCheck(transport="UDP", login="me"), []),
+    "HTTP_GET / (HTTP/2)": (model.HttpGet(urls=(URL,), http2=True, proxy_protocol="v2"), [PAGE]),
+    "SSL_GET HEAD / (HTTP/2)": (model.SslGet(urls=(model.SslUrl(path="/", method="HEAD"),), http2=True), [PAGE]),
+    "HTTP_GET POST / (regex, HTTP/2)": (model.HttpGet(urls=(replace(URL, regex="^ok", **POST),), http2=True), []),
+    "HTTP_GET POST /": (model.HttpGet(urls=(replace(URL, **POST),), proxy_protocol="v1"), [PAGE]),
+    "GRPC_CHECK": (model.GrpcCheck(), []),
+    "GRPC_CHECK shop": (model.GrpcCheck(service="shop", tls=True, proxy_protocol="v1"), []),
     "PING_CHECK": (model.PingCheck(), None),
     "FILE_CHECK /run/n": (model.FileCheck(track_file="n"), None),
     "BFD_CHECK b": (model.BfdCheck(name="b"), None),
@@ -87,6 +94,10 @@ def test_what_each_check_does_not_see(proofs, name):
     else:
         assert proof.undetected == green, proof.results
         assert Fault.CLOSED in proof.results
+
+
+def test_the_simulated_grpc_server_is_understood(proofs):
+    assert proofs["GRPC_CHECK shop"].results[Fault.NOT_SERVING] == (False, "NOT_SERVING")
 
 
 def test_there_is_a_proof_for_every_kind_of_check(proofs):

@@ -1,17 +1,19 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""HTTP_GET and SSL_GET: one GET per run, evaluated by status code, MD5 digest and a regular expression.
+"""HTTP_GET and SSL_GET: one request per run, evaluated by status code, MD5 digest and a regular expression.
 
 The request is keepalived's (request line and headers, HTTP/1.0 by default). The body is hashed as received, up to
 Content-Length, without decoding chunks or compression, so digests made with genhash stay valid. tls_io.py adds TLS. RFC
-9112 for the message, RFC 3986 3.2.2 for the brackets around IPv6 hosts.
+9112 for the message, RFC 3986 3.2.2 for the brackets around IPv6 hosts, RFC 7617 for the login. With `http2` the
+request goes through http2.py, and the answer is evaluated alike.
 """
 
 from __future__ import annotations
 
 import hashlib
 import re
-from dataclasses import dataclass
+from binascii import b2a_base64
+from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING
 
@@ -27,30 +29,47 @@ if TYPE_CHECKING:
 MAX_HEADER_SIZE = 65536
 """The longest header in bytes."""
 
+Headers = tuple[tuple[str, str], ...]
+
+_USER_AGENT = "KeepAliveClient"
+_METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
 _LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*([0-9]+)[ \t]*(?=\r\n)", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
 class Url:
-    """One url block. digest: MD5 in hex, None for any body. status_codes: ranges, both ends included."""
+    """One url block. digest: MD5 in hex, None for any body. status_codes: ranges, both ends included.
+
+    headers: secret, and with the login among them.
+    """
 
     path: str
     digest: str | None = None
     status_codes: tuple[tuple[int, int], ...] = ((200, 299),)
     virtualhost: str | None = None
     match: Match | None = None
+    method: str = "GET"
+    headers: Headers = field(default=(), repr=False)
+    body: bytes = b""
+
+    @property
+    def all_headers(self) -> Headers:
+        """The configured headers, and the length of the body."""
+        has_body = self.body or self.method in _METHODS_WITH_BODY
+        return (*self.headers, ("Content-Length", str(len(self.body)))) if has_body else self.headers
 
 
 @dataclass(frozen=True)
 class HttpCheck:
-    """One HTTP_GET or (with tls) SSL_GET. http_protocol: 1.0, 1.0C (with Connection: close) or 1.1."""
+    """One HTTP_GET or (with tls) SSL_GET. http_protocol: 1.0, 1.0C (with Connection: close), 1.1 or 2."""
 
     endpoint: Endpoint
     urls: tuple[Url, ...]
     virtualhost: str | None = None
     http_protocol: str = "1.0"
     tls: Tls | None = None
+    proxy_protocol: str | None = None
 
     @property
     def name(self) -> str:
@@ -63,8 +82,15 @@ class HttpCheck:
         return len(self.urls)
 
     def converse(self, step: int) -> Conversation:
-        """Start a GET of the url number `step`."""
-        return HttpConversation(self.urls[step], self._requests[step])
+        """Start a request for the url number `step`. Raises ValueError if it cannot be sent."""
+        url = self.urls[step]
+        if self.http_protocol != "2":
+            return HttpConversation(url, self._requests[step])
+        from .http2 import Http2Conversation  # noqa: PLC0415 - h2 takes time and memory, and few files need it
+
+        host = _host(self.endpoint, url, self.virtualhost)
+        fields = list_http2_fields(url.method, host, url.path, url.all_headers, secured=self.tls is not None)
+        return Http2Conversation(fields, url.body, _Http2Response(url))
 
     @cached_property
     def _requests(self) -> tuple[bytes, ...]:
@@ -77,17 +103,46 @@ class HttpCheck:
         return self.tls.sni_name or self.urls[step].virtualhost or self.virtualhost
 
 
-def encode_request(endpoint: Endpoint, url: Url, virtualhost: str | None, http_protocol: str) -> bytes:
-    """The request exactly as keepalived sends it. Host: the virtual host, else the address and port."""
-    host = url.virtualhost or virtualhost or format_endpoint(endpoint.address, endpoint.port)
-    minor = 1 if http_protocol == "1.1" else 0
-    close = "" if http_protocol == "1.0" else "Connection: close\r\n"
-    text = f"GET {url.path} HTTP/1.{minor}\r\nUser-Agent: KeepAliveClient\r\n{close}Host: {host}\r\n\r\n"
+def make_login_header(username: str, password: str) -> tuple[str, str]:
+    """The header for Basic authentication."""
+    return "Authorization", f"Basic {b2a_base64(octets(f'{username}:{password}'), newline=False).decode()}"
+
+
+def _host(endpoint: Endpoint, url: Url, virtualhost: str | None) -> str:
+    return url.virtualhost or virtualhost or format_endpoint(endpoint.address, endpoint.port)
+
+
+def _default_headers(headers: Headers) -> Headers:
+    return () if any(name.lower() == "user-agent" for name, _value in headers) else (("User-Agent", _USER_AGENT),)
+
+
+def _encode_line(text: str) -> bytes:
+    if "\r" in text or "\n" in text:
+        raise ValueError("the path or a header has a line break")
     return octets(text)
 
 
+def encode_request(endpoint: Endpoint, url: Url, virtualhost: str | None, http_protocol: str) -> bytes:
+    """The request exactly as keepalived sends it, and then the url's own headers and body. Host: the virtual host, else
+    the address and port. Raises ValueError.
+    """
+    close = () if http_protocol == "1.0" else (("Connection", "close"),)
+    headers = (*_default_headers(url.headers), *close, ("Host", _host(endpoint, url, virtualhost)), *url.all_headers)
+    lines = [f"{url.method} {url.path} HTTP/1.{int(http_protocol == '1.1')}", *map(": ".join, headers), ""]
+    return b"\r\n".join([*map(_encode_line, lines), url.body])
+
+
+def list_http2_fields(
+    method: str, host: str, path: str, headers: Headers, *, secured: bool
+) -> list[tuple[bytes, bytes]]:
+    """The header of a request in HTTP/2 (RFC 9113 8.3.1). Raises ValueError."""
+    control = ((":method", method), (":scheme", "https" if secured else "http"), (":authority", host), (":path", path))
+    fields = (*control, *_default_headers(headers), *headers)
+    return [(_encode_line(name.lower()), _encode_line(value)) for name, value in fields]
+
+
 class HttpConversation(Conversation):
-    """One GET; as in keepalived the answer is read until the peer closes the connection."""
+    """One request; as in keepalived the answer is read until the peer closes the connection."""
 
     __slots__ = ("_body", "_digest", "_header", "_remaining", "_request", "_status", "_url")
 
@@ -145,6 +200,21 @@ class HttpConversation(Conversation):
         else:
             self._digest.update(data[: self._remaining])
             self._remaining = max(0, self._remaining - len(data))
+
+
+class _Http2Response:
+    def __init__(self, url: Url) -> None:
+        self._url = url
+        self._digest = hashlib.md5(usedforsecurity=False)
+        self._body = b""
+
+    def add_body(self, data: bytes) -> None:
+        self._digest.update(data)
+        if self._url.match is not None and len(self._body) < self._url.match.search_length:
+            self._body += data
+
+    def evaluate(self, fields: dict[bytes, bytes]) -> Outcome:
+        return evaluate_response(self._url, int(fields.get(b":status", 0)), self._digest.hexdigest(), self._body)
 
 
 def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcome:

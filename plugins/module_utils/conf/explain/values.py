@@ -41,6 +41,29 @@ A block has only one name. If there are more words after it, keepalived skips th
 + vrrp_instance "VI 1" {
 + }
 
+@ bad-request
+The request of an HTTP or gRPC check would be invalid, or could never get the answer that the check expects.
+- virtual_server 10.0.0.1 80 {
+-     real_server 10.1.0.1 80 {
+-         HTTP_GET {
+-             url {
+-                 path /
+-                 @lvs_agent header Host www.example.com
+-             }
+-         }
+-     }
+- }
++ virtual_server 10.0.0.1 80 {
++     real_server 10.1.0.1 80 {
++         HTTP_GET {
++             url {
++                 path /
++                 virtualhost www.example.com
++             }
++         }
++     }
++ }
+
 @ bad-value
 The keyword does not accept this type of value.
 - virtual_server 10.0.0.1 80 {

@@ -34,14 +34,14 @@ class Kind:
 
     raw: `read` gets the whole text after the keyword, not single words (for scripts). listed: the items are in a block,
     one in each line. shape: the format in the documentation. first: if the line is repeated, the first one applies.
-    before_secret: for a secret keyword, the number of words before the secret that can be shown.
+    public_words: for a secret keyword, a regular expression for the words before the secret that can be shown.
     """
 
     raw = False
     listed = False
     names = False
     first = False
-    before_secret = 0
+    public_words = ""
     block: type | None = None
     value_class: Any = None
     shape = ""

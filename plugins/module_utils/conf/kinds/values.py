@@ -168,6 +168,14 @@ class TrackWeight(Declared):
 
 
 @declared
+class HttpHeader(Declared):
+    """One header of an HTTP request."""
+
+    name: str
+    value: str
+
+
+@declared
 class HmacKey(Declared):
     """One key of auth_hmac: id 1-255 and value as written (hex:..., file:PATH, or the ASCII characters)."""
 

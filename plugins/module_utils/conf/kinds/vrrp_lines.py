@@ -142,7 +142,8 @@ class HmacKeyLine(Kind):
 
     shape = "1..255 hex:DIGITS|file:PATH|CHARACTERS"
     value_class = HmacKey
-    before_secret = 1
+    # The number can be missing; with a path, it is another keyword of the same name.
+    public_words = r"(?:[ \t:=]+[0-9]+)?(?![ \t:=]+/)"
 
     def read(self, words: Sequence[str]) -> HmacKey:
         if len(words) < 2:

@@ -23,6 +23,7 @@ from ..findings import InvalidValue, SuspectValue
 from ..kinds import scalars
 from ..kinds.expressions import ExpressionWord
 from ..kinds.fields import Declared
+from ..kinds.http_lines import HeaderLine
 from ..kinds.lines import AddressesLine, ScriptLine
 from ..suggest import nearest
 from ..syntax.words import split, split_command
@@ -74,6 +75,8 @@ def value_of(kind: scalars.Kind, item: Any) -> Any:
         return _writable(kind, _script(kind, item))
     if isinstance(kind, ExpressionWord) and isinstance(item, str):  # the expression itself, not as a file has it
         return _writable(kind, str(item))
+    if isinstance(kind, HeaderLine):
+        return kind.read_field(text_of(item))
     if isinstance(kind, (scalars.Choice, scalars.Int)) and item == kind.bare and not isinstance(item, bool):
         return kind.bare
     words = _words(kind, item)

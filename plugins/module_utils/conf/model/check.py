@@ -12,12 +12,14 @@ from typing import ClassVar
 from ..kinds.blocks import Blocks
 from ..kinds.expressions import ExpressionWord
 from ..kinds.fields import Declared, declared, key
+from ..kinds.http_lines import EscapedText, HeaderLine
 from ..kinds.lines import ScriptLine, UserLine, WeightLine
 from ..kinds.scalars import Address, Choice, Flag, HexBytes, Int, Numbers, OnOff, Seconds, StatusCodes, Word, Words
-from ..kinds.values import Script, TrackWeight, UserGroup
+from ..kinds.values import HttpHeader, Script, TrackWeight, UserGroup
 
 _U32 = 0xFFFFFFFF
 _U31 = 0x7FFFFFFF
+PROXY_VERSION = Choice(("v1", "v2"))
 
 
 @declared
@@ -144,6 +146,16 @@ class HttpUrl(Declared):
         "initial and largest size of the match stack",
         ignored="PCRE2 gets as much memory as it needs",
     )
+    method: str | None = key(
+        Choice(("GET", "HEAD", "POST", "PUT", "PATCH", "OPTIONS", "PROPFIND"), fold=True),
+        "method of the request",
+        default="GET",
+        agent=True,
+    )
+    header: tuple[HttpHeader, ...] = key(HeaderLine(), "header of the request", many=True, secret=True, agent=True)
+    username: str | None = key(Word(), "user for Basic authentication", secret=True, agent=True)
+    password: str | None = key(Word(), "password for Basic authentication", secret=True, agent=True)
+    body: str | None = key(EscapedText(), "body of the request", agent=True)
 
 
 @declared
@@ -169,6 +181,8 @@ class HttpGet(NetworkCheck):
     enable_sni: bool | None = key(Flag(), "send the host name in TLS")
     sni_name: str | None = key(Word(), "name to send in TLS (default: virtualhost)", since="2.4.4")
     fast_recovery: bool | None = key(Flag(), "after a failure, one successful url is enough")
+    http2: bool | None = key(Flag(), "use HTTP/2: without an upgrade in HTTP_GET, by ALPN in SSL_GET", agent=True)
+    proxy_protocol: str | None = key(PROXY_VERSION, "begin with the header of the PROXY protocol", agent=True)
     urls: tuple[HttpUrl, ...] = key(Blocks(HttpUrl), "pages to ask for", word="url", many=True, required=True)
 
 

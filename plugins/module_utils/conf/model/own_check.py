@@ -3,15 +3,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
 
-"""The checkers that lvs-agent has and keepalived has not: `@lvs_agent NAME { ... }`, ldirectord's services."""
+"""The checkers that lvs-agent has and keepalived has not: `@lvs_agent NAME { ... }`."""
 
 from __future__ import annotations
 
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from ..kinds.fields import declared, key
+from ..kinds.http_lines import HeaderLine
 from ..kinds.scalars import Choice, Flag, Int, OnOff, Word
-from .check import NetworkCheck
+from .check import PROXY_VERSION, NetworkCheck
+
+if TYPE_CHECKING:
+    from ..kinds.values import HttpHeader
 
 _MAX_NAME_LENGTH = 253
 
@@ -154,6 +158,18 @@ class SipCheck(TlsCheck):
     login: str | None = key(Word(_MAX_NAME_LENGTH), "user in the request (default: the server itself)")
 
 
+@declared
+class GrpcCheck(TlsCheck):
+    """GRPC_CHECK { ... }: the gRPC health service answers SERVING."""
+
+    keyword: ClassVar[str] = "GRPC_CHECK"
+
+    service: str | None = key(Word(_MAX_NAME_LENGTH), "service to ask about (default: the server as a whole)")
+    virtualhost: str | None = key(Word(), "authority of the call (default: the servers' virtualhost, or tls_name)")
+    header: tuple[HttpHeader, ...] = key(HeaderLine(), "metadata of the call", many=True, secret=True)
+    proxy_protocol: str | None = key(PROXY_VERSION, "begin with the header of the PROXY protocol")
+
+
 OWN_CHECKS = (
     SimpletcpCheck,
     FtpCheck,
@@ -165,4 +181,5 @@ OWN_CHECKS = (
     PgsqlCheck,
     RadiusCheck,
     SipCheck,
+    GrpcCheck,
 )

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from .. import model
 from ..model import effective
 from ..pcre2_io import OPTIONS, Expression, Missing
+from .requests import requests_are_valid
 
 if TYPE_CHECKING:
     from ..kinds.fields import Declared
@@ -228,6 +229,7 @@ REAL_RULES = (
     expressions_are_valid,
     own_words_have_a_use,
     http_expects_something_possible,
+    requests_are_valid,
     udp_replies_are_possible,
     alpha_has_a_check,
     dynamic_weights_are_single,

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 _TCP_CHECKS = (
     model.TcpCheck, model.HttpGet, model.SmtpCheck, model.SimpletcpCheck, model.FtpCheck, model.ImapCheck,
-    model.PopCheck, model.LdapCheck, model.NntpCheck, model.SqlCheck,
+    model.PopCheck, model.LdapCheck, model.NntpCheck, model.SqlCheck, model.GrpcCheck,
 )  # fmt: skip
 _UNWEIGHTED = ("rr", "lc")
 _FLAGS = (("sh", "sh_port"), ("sh", "sh_fallback"), ("mh", "mh_port"), ("mh", "mh_fallback"))

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from .. import model
 from ..model import track_check
-from . import checks
+from . import checks, requests
 
 if TYPE_CHECKING:
     from ..kinds.fields import Declared
@@ -31,6 +31,7 @@ _CHECK_RULES = (
     checks.expressions_are_valid,
     checks.own_words_have_a_use,
     checks.http_expects_something_possible,
+    requests.requests_are_valid,
     checks.udp_replies_are_possible,
     checks.handshakes_have_an_end,
 )
