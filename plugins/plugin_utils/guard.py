@@ -53,7 +53,7 @@ def expected(new: model.Document, engine: str) -> Expected:
             interfaces[instance.interface] = None
             routers[RouterKey(instance.interface, effective.family(instance), instance.virtual_router_id or 0)] = None
     # Addresses of services that no instance has. They are set up by other means, or were removed by mistake.
-    served = (server.address for server in new.virtual_servers if server.address and server.address not in addresses)
+    served = (one for server in new.virtual_servers for one in [server.find_address()] if one and one not in addresses)
     # Behind routers every director has all addresses, and cannot connect to real servers that have them too.
     announced = effective.global_defs(new).announce_table is not None
     if not announced:

@@ -10,15 +10,15 @@ import shlex
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..host import connection_table
-from . import ruleset
-from .records import ERROR, WARNING, Finding, list_addresses
+from ..host import connection_table, forwarded
+from . import rule_checks, ruleset
+from .records import ERROR, WARNING, Finding, list_addresses, list_ports
 from .ruleset import Packet
 
 if TYPE_CHECKING:
     from .records import Expected, Link, Router, Service
 
-PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit")
+PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit", "nft-missing", "mark-in-use")
 """The codes of the faults that no play repairs and that keep the engine from working."""
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
@@ -43,6 +43,7 @@ class Facts(NamedTuple):
     is_clock_synchronised: bool
     missing_units: tuple[str, ...] = ()
     table_size: connection_table.Facts = connection_table.Facts()
+    has_nft: bool = True
 
 
 def check_director(expected: Expected, facts: Facts) -> list[Finding]:
@@ -51,7 +52,9 @@ def check_director(expected: Expected, facts: Facts) -> list[Finding]:
     for router in expected["routers"]:
         findings += [*_check_router(router, facts), *_check_networks(router, expected, facts)]
     for service in expected["services"]:
-        findings += [*_check_service(service, facts), *_check_firewall(service, expected, facts)]
+        findings += _check_service(service, facts)
+        by_port = (_check_firewall(service, port, expected, facts) for port in list_ports(service))
+        findings += {one.code: one for each in by_port for one in each}.values()
     return list(dict.fromkeys(findings))
 
 
@@ -86,6 +89,8 @@ def _check_prerequisites(expected: Expected, facts: Facts) -> Iterator[Finding]:
             " upgraded, or load the module on the host of a container"
         )
         yield Finding(ERROR, "module-missing", f"the kernel module {module} cannot be loaded", remedy)
+    if not facts.has_nft and any(service["snat"] or service["ports"] for service in expected["services"]):
+        yield Finding(ERROR, "nft-missing", "snat and ports need the program nft", "install the package nftables")
     for unit in facts.missing_units:
         remedy = (
             "use a name that `systemctl list-unit-files` shows there, or install the service; if it comes later, run"
@@ -177,6 +182,12 @@ def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:
     if _has_remote(service, "NAT", facts) and facts.sysctls.get(forwarding) == "0" and not is_selective:
         remedy = f"sysctl -w {forwarding.replace('/', '.')}=1"
         yield Finding(ERROR, "forwarding-off", "forwarding is off, so no NAT answer reaches a client", remedy, name)
+    if service["snat"]:
+        yield from rule_checks.check_snat(service, _read_own(facts), is_tracked=facts.sysctls.get(CONNTRACK) == "1")
+    if service["ports"]:
+        tables = _read_own(facts)
+        yield from () if tables is None else rule_checks.check_marks(service, tables)
+        return
     is_marked = facts.firewall is None or ruleset.can_set_mark(facts.firewall, service["family"], mark)
     if mark and not is_marked and not facts.connections.get(name):
         program = "ip6tables" if service["family"] == 6 else "iptables"
@@ -184,11 +195,19 @@ def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:
         yield Finding(ERROR, "mark-not-set", f"no firewall rule sets the mark {mark}", remedy, name)
 
 
-def _check_firewall(service: Service, expected: Expected, facts: Facts) -> Iterator[Finding]:
-    name, protocol, port, tables = service["name"], service["protocol"].lower(), service["port"], facts.firewall or []
-    if not port or not tables:
+def _read_own(facts: Facts) -> list[ruleset.Table] | None:
+    """The tables among which those of the role must be. Without nft the role has loaded none."""
+    return facts.firewall if facts.has_nft else []
+
+
+def _check_firewall(service: Service, port: int, expected: Expected, facts: Facts) -> Iterator[Finding]:
+    name, protocol, tables = service["name"], service["protocol"].lower(), facts.firewall or []
+    if not tables:
         return
     request = Packet(service["family"], protocol, service["address"], port, iif=_find_ingress(service, expected, facts))
+    exempting = [one for one in tables if rule_checks.is_named(one, forwarded.TABLE)]
+    if ruleset.NOTRACK in ruleset.predict(exempting, "prerouting", request):
+        request = request._replace(states=("untracked",))
     table = ruleset.find_dropping_table(tables, "input", request)
     if table:
         cause = f"{table} closes port {port}/{protocol}"

@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..director_files import file_io
 from ..engine.systemd_io import ask_agent
+from ..host.service_rules import SNAT_TABLE
 from ..paths import REVISION_FILE, UNDO_SCRIPT
 from ..segment.observe import PROTOCOL
-from . import director_checks, engine_state, facts_io, host_io, neighbours_io, ruleset, server_checks
+from . import director_checks, engine_state, facts_io, host_io, neighbours_io, rule_checks, ruleset, server_checks
 from .records import WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
@@ -67,7 +68,8 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
         revision = ""
     is_floating = all(service["address"] in virtual for service in expected["services"])
     announced = host_io.read_routes("table", "all", "protocol", str(PROTOCOL)) if expected["routed"] else []
-    postrouting = [ruleset.predict(facts.firewall or (), "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
+    foreign = [table for table in facts.firewall or () if not rule_checks.is_named(table, SNAT_TABLE)]
+    postrouting = [ruleset.predict(foreign, "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
     return links, {
         "engine": engine,
         "revision": revision,

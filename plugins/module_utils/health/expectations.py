@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ..conf import model
 from ..conf.model import effective, track_check
-from .records import Address, Expected, Router, Server, Service, name_service
+from .records import MASQUERADE, Address, Expected, Router, Server, Service, name_service
 
 _TCP_CHECKS = (model.TcpCheck, model.HttpGet, model.SmtpCheck)
 
@@ -83,13 +83,13 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
     members = [one for group in document.virtual_server_groups if group.name == server.group for one in group.members]
     targets = [(one.address, one.port, one.fwmark, one.family) for one in members if one.prefixlen is None]
     if server.group is None:
-        targets = [(server.address, server.port, server.fwmark, server.ip_family)]
+        targets = [(server.find_address(), server.port, server.fwmark, server.ip_family)]
     for address, port, fwmark, declared_family in targets:
         servers = list(_derive_servers(server, port or 0))
         sample = address or (servers[0]["address"] if servers else "")
         stated = None if address else declared_family or server.ip_family
         family = 6 if stated == "inet6" or (stated is None and ":" in sample) else 4
-        protocol = "" if fwmark else effective.protocol(server) or ""
+        protocol = (server.ports_protocol if fwmark else effective.protocol(server)) or ""
         normalised = _normalise(address or "")
         yield {
             "name": name_service(protocol, normalised, port or 0, fwmark or 0, family),
@@ -100,6 +100,8 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             "family": family,
             "servers": servers,
             "suspended": bool(server.ha_suspend),
+            "ports": server.list_port_ranges(),
+            "snat": (server.snat_address or MASQUERADE) if server.snat else "",
         }
 
 

@@ -44,6 +44,7 @@ def collect_facts(expected: Expected, links: dict[str, Link]) -> checks.Facts:
         is_clock_synchronised=not expected["needs_clock"] or _is_clock_synchronised(),
         missing_units=tuple(name for name in expected["units"] if host_io.is_unit_missing(name)),
         table_size=connection_table_io.read_facts(),
+        has_nft=host_io.find_program("nft") is not None,
     )
 
 

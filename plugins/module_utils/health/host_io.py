@@ -28,9 +28,14 @@ class ProbeError(Exception):
     """The host cannot be examined. The message has the cause and the remedy."""
 
 
+def find_program(program: str) -> str | None:
+    """The path of a program, or None if it is not installed."""
+    return shutil.which(program, path=_SEARCH_PATH) or shutil.which(program)
+
+
 def run(program: str, *arguments: str) -> str | None:
     """The output of a program. None if it is missing, fails or does not end."""
-    path = shutil.which(program, path=_SEARCH_PATH) or shutil.which(program)
+    path = find_program(program)
     if path is None:
         return None
     try:

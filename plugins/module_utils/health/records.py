@@ -13,6 +13,7 @@ from typing import NamedTuple, TypedDict
 from .. import network
 
 ERROR, WARNING = "error", "warning"
+MASQUERADE = "masquerade"
 
 
 class Finding(NamedTuple):
@@ -70,8 +71,9 @@ class Server(TypedDict):
 
 
 class Service(TypedDict):
-    """A virtual service, named as in the kernel's table. A firewall mark has no address, protocol or port.
-    suspended: with ha_suspend, only the holder runs its checks."""
+    """A virtual service, named as in the kernel's table. A firewall mark has no port, and an address and a protocol
+    only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
+    snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's."""
 
     name: str
     address: str
@@ -81,6 +83,8 @@ class Service(TypedDict):
     family: int
     servers: list[Server]
     suspended: bool
+    ports: list[tuple[int, int]]
+    snat: str
 
 
 class Expected(TypedDict):
@@ -185,6 +189,12 @@ def list_addresses(links: dict[str, Link]) -> dict[str, str]:
     """The interface of each address. Another interface takes precedence over lo."""
     ordered = sorted(links.items(), key=lambda item: item[0] != "lo")
     return {address.partition("/")[0]: name for name, link in ordered for address in link["addresses"]}
+
+
+def list_ports(service: Service) -> list[int]:
+    """The ports by which a service is examined: its own, or the ends of its ranges."""
+    ends = [port for bounds in service["ports"] for port in bounds]
+    return [port for port in dict.fromkeys([service["port"], *ends]) if port]
 
 
 def format_endpoint(address: str, port: int) -> str:

@@ -47,7 +47,8 @@ class Table(NamedTuple):
 
 
 class Packet(NamedTuple):
-    """A packet from the network. An empty field is not known. states: the possible states of connection tracking."""
+    """A packet from the network. An empty field is not known. states: the possible states of connection tracking.
+    vaddr, vport: its destination before NAT. mark: -1 for none."""
 
     family: int
     protocol: str
@@ -56,6 +57,9 @@ class Packet(NamedTuple):
     sport: int = 0
     iif: str = ""
     states: tuple[str, ...] = ("new",)
+    vaddr: str = ""
+    vport: int = 0
+    mark: int = 0
 
 
 def find_dropping_table(tables: Iterable[Table], hook: str, packet: Packet) -> str:
@@ -136,10 +140,10 @@ def _compare(field: str, values: tuple[str, ...], packet: Packet) -> bool | None
 
 
 def _has_value(field: str, value: str, own: str) -> bool:
-    if field in ("dport", "sport"):
+    if field in ("dport", "sport", "vport"):
         low, _dash, high = value.partition("-")
         return int(low) <= int(own) <= int(high or low)
-    if field == "daddr":
+    if field in ("daddr", "vaddr"):
         network = ipaddress.ip_network(value, strict=False)
         return ipaddress.ip_address(own) in network
     if field == "iif" and value.endswith(("*", "+")):

@@ -38,6 +38,11 @@ _FIELDS = {
     "dport": "dport",
     "sport": "sport",
 }
+_NAT_FIELDS: dict[tuple[str, str | None, str], str] = {
+    **{("ct", "original", key): "vaddr" for key in ("daddr", "ip daddr", "ip6 daddr")},
+    ("ct", "original", "proto-dst"): "vport",
+    ("meta", None, "mark"): "mark",
+}
 _HEADERS = {
     "ip": Match("family", ("4",)),
     "ip6": Match("family", ("6",)),
@@ -101,6 +106,9 @@ def _parse_match(left: object, right: object, operator: str) -> tuple[Match, ...
     if (kind, key, right) == ("ct", "status", "dnat") and operator != "!=":
         return (_NEVER,)  # packets that a rule can translate are not examined
     values = _parse_values(right)
+    field = _NAT_FIELDS.get((kind, body.get("dir"), key))
+    if field and values is not None and operator in ("==", "!="):
+        return (Match(field, values, operator == "!="),)
     is_supported = (kind == "ct") == (key == "state") and header != "ether" and (kind, key) != ("meta", "protocol")
     if not is_supported or key not in _FIELDS or values is None or operator not in ("==", "!=", "in"):
         return (*implied, _NOT_KNOWN)

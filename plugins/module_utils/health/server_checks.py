@@ -68,12 +68,13 @@ def check_server(host: Host, service: Service, server: Server) -> list[Finding]:
     if address not in own and not is_within(address, host.local):
         return [Finding(ERROR, "address-missing", f"it does not have the virtual address {address}", _RUN_SITE)]
     findings = list(_check_tunnel(host, service)) if server["method"] == "TUN" else []
-    if port:
-        is_checked = server["check_port"] == port  # then something without a socket may serve, and the check decides
+    for first, last in [(port, port)] if port else service["ports"]:
+        # A checked port may be served without a socket, and the ports of a range are opened on demand.
+        is_optional = server["check_port"] == first or first != last
         findings += [
             one
-            for one in check_port(host, address, protocol, port, ingress)
-            if one.code != "no-listener" or not is_checked
+            for one in check_port(host, address, protocol, first, ingress)
+            if one.code != "no-listener" or not is_optional
         ]
     return findings
 

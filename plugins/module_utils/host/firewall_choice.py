@@ -9,7 +9,7 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from . import director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux
+from . import director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux, service_rules
 from .openings import Opening, family_of
 
 if TYPE_CHECKING:
@@ -36,8 +36,10 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
     director.check_tunnel_types(needs.get("tunnel_types") or (), os.uname().release)
     policy = selinux.settings(run, needs.get("engine") or "agent", needs.get("check_ports") or ())
     host = firewall_host.detect(run, backend)
+    required = _require_tables(run, host, needs)
     if host.backend == "none":
-        return Choice("none", policy or None, [])
+        kept = nft_rules.persist(_NAME, required, units=True, systemd=linux_io.has_systemd())
+        return Choice("none", {**kept, **policy} or None, [])
     networks, systemd = linux_io.networks(run), linux_io.has_systemd()
     passages, unknown = firewall.passages(needs, networks)
     limited = firewall.nftables(passages, systemd=systemd) if backend == "nftables" else {}
@@ -47,10 +49,28 @@ def choose(run: linux_io.Run, needs: Mapping[str, Any], backend: str) -> Choice:
     if any(one.get("family") == 6 for one in needs.get("devices") or ()):
         parts.append(nft_rules.Rules(firewall_host.without_ipv6_path_filter(host)))
     forwarding, warnings = _forwarding(run, host, needs)
-    desired = nft_rules.persist(_NAME, [*parts, *forwarding], units=True, systemd=systemd)
+    desired = nft_rules.persist(_NAME, [*parts, *forwarding, *required], units=True, systemd=systemd)
     return Choice(
         host.backend, {**limited, **desired, **policy}, unknown, [*warnings, *firewall_host.unsupported(host, needed)]
     )
+
+
+def _require_tables(run: linux_io.Run, host: firewall_host.Firewall, needs: Mapping[str, Any]) -> list[nft_rules.Rules]:
+    """What `ports` and `snat` need with any firewall and with none. Raises ValueError if it cannot be loaded."""
+    marked, translated, exempt = (service_rules.read_selections(needs.get(key)) for key in ("ports", "snat", "no_snat"))
+    tables = {"ports": service_rules.mark_ports(marked), "snat": service_rules.translate_sources(translated, exempt)}
+    for keyword, table in tables.items():
+        if not firewall_host.can_load(run, table):
+            raise ValueError(
+                f"{keyword}: nft is missing, or this kernel refuses the rule: install the package nftables and the"
+                " modules of the running kernel"
+            )
+    parts = list(tables.values())
+    if translated:
+        parts.append(nft_rules.Rules(forwarded.keep_tracking_entries()))
+    if translated and host.backend == "none":  # DR and TUN would fill the table of connection tracking
+        parts.append(forwarded.untracked(*(forwarded.read_endpoints(needs.get(key)) for key in ("direct", "nat"))))
+    return parts
 
 
 def _other_openings(needs: Mapping[str, Any], networks: Mapping[str, Sequence[str]]) -> list[Opening]:

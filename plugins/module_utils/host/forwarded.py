@@ -64,7 +64,7 @@ def keep_tracking_entries() -> Desired:
 def ufw_answers(servers: Iterable[Endpoint]) -> Desired:
     """Rules that forward the answers of NAT servers, also of connections that began on another director."""
     rules = (
-        f"route from {one.address} port {one.port} proto {one.protocol}"
+        f"route from {one.address} port {one.port.replace('-', ':')} proto {one.protocol}"
         for one in servers
         if one.port and one.protocol in ("tcp", "udp")
     )

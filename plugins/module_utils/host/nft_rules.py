@@ -79,16 +79,20 @@ def is_restrictive(listing: str) -> bool:
     return bool(re.search(rf"policy drop|{_FINAL_DROP}|ct state.*invalid.*drop", listing, re.MULTILINE))
 
 
-def table(name: str, hook: str, rules: Sequence[str]) -> Rules:
-    """A table of the family inet with one chain. hook: for example `prerouting priority -300`."""
+def table(name: str, hook: str, rules: Sequence[str], *, kind: str = "filter", sealed: bool = False) -> Rules:
+    """A table of the family inet with one chain. hook: for example `prerouting priority -300`.
+
+    sealed: the digest is in the last rule and not in the name of a chain, so that `nft flush table` removes it too.
+    """
     if not rules:
         return Rules({})
     body = "".join(f"    {rule}\n" for rule in rules)
     digest, file = _digest(body), f"{watcher.FOLDER}/{name}.nft"
+    label = "" if sealed else f"  chain digest_{digest} {{\n  }}\n"
+    body += f'    accept comment "digest_{digest}"\n' if sealed else ""
     text = (
-        f"{watcher.HEAD}table inet {name}\ndelete table inet {name}\ntable inet {name} {{\n"
-        f"  chain digest_{digest} {{\n  }}\n"
-        f"  chain {hook.split(maxsplit=1)[0]} {{\n    type filter hook {hook}; policy accept;\n{body}  }}\n}}\n"
+        f"{watcher.HEAD}table inet {name}\ndelete table inet {name}\ntable inet {name} {{\n{label}"
+        f"  chain {hook.split(maxsplit=1)[0]} {{\n    type {kind} hook {hook}; policy accept;\n{body}  }}\n}}\n"
     )
     desired = {Setting(Kind.FILE, file): text, Setting(Kind.TABLE, f"inet {name} {file}"): digest}
     return Rules(desired, (f"table inet {name} {digest} {file}",))

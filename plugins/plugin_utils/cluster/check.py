@@ -124,6 +124,7 @@ def check_all(inventory: Inventory) -> Outcome:
                 for host in directors:
                     inventory.marks(host)
                     inventory.opens_ports(host)
+                total.errors.extend(real_server_findings.mark_errors(served, inventory.marks(directors[0])))
                 total.cluster_warnings.extend(real_server_findings.warnings(served, inventory, directors[0]))
             except ValueError as error:
                 total.errors.append(str(error))
@@ -184,10 +185,11 @@ def _memberships(
         director = host in directors
         if director:  # its answers need no route through a director
             services = [one for one in services if one["lvs_method"] != "NAT"]
-        if services:
+        ports = real_server_plan.ports(served, addresses, marks) if inventory.opens_ports(directors[0]) else None
+        if services or (ports and not director):  # with snat, open ports are all that a server may need
             result.append({"name": name, "services": services, **({"director": True} if director else {})})
-            if inventory.opens_ports(directors[0]):
-                result[-1]["open_ports"] = real_server_plan.ports(served, addresses, marks)
+            if ports is not None:
+                result[-1]["open_ports"] = ports
     return result
 
 
@@ -231,6 +233,8 @@ def _local_nodes(
     """Errors about directors that are also real servers. As a backup, such a director must not forward again what the
     master has sent to it."""
     for host in local_nodes(documents, inventory) if len(directors) > 1 else ():
+        if all(server.snat for server, _own in real_server_plan.uses_of(documents[host], inventory.addresses(host))):
+            continue  # the master sends to its own address, where no virtual service is
         methods = {one["lvs_method"] for one in real_server_plan.services(documents[host], inventory.addresses(host))}
         daemon = effective.global_defs(documents[host]).lvs_sync_daemon
         if "NAT" in methods:

@@ -21,6 +21,7 @@ The description can also have these entries, for which keepalived has no keyword
   virtual_servers[].real_servers   the name of a group or host, or a list that contains such names. A list item can have
                                    `group` or `host` instead of `address`. The host variable lvs_real_server sets
                                    further keywords for that host. The same holds for backup_real_servers.
+  virtual_servers[].ports          beside `address` and `protocol`: a firewall mark for these ports (port_lists.py)
   virtual_servers[].TCP_CHECK, ... (or checks) the checks of each of its real servers that has none of its own
   {by_director: {d1: ..., d2: ...}}   in place of any value or list item (conf/mapping/directors.py)
   announce                         the routers to which all directors announce the virtual addresses (announce.py)
@@ -35,7 +36,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, mapping, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import directors, habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, port_lists
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import DIRECTORS_GROUP, plain
 
 if TYPE_CHECKING:
@@ -187,7 +188,9 @@ class _Deriving:
         return [name for name in names if name in self.order]
 
     def _service(self, service: Block, path: str) -> Block:
-        service = dict(habits.with_port_apart(service))
+        service, places, findings = port_lists.derive_service(dict(habits.with_port_apart(service)), path)
+        self.places.update(places)
+        self.findings.extend(findings)
         checks = {word: service.pop(word) for word in CHECKS if word in service}
         for key in [key for key in service if str(key).upper().replace("-", "_") in CHECKS]:
             del service[key]

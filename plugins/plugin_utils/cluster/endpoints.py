@@ -47,15 +47,23 @@ def stated(document: model.Document, server: model.VirtualServer, marks: Sequenc
     """The endpoints that the file or lvs_fwmarks names."""
     protocol = (effective.protocol(server) or "").lower()
     endpoints = [] if server.address is None else [Endpoint(server.address, protocol, str(server.port or ""))]
+    endpoints += of_ports(server)
     for member in _members(document, server):
         if member.address is not None:
             endpoints += [Endpoint(address, protocol, str(member.port or "")) for address in _expand(member)]
-    for number, family in marks_of(document, server):
+    for number, family in () if server.ports else marks_of(document, server):
         for mark in marks:
             addresses = [one for one in mark.addresses if mark.fwmark == number and family_of(one) == family]
             ports = [(mark.protocol, port) for port in mark.ports] or [("", "")]
             endpoints += [Endpoint(address, *port) for address in addresses for port in ports]
     return endpoints
+
+
+def of_ports(server: model.VirtualServer) -> list[Endpoint]:
+    """The endpoints of the keyword `ports`."""
+    address, protocol = server.ports_address or "", (server.ports_protocol or "").lower()
+    ranges = server.list_port_ranges()
+    return [Endpoint(address, protocol, str(first) if first == last else f"{first}-{last}") for first, last in ranges]
 
 
 def of_service(document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]) -> list[Endpoint]:
@@ -79,11 +87,12 @@ def marks_of(document: model.Document, server: model.VirtualServer) -> list[tupl
 def unstated_marks(
     document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]
 ) -> list[tuple[int, int]]:
-    """The marks of a service for which lvs_fwmarks has no entry of their IP version."""
+    """The marks of a service that have no `ports`, and for which lvs_fwmarks has no entry of their IP version."""
     return [
         (number, family)
         for number, family in marks_of(document, server)
-        if not any(
+        if not server.ports
+        and not any(
             mark.fwmark == number and (not mark.addresses or family in map(family_of, mark.addresses)) for mark in marks
         )
     ]
@@ -103,7 +112,7 @@ def all_gateways(document: model.Document, marks: Sequence[Mark]) -> dict[tuple[
     by_key: dict[tuple[int, str], list[str]] = {}
     served = _served(document, marks)
     for index, server in enumerate(document.virtual_servers):
-        behind = [one.address for one in destinations(server) if one.forwarding.method == "NAT"]
+        behind = [one.address for one in destinations(server) if one.forwarding.method == "NAT" and not server.snat]
         candidates = _gateway_candidates(document, server, served) if behind else []
         by_key.update({(index, real): _reachable(candidates, real) for real in behind})
     return by_key
@@ -127,7 +136,7 @@ def family_of(address: str) -> int:
 
 
 def _served(document: model.Document, marks: Sequence[Mark]) -> set[str]:
-    addresses = {one.address for one in document.virtual_servers if one.address}
+    addresses = set(filter(None, (server.find_address() for server in document.virtual_servers)))
     for server in document.virtual_servers:
         if server.address is None and any(one.forwarding.method != "NAT" for one in destinations(server)):
             addresses.update(endpoint.address for endpoint in stated(document, server, marks))
@@ -140,7 +149,7 @@ def _gateway_candidates(
     names = {
         instance.name
         for instance in document.vrrp_instances
-        if any(item.address == server.address for item in router_addresses([instance]))
+        if any(item.address == server.find_address() for item in router_addresses([instance]))
     }
     for group in document.vrrp_sync_groups:
         if names & set(group.group or ()):

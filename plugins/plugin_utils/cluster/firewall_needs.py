@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.host.service_rules import Selection
 from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     BFD_MULTIHOP_PORT,
     BFD_PORT,
@@ -39,6 +40,8 @@ def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[s
     The other keys have lists of endpoints. neighbors: the senders of BFD and BGP, with the port on this host. direct,
     nat: the services with DR or TUN servers, and with NAT servers. nat_servers: those servers. data_path: what checks
     connect to through IPVS. open_ports: the services to open for clients.
+
+    ports, snat, no_snat: lists of service_rules.Selection.
     """
     peers = {address for one in inventory.directors(host) if one != host for address in inventory.addresses(one)}
     marks = inventory.marks(host)
@@ -46,7 +49,9 @@ def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[s
     if inventory.opens_ports(host):
         stated = (one for server in document.virtual_servers for one in endpoints.stated(document, server, marks))
         lists["open_ports"] = [one for one in stated if one.protocol and one.port]
+    selections = {"ports": _select_marked(document), **_select_translated(document)}
     rows = {key: [one._asdict() for one in dict.fromkeys(each)] for key, each in lists.items() if each}
+    rows.update({key: [one._asdict() for one in each] for key, each in selections.items() if each})
     engine = str(inventory.variables(host).get("director_engine", "agent"))
     system = {"engine": engine, "check_ports": _check_ports(document), "tunnel_types": _tunnel_types(document)}
     return {"peers": sorted(peers), **_vrrp(document), **_between_directors(document), **system, **rows}
@@ -125,6 +130,38 @@ def _services(document: model.Document, marks: Sequence[Mark]) -> dict[str, list
                         Endpoint(address, endpoints.check_protocol(server, check), str(number or ""))
                     ]
     return by_method
+
+
+def _select_marked(document: model.Document) -> list[Selection]:
+    return [
+        selection._replace(mark=server.fwmark or 0)
+        for server in document.virtual_servers
+        for selection in _select(endpoints.of_ports(server))
+    ]
+
+
+def _select_translated(document: model.Document) -> dict[str, list[Selection]]:
+    """The services with snat, and the others that a service with snat on all ports of their address would include."""
+    translated: list[Selection] = []
+    for server in (one for one in document.virtual_servers if one.snat):
+        marks = [Selection(family, mark=number) for number, family in endpoints.unstated_marks(document, server, ())]
+        selections = [*_select(endpoints.stated(document, server, ())), *marks]
+        translated += [one._replace(source=server.snat_address or "") for one in selections]
+    whole = {address for one in translated if not one.ports for address in one.addresses}
+    others = [one for one in document.virtual_servers if not one.snat] if whole else []
+    exempt = [one for server in others for one in endpoints.stated(document, server, ()) if one.address in whole]
+    return {"snat": translated, "no_snat": _select(exempt)}
+
+
+def _select(chosen: Sequence[Endpoint]) -> list[Selection]:
+    """The endpoints, with the addresses that have the same ports together."""
+    ports: dict[tuple[str, str, bool], dict[str, None]] = {}
+    for one in chosen:
+        ports.setdefault((one.address, one.protocol, bool(one.port)), {})[one.port] = None
+    addresses: dict[tuple[int, str, tuple[str, ...]], list[str]] = {}
+    for (address, protocol, _has_port), each in ports.items():
+        addresses.setdefault((endpoints.family_of(address), protocol, tuple(filter(None, each))), []).append(address)
+    return [Selection(family, each, protocol, list(own)) for (family, protocol, own), each in addresses.items()]
 
 
 def _tunnel_types(document: model.Document) -> list[str]:

@@ -42,7 +42,7 @@ def warnings(document: model.Document, inventory: Inventory) -> Iterator[str]:
         for instance in document.vrrp_instances
         for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
     }
-    served = dict.fromkeys(server.address for server in document.virtual_servers if server.address)
+    served = dict.fromkeys(filter(None, (server.find_address() for server in document.virtual_servers)))
     for address in served if held else ():
         if address not in held:
             yield (

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import packet_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     director_needs,
     endpoints,
@@ -37,6 +38,19 @@ def errors(document: model.Document, addresses: Sequence[str], marks: Sequence[f
                     f"fwmark {number}: error[fwmark-addresses]: the file does not say which of {', '.join(held)} belong"
                     f" to this mark, and which is the gateway of NAT for {destination.address}\n"
                     f"  help: set {fwmarks.example(number, ())} for the directors"
+                )
+
+
+def mark_errors(document: model.Document, marks: Sequence[fwmarks.Mark]) -> Iterator[str]:
+    """The entries of lvs_fwmarks from which a service with `ports` would take packets."""
+    for server in (one for one in document.virtual_servers if one.ports):
+        for mark in (one for one in marks if one.fwmark != server.fwmark):
+            ranges = [[int(end) for end in text.split("-")] for text in mark.ports]
+            theirs = [(one, mark.protocol.upper(), ends[0], ends[-1]) for one in mark.addresses for ends in ranges]
+            for port in packet_rules.find_common_ports(packet_rules.list_port_claims(server), theirs)[:1]:
+                yield (
+                    f"{fwmarks.VARIABLE}: error[ports-overlap]: port {port} of {server.ports_address} belongs to the"
+                    f" mark {mark.fwmark} and to a service with ports\n  help: take it out of one of them"
                 )
 
 
@@ -104,7 +118,7 @@ def _unknown_servers(document: model.Document, inventory: Inventory) -> Iterator
         real_server_plan.normalise(address) for host in hosts for address in inventory.addresses(host)
     }
     unknown: dict[str, dict[str, None]] = {}
-    for server in document.virtual_servers:
+    for server in (one for one in document.virtual_servers if not one.snat):
         for address, _port, forwarding in endpoints.destinations(server):
             if (
                 real_server_plan.normalise(address) not in inventory_addresses

@@ -29,12 +29,12 @@ def services(document: model.Document, addresses: Collection[str], marks: Sequen
     """The services of a host with these addresses, in the format of the module real_server.
 
     There is one service for DR, one for TUN for each address of the host and each encapsulation, and one for NAT for
-    each port.
+    each port. With snat the host needs none.
     """
     uses = uses_of(document, addresses)
     virtual: dict[tuple[tuple[str, object], ...], dict[str, None]] = {}
     nat_services: dict[tuple[object, ...], Service] = {}
-    for server, destination in uses:
+    for server, destination in (use for use in uses if not use[0].snat):
         if destination.forwarding.method == "NAT":
             nat_service = _nat_service(document, server, destination, marks)
             nat_services.setdefault(tuple(nat_service.values()), nat_service)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
     ERROR,
+    MASQUERADE,
     WARNING,
     Finding,
     format_endpoint,
@@ -139,13 +140,23 @@ def _judge_paths(
         host, path = paths.get((service["name"], _name_server(server)), (_name_server(server), None))
         findings = survey.list_findings(path["findings"]) if path else []
         is_known = path is not None and (server["method"] == "NAT" or bool(service["address"]))
-        if path and server["method"] == "NAT" and host not in serving:
+        if service["snat"]:  # with the director's own address, clients take the path of a check of their port
+            is_checked = server["check_port"] != 0 and server["check_port"] == server["port"]
+            is_known = service["snat"] == MASQUERADE and (is_known or is_checked)
+            is_known = is_known or (path is not None and _is_near(survey, host, service["snat"]))
+        elif path and server["method"] == "NAT" and host not in serving:
             way_back = _check_way_back(survey, host, path, server, serving)
             is_known, findings = way_back is not None, findings + survey.list_findings(way_back or ())
         problems += [Problem(host, one._replace(cause=f"{service['name']}: {one.cause}")) for one in findings]
         (broken if findings else good if is_known else unchecked).append(host)
     results = [("clients' path BROKEN on", broken), ("clients' path OK on", good), ("path not checked on", unchecked)]
     return problems, results
+
+
+def _is_near(survey: Survey, host: str, source: str) -> bool:
+    """Whether a real server has the address of `snat_address` in one of its networks."""
+    networks = [address for link in survey.reports[host]["links"].values() for address in link["addresses"]]
+    return source != MASQUERADE and is_within(source, networks)
 
 
 def _check_way_back(survey: Survey, host: str, path: Path, server: Server, serving: list[str]) -> list[Finding] | None:

@@ -76,6 +76,9 @@ def _judge_services(survey: Survey, held: Mapping[str, list[str]]) -> dict[str, 
         )
         text, problems, unchecked = services.judge_service(survey, own, receivers, paths)
         methods = "+".join(sorted({server["method"] for server in own["servers"]})) or "no method"
+        methods += ", snat" if own["snat"] else ""
+        ports = ",".join(str(first) if first == last else f"{first}-{last}" for first, last in own["ports"])
+        methods += f", {own['protocol']} {own['address']} ports {ports}" if ports else ""
         place = f" at {services.join_names(receivers)}" if receivers and service["address"] not in held else ""
         faults = [one for host in receivers for one in survey.list_findings(survey.directors[host]["findings"])]
         blocked = any(one.subject == name and one.level == ERROR for one in faults)

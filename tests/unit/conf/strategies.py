@@ -253,8 +253,9 @@ def member() -> st.SearchStrategy[model.GroupMember]:
     )
 
 
-def status_codes() -> st.SearchStrategy[tuple[tuple[int, int], ...]]:
-    pair = st.tuples(st.integers(100, 599), st.integers(100, 599)).map(lambda ends: (min(ends), max(ends)))
+def ranges(kind: scalars.Ranges) -> st.SearchStrategy[tuple[tuple[int, int], ...]]:
+    number = st.integers(kind.low, kind.high)
+    pair = st.tuples(number, number).map(lambda ends: (min(ends), max(ends)))
     return st.lists(pair, min_size=1, max_size=3).map(tuple)
 
 
@@ -299,7 +300,8 @@ VALUES: dict[type, Any] = {
     ),
     scalars.GranularityLine: lambda _kind: granularity(),
     scalars.HexBytes: hexadecimal,
-    scalars.StatusCodes: lambda _kind: status_codes(),
+    scalars.StatusCodes: ranges,
+    scalars.Ports: ranges,
     scalars.InitFileLine: lambda _kind: st.sampled_from([(), ("overwrite",), ("12",), ("-3", "overwrite")]),
     lines.ScriptLine: lambda kind: script(kind.owner) | (st.just(model.Script(())) if kind.bare else st.nothing()),
     lines.UserLine: lambda _kind: st.builds(model.UserGroup, user, maybe(user)),

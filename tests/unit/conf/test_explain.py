@@ -20,6 +20,8 @@ _WORDS = {"receive-only", "flag-1", "flag-2", "flag-3", "sh-port", "sh-fallback"
     "tunnel-id",
     "ttl-propagate",
     "utf-8",
+    "200-299",
+    "10000-20000",
 }
 _WORDS |= {"content-length", "content-type", "keep-alive", "proxy-connection", "transfer-encoding"}  # HTTP headers
 _CODE = re.compile(r'"([a-z0-9]+(?:-[a-z0-9]+)+|unused|contradiction)"')

@@ -59,6 +59,7 @@ GOOD = {
     scalars.GranularityLine: "255.255.255.0",
     scalars.HexBytes: "00ff",
     scalars.StatusCodes: "200-299 404",
+    scalars.Ports: "21 10000-20000",
     scalars.InitFileLine: "5 overwrite",
 }
 
@@ -195,6 +196,7 @@ BAD = {
     scalars.Milliseconds: [("", "missing-value"), ("x", "not-a-number"), ("-1", "not-a-number")],
     scalars.Address: [("", "missing-value"), ("10.0.0.300", "bad-address"), ("word", "bad-address")],
     scalars.HexBytes: [("zz", "not-hexadecimal")],
+    scalars.Ports: [("", "missing-value"), ("0", "bad-value"), ("65536", "bad-value"), ("90-80", "bad-value")],
     scalars.StatusCodes: [("", "missing-value"), ("99", "bad-value"), ("600", "bad-value"), ("200-100", "bad-value")],
     scalars.InitFileLine: [("x", "not-a-number")],
     scalars.GranularityLine: [("", "missing-value"), ("300", "out-of-range")],

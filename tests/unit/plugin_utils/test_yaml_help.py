@@ -45,6 +45,7 @@ def proposals(keyword, item) -> list:
         ((items.AddressLines, items.PeerLines), "192.0.2.8\n192.0.2.9\n", ["192.0.2.8", "192.0.2.9"]),
         ((items.TrackLines, items.NameList, scalars.Words), "a,b", ["a", "b"]),
         (scalars.StatusCodes, "200,301", [200, 301]),
+        (scalars.Ports, "80,443", [80, 443]),
         (lines.ForwardingLine, "dr", "DR"),
         (scalars.Int, "1;", 1),
         (scalars.Address, "[2001:db8::9]", "2001:db8::9"),

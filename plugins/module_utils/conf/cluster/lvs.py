@@ -41,6 +41,11 @@ def _shape(server: VirtualServer) -> dict[str, object]:
             (real.address, effective.real_server_port(server, real), effective.weight(server, real))
             for real in server.backup_real_servers
         },
+        "snat": bool(server.snat),
+        "snat_address": server.snat_address,
+        "ports": server.list_port_ranges(),
+        "ports_address": server.ports_address,
+        "ports_protocol": server.ports_protocol,
     }
 
 
@@ -158,14 +163,15 @@ def nat_has_a_gateway(cluster: Cluster) -> None:
     if len(cluster.directors) < 2:
         return
     for director in cluster.directors:
-        services = {server.address for server in director.document.virtual_servers}
+        services = {server.find_address() for server in director.document.virtual_servers}
         for at, server in enumerate(director.document.virtual_servers):
-            holder = _holder(director, server.address)
+            address = server.find_address()
+            holder = None if server.snat else _holder(director, address)
             real = next((one for one in server.all_servers if effective.forwarding(server, one).method == "NAT"), None)
             if holder is None or real is None or _gateway(director, holder, services, real.address):
                 continue
             message = (
-                f"virtual_server {_title(server)} is NAT, but no other address moves with {server.address}: after a "
+                f"virtual_server {_title(server)} is NAT, but no other address moves with {address}: after a "
                 f"takeover {real.address} still answers through the old director"
             )
             help_text = "an instance with the gateway address of the real servers, in one sync group with this one"

@@ -436,30 +436,49 @@ class HexBytes(Kind):
         return str(value)
 
 
-class StatusCodes(Kind):
-    """HTTP status codes and ranges of them. The value is a tuple of (first, last)."""
+class Ranges(Kind):
+    """Numbers and ranges of them. The value is a tuple of (first, last). noun: what a number is."""
 
-    shape = "CODE[-CODE]..."
+    noun, low, high, example = "", 0, 0, ""
 
     def read(self, words: Sequence[str]) -> tuple[tuple[int, int], ...]:
-        first_word(words, "a status code")
+        first_word(words, f"a {self.noun}")
         ranges = []
         for number, word in enumerate(words):
-            low, dash, high = word.partition("-")
-            try:
-                first = integer(low, 100, 599)
-                last = integer(high, 100, 599) if dash else first
-            except InvalidValue:
-                comma_list = re.fullmatch(r"(?:[1-5]\d\d(?:-[1-5]\d\d)?(?:,|\Z))+", word)
-                help_text = f"write {word.replace(',', ' ').strip()}" if comma_list else "100 to 599, 200-299"
-                raise InvalidValue(f"'{word}' is no status code or range of them", help_text, word=number + 1) from None
-            if first > last:
-                raise InvalidValue(f"the range {word} is backwards", f"{last}-{first}", word=number + 1)
-            ranges.append((first, last))
+            bounds = self._read_range(word)
+            if bounds is None:
+                is_list = all(map(self._read_range, word.removesuffix(",").split(",")))
+                valid = f"{self.low} to {self.high}, {self.example}"
+                help_text = f"write {word.replace(',', ' ').strip()}" if is_list else valid
+                raise InvalidValue(f"'{word}' is no {self.noun} or range of them", help_text, word=number + 1)
+            if bounds[0] > bounds[1]:
+                raise InvalidValue(f"the range {word} is backwards", f"{bounds[1]}-{bounds[0]}", word=number + 1)
+            ranges.append(bounds)
         return tuple(ranges)
+
+    def _read_range(self, word: str) -> tuple[int, int] | None:
+        first, dash, last = word.partition("-")
+        try:
+            return integer(first, self.low, self.high), integer(last if dash else first, self.low, self.high)
+        except InvalidValue:
+            return None
 
     def write(self, value: tuple[tuple[int, int], ...]) -> str:
         return " ".join(str(low) if low == high else f"{low}-{high}" for low, high in value)
+
+
+class StatusCodes(Ranges):
+    """HTTP status codes and ranges of them."""
+
+    shape = "CODE[-CODE]..."
+    noun, low, high, example = "status code", 100, 599, "200-299"
+
+
+class Ports(Ranges):
+    """Ports and ranges of them."""
+
+    shape = "PORT[-PORT]..."
+    noun, low, high, example = "port", 1, 65535, "10000-20000"
 
 
 class InitFileLine(Kind):

@@ -42,7 +42,7 @@ _SINGLE = (
     scalars.Seconds,
     scalars.Word,
 )
-_SEVERAL = (AddressesLine, scalars.InitFileLine, scalars.Numbers, scalars.StatusCodes, scalars.Words)
+_SEVERAL = (AddressesLine, scalars.InitFileLine, scalars.Numbers, scalars.Ranges, scalars.Words)
 
 
 class InvalidPart(Exception):  # noqa: N818 - it is raised for the finding it becomes
@@ -99,7 +99,7 @@ def plain(value: Any, kind: scalars.Kind) -> Any:
             if item is not None and item != field.default:
                 parts[key_of(name)] = plain(item, kind)
         return parts
-    if isinstance(kind, scalars.StatusCodes):
+    if isinstance(kind, scalars.Ranges):
         return [low if low == high else f"{low}-{high}" for low, high in value]
     if isinstance(kind, scalars.Seconds):
         value = round(value * kind.scale, 6)
@@ -133,7 +133,7 @@ def _words(kind: scalars.Kind, item: Any) -> list[str]:
     if isinstance(item, (list, tuple)):
         if not (kind.names or isinstance(kind, _SEVERAL)):
             raise InvalidValue("a list does not belong here", _shape_help(kind))
-        return [_range(one) if isinstance(kind, scalars.StatusCodes) else text_of(one) for one in item]
+        return [_range(one) if isinstance(kind, scalars.Ranges) else text_of(one) for one in item]
     text = text_of(item)
     if isinstance(kind, habits.WITH_PORT) and text.strip():
         host, port = habits.split_endpoint(text)

@@ -11,7 +11,7 @@ from ..kinds.blocks import Blocks, Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import Scheduler
 from ..kinds.lines import AddressPortLine, ForwardingLine, ScriptLine
-from ..kinds.scalars import Choice, Flag, GranularityLine, Int, OnOff, Seconds, Word
+from ..kinds.scalars import Address, Choice, Flag, GranularityLine, Int, OnOff, Ports, Seconds, Word
 from ..kinds.values import AddressPort, Forwarding, GroupMember, Script
 from .check import Check
 
@@ -105,6 +105,17 @@ class VirtualServer(Declared):
     sorry_server: AddressPort | None = key(AddressPortLine(), "server to use when the quorum is lost")
     sorry_server_inhibit: bool | None = key(Flag(), "weight 0 instead of removal when it is not needed")
     sorry_server_lvs_method: Forwarding | None = key(ForwardingLine(), "NAT, DR or TUN for the sorry server")
+    snat: bool | None = key(
+        Flag(), "NAT replaces the client's address too; the role director writes the rule, for both engines", agent=True
+    )
+    snat_address: str | None = key(
+        Address(), "virtual address that snat uses instead of the director's own", agent=True
+    )
+    ports: tuple[tuple[int, int], ...] | None = key(
+        Ports(), "ports that get the firewall mark; the role director writes the rule, for both engines", agent=True
+    )
+    ports_address: str | None = key(Address(), "address of these ports", agent=True)
+    ports_protocol: str | None = key(Choice(("TCP", "UDP", "SCTP"), fold=True), "protocol of these ports", agent=True)
     slow_start: float | None = key(
         Seconds(0, 86400),
         "time in seconds in which a returning server reaches its full weight",
@@ -157,6 +168,20 @@ class VirtualServer(Declared):
     def all_servers(self) -> tuple[RealServer, ...]:
         """The real servers, then the backup servers."""
         return self.real_servers + self.backup_real_servers
+
+    def find_address(self) -> str | None:
+        """The one address of the service: its own, or that of its `ports`."""
+        return self.address or self.ports_address
+
+    def list_port_ranges(self) -> list[tuple[int, int]]:
+        """The first and last port of each range in `ports`, sorted. Ranges that overlap are joined."""
+        joined: list[tuple[int, int]] = []
+        for first, last in sorted(self.ports or ()):
+            if joined and first <= joined[-1][1]:
+                joined[-1] = (joined[-1][0], max(last, joined[-1][1]))
+            else:
+                joined.append((first, last))
+        return joined
 
 
 @declared

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Callable
 
-from . import active_active, announce, global_defs, host, lvs, names, scripts, track_checks, traps, vrrp
+from . import active_active, announce, global_defs, host, lvs, names, packet_rules, scripts, track_checks, traps, vrrp
 
 if TYPE_CHECKING:
     from .context import RuleContext
@@ -26,6 +26,7 @@ RULES: tuple[Callable[[RuleContext], None], ...] = (
     *vrrp.RULES,
     *active_active.RULES,
     *lvs.RULES,
+    *packet_rules.RULES,
     *announce.RULES,
     *traps.RULES,
     *host.RULES,

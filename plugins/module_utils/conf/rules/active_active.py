@@ -60,7 +60,7 @@ def shared_addresses_have_no_nat(context: RuleContext) -> None:
         return
     groups = {group.name: {member.address for member in group.members} for group in document.virtual_server_groups}
     for server in document.virtual_servers:
-        if not shared & ({server.address} | groups.get(server.group or "", set())):
+        if not shared & ({server.find_address()} | groups.get(server.group or "", set())):
             continue
         methods = {effective.forwarding(server, real).method for real in server.all_servers}
         if "NAT" in methods:

@@ -374,9 +374,9 @@ def addresses_are_no_sources(context: RuleContext) -> None:
     """The director may use an IPv6 virtual address as its source address if it is not deprecated (RFC 6724). Real
     servers with the same address then cannot answer its checks."""
     on_servers = {
-        server.address
+        server.find_address()
         for server in context.document.virtual_servers
-        if server.address is not None and ":" in server.address
+        if ":" in (server.find_address() or "")
         for real in server.all_servers
         if effective.forwarding(server, real).method != "NAT"
     }
