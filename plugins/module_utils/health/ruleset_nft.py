@@ -38,7 +38,7 @@ _FIELDS = {
     "dport": "dport",
     "sport": "sport",
 }
-_NAT_FIELDS: dict[tuple[str, str | None, str], str] = {
+_NAT_FIELDS: dict[tuple[object, ...], str] = {
     **{("ct", "original", key): "vaddr" for key in ("daddr", "ip daddr", "ip6 daddr")},
     ("ct", "original", "proto-dst"): "vport",
     ("meta", None, "mark"): "mark",
