@@ -14,6 +14,7 @@ description:
     macvlans), BFD, the port of C(lvs_sync_daemon) and the link between agents.
   - Lets IPVS forward through that firewall. Under firewalld and ufw, DR and TUN are exempt from connection tracking,
     and C(net.ipv4.vs.conntrack) is set for NAT. An nftables ruleset gets chains that accept these packets.
+  - Writes the nftables tables for the keywords C(snat) and C(ports), with any O(backend).
   - Opens the ports of virtual services for clients if the inventory has C(lvs_open_ports=true).
   - Under SELinux, lets keepalived connect to the ports of its health checks (C(keepalived_connect_any)).
   - Fails if IPVS of the running kernel cannot send an encapsulation that the configuration names.

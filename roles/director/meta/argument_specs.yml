@@ -63,7 +63,8 @@ argument_specs:
             services are opened if the inventory has C(lvs_open_ports=true).
           - V(auto) uses firewalld or ufw if one of them runs, else an nftables ruleset if it drops by default.
             V(nftables) also drops the directors' traffic from all other hosts, in a table of its own; the inventory
-            must then have the addresses from which directors send. V(none) does nothing.
+            must then have the addresses from which directors send. V(none) writes only the rules of the keywords
+            C(snat) and C(ports).
         type: str
         choices: [auto, nftables, firewalld, ufw, none]
         default: auto

@@ -9,6 +9,7 @@ from ipaddress import ip_address
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.host import service_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
 from lvs_agent.link.guard import Guard
@@ -50,6 +51,16 @@ def test_an_old_nft_sets_the_rules_and_removes_the_chains_of_earlier_versions(ru
     assert ("10.0.0.100" in ruleset, "chain in {" in ruleset, "chain out {" in ruleset) == (True, False, False)
     run_unpacked("nft", "nft", rules.removal())
     assert run("nft", "list ruleset") == ""
+
+
+@pytest.mark.parametrize("address", ["10.0.0.100", "fd00::100"])
+def test_an_old_nft_sets_the_rules_of_snat_and_ports(address):
+    one = service_rules.Selection(6 if ":" in address else 4, [address], "tcp", ["21", "10000-20000"], 7)
+    translated = [one, one._replace(source=address), service_rules.Selection(one.family, mark=7)]
+    for table in (service_rules.mark_ports([one]), service_rules.translate_sources(translated, [])):
+        run_unpacked("nft", "nft", next(iter(table.desired.values())))
+    listing = run_unpacked("nft", "nft", "list ruleset")
+    assert (listing.count("masquerade"), listing.count("digest_")) == (3, 2)
 
 
 def test_bird_3_accepts_the_file(tmp_path):
