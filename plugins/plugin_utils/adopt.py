@@ -181,7 +181,7 @@ def _from_keepalived(views: Mapping[str, View], directors: list[str], findings: 
     for host, director in adopted.items():
         for block in director.document.virtual_servers:
             servers |= {server.address for server in block.all_servers}
-            services |= {block.address} if block.address else set()
+            services.update(filter(None, [block.find_address()]))
         findings += director.findings
         if "ldirectord" in views[host]["running"]:
             findings.append(

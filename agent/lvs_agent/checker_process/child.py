@@ -61,6 +61,7 @@ from .lvs_timeouts import LvsTimeouts
 from .notices import CheckChange, Notices, default_user
 from .problems import list_problems
 from .runtime_weights import RuntimeWeights
+from .service_rules_io import list_missing_rules
 from .sync_daemons import FLUSH_TIME, SyncDaemons
 
 if TYPE_CHECKING:
@@ -163,7 +164,10 @@ def run(
         loop,
         reload,
         checker.status,
-        problems=lambda: list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
+        problems=lambda: [
+            *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
+            *list_missing_rules(checker.document),
+        ],
         handlers={
             messages.Journal: lambda message: checker.open_journals(message.path),
             messages.Request: answer,

@@ -19,7 +19,10 @@ _STATE = re.compile(r"\((\S+)\):? Entering (MASTER|BACKUP|FAULT) STATE")
 _SCRIPT = re.compile(r"VRRP_Script\((\S+)\) (?:considered )?(succeeded|successful|failed|unsuccessful|timed.out)")
 _PROCESS = re.compile(r"Quorum (gained|lost) for tracked process (\S+)")
 _PRIORITY = re.compile(r"\((\S+)\):? Changing effective priority from \d+ to (\d+)")
-_JUDGED_ELSEWHERE = ("all-servers-down", "kernel-refuses", "no-ipvs", "process-down", "tracked-failing", "vrrp-fault")
+_JUDGED_ELSEWHERE = (
+    *("all-servers-down", "kernel-refuses", "no-ipvs", "process-down", "tracked-failing", "vrrp-fault"),
+    *("mark-not-set", "snat-missing"),
+)
 """The agent's own problems that have a finding of their own."""
 _RESTART = "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause"
 _RESTORE = "restore the script's file; until then it counts as a success"

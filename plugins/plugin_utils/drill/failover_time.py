@@ -98,7 +98,8 @@ def _vrrp_settings(document: model.Document, instance: model.VrrpInstance) -> bo
 
 def _check_times(document: model.Document, address: str) -> Iterator[float]:
     for service in document.virtual_servers:
-        if not service.address or not _same_address(service.address, address):
+        own = service.find_address()
+        if not own or not _same_address(own, address):
             continue
         for server in service.all_servers:
             # A real server is removed as soon as one of its checks fails, so the fastest check counts.

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """docs/howto/one-arm.md and ports.md as pasted, then both together and with IPv6: `make firewalls`.
 
-All hosts are on one network. d1 runs the agent and d2 keepalived. The tests follow one another.
+All hosts are on one network. d1 runs the agent and d2 keepalived. The tests follow one another, once with
+an nftables ruleset that drops by default on d1 and no firewall on d2, and once with firewalld and ufw.
 """
 
 from __future__ import annotations
@@ -18,14 +19,37 @@ import plays
 import pytest
 import yaml
 from cluster import Cluster
-from firewalled import FIREWALLD_1, SETTLED, UFW
+from firewalled import FIREWALLD_1, SETTLED, UFW, Firewall
 from netns import SLOWER, KeepOpen, becomes
 from pages import shown, typed
 from topology import HostSpec, Topology
 
 pytestmark = pytest.mark.hosts
 
-FIREWALLS = {"bare": {}, "guarded": {"d1": FIREWALLD_1, "d2": UFW, "r1": UFW}}
+RULESET = """\
+flush ruleset
+table inet filter {
+  chain input {
+    type filter hook input priority filter; policy drop;
+    ct state invalid drop
+    ct state established,related accept
+    iif lo accept
+    meta l4proto ipv6-icmp accept
+    tcp dport 22 accept
+  }
+  chain forward {
+    type filter hook forward priority filter; policy drop;
+  }
+}
+"""
+NFTABLES = Firewall(
+    "bookworm",
+    "",
+    f"printf %s {plays.quoted(RULESET)} >/etc/nftables.conf; systemctl enable --now nftables",
+    "systemctl reload nftables",
+    f"{plays.STATE}\nnft list ruleset",
+)
+FIREWALLS = {"own": {"d1": NFTABLES}, "managed": {"d1": FIREWALLD_1, "d2": UFW, "r1": UFW}}
 DIRECTORS, SERVERS = ("d1", "d2"), ("r1", "r2")
 WEB = {4: "192.0.2.80", 6: "2001:db8::80"}
 MASQUERADED, KEPT, IN_RANGE = 80, 81, 8080
@@ -74,8 +98,9 @@ def prepare_host(cluster, name, firewall):
             f"systemd-run /srv/vsftpd /srv/vsftpd.conf; systemd-run /usr/local/sbin/web {name} :: 80 {IN_RANGE}; "
             f"systemd-run python3 /srv/{HELD.name} serve 0.0.0.0 82",
         )
-    if firewall:
+    if firewall and firewall.archive:
         cluster.unpack(name, plays.ROOT / ".cache" / firewall.archive / "tree.tar")
+    if firewall:
         cluster.ssh(name, f"ldconfig; {firewall.enable}")
 
 
@@ -101,9 +126,8 @@ def site(request, tmp_path_factory):
 
 
 def play(site, description, inventory=INVENTORY + REAL_SERVERS):
-    opening = "lvs_open_ports: true\n" if site.firewalls else ""
     (site.user.folder / "inventory.yml").write_text(inventory)
-    (site.user.folder / "group_vars/all.yml").write_text(description + opening)
+    (site.user.folder / "group_vars/all.yml").write_text(description + "lvs_open_ports: true\n")
     output = site.user.type(SITE)
     print(output)
     assert "the cluster serves" in output
@@ -192,8 +216,10 @@ def test_missing_rules_are_reported(site):
     assert (ask(site, f"http://{WEB[4]}/"), ask_ftp(site)) == (set(), set())
     verdict = site.user.type(SITE.replace("site", "verify"), check=False)
     doctor = site.cluster.ssh("d1", "lvs-agent doctor", check=False)
+    status = site.cluster.ssh("d1", "lvs-agent status", check=False).stdout
     site.cluster.ssh("d1", f"systemctl start {service}")
     assert ("DOES NOT SERVE" in verdict, doctor.returncode) == (True, 2), verdict
+    assert ("no rule in lvs_snat" in status, "no rule sets the mark" in status) == (True, True), status
     for text in (verdict, doctor.stdout):
         assert ("error[snat-missing]" in text, "error[mark-not-set]" in text) == (True, True), text
     wait_for_all(site)

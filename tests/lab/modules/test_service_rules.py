@@ -15,6 +15,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import K
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import firewall_needs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
+from lvs_agent.checker_process import service_rules_io
+
 pytestmark = pytest.mark.netns
 
 
@@ -97,6 +99,26 @@ def test_snat_needs_the_sysctl_and_the_program():
     install(TEXT)
     assert examine(conntrack="0") == [("snat-missing", name) for name in TRANSLATED]
     assert examine(has_nft=False)[0] == ("nft-missing", "")
+
+
+@pytest.mark.parametrize(
+    ("damage", "conntrack", "codes"),
+    [
+        ("", "1", []),
+        ("", "0", ["snat-missing"] * 4),
+        ("flush table inet lvs_snat", "1", ["snat-missing"] * 4),
+        ("delete table inet lvs_ports", "1", ["mark-not-set"] * 2),
+        ("flush ruleset", "1", ["mark-not-set"] * 2 + ["snat-missing"] * 4),
+    ],
+)
+def test_the_agent_sees_missing_tables(damage, conntrack, codes, tmp_path, monkeypatch):
+    (tmp_path / "conntrack").write_text(f"{conntrack}\n")  # this kernel has no ip_vs
+    monkeypatch.setattr(service_rules_io, "_CONNTRACK", tmp_path / "conntrack")
+    install(TEXT)
+    nft(f"{damage}\n")
+    assert [one.code for one in service_rules_io.list_missing_rules(conf.read(TEXT, "k.conf").document)] == codes
+    plain = conf.read(service("192.0.2.80 80", "protocol TCP"), "k.conf").document
+    assert service_rules_io.list_missing_rules(plain) == []
 
 
 def test_a_play_sees_that_a_table_was_flushed():

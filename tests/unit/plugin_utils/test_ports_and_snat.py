@@ -81,6 +81,11 @@ def test_the_mark_outlasts_further_ports_and_can_be_chosen():
         ([{**PORTS, "fwmark": 7}, {**PORTS, "fwmark": 7, "ports": 22}], "mark-shared", "[0].ports"),
         ([{**SNAT, "lvs_method": "DR"}], "snat-obstacle", "[0].snat"),
         ([{**SNAT, "real_servers": [{"host": "r1", "lvs_method": "TUN"}, "r2"]}], "snat-obstacle", "[0].snat"),
+        (
+            [{**SNAT, "backup_real_servers": [{"address": "192.0.2.13", "lvs_method": "DR"}]}],
+            "snat-obstacle",
+            "[0].snat",
+        ),
         ([{**SNAT, "protocol": "UDP", "ops": True}], "snat-obstacle", "[0].ops"),
         ([{**SNAT, "snat": False, "snat_address": VIP}], "snat-obstacle", "[0].snat_address"),
         ([{**SNAT, "snat_address": "192.0.2.1"}], "snat-address", "[0].snat_address"),

@@ -1,0 +1,54 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Looks for the nftables tables of `snat` and `ports`. The role writes them; without them all checks succeed and no
+client is served. `lvs-agent doctor` also reads their rules.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from ..plan.checks import service_name
+from ..problem import CRITICAL, Problem
+from ..shares.lease_io import lacks_rules
+from ..system.namespaces_io import inside
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+_INET = 1  # NFPROTO_INET
+_CONNTRACK = Path("/proc/sys/net/ipv4/vs/conntrack")
+_REMEDY = "run lvs.cluster.site; see lvs-agent doctor"
+
+
+def list_missing_rules(document: model.Document) -> list[Problem]:
+    """A problem for each service whose table the kernel lacks. What cannot be read is no problem."""
+    if any(server.snat or server.ports for server in document.virtual_servers):
+        with contextlib.suppress(OSError), inside(document.net_namespace_ipvs):
+            return list(_examine(document))
+    return []
+
+
+def _examine(document: model.Document) -> Iterator[Problem]:
+    marked = [server for server in document.virtual_servers if server.ports]
+    for server in marked if marked and lacks_rules(_INET, "lvs_ports", 1) else ():
+        name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
+        yield Problem("mark-not-set", CRITICAL, name, f"{name}: no rule sets the mark for {ports}; {_REMEDY}")
+    translated = [server for server in document.virtual_servers if server.snat]
+    if not translated:
+        return
+    cause = "nftables has no rule in lvs_snat" if lacks_rules(_INET, "lvs_snat", 1) else _check_tracking()
+    for server in translated if cause else ():
+        name, source = service_name(server), server.snat_address or "this director's address"
+        yield Problem("snat-missing", CRITICAL, name, f"{name}: snat to {source} does not work: {cause}; {_REMEDY}")
+
+
+def _check_tracking() -> str:
+    try:
+        return "net.ipv4.vs.conntrack is 0" if _CONNTRACK.read_text(encoding="ascii").strip() == "0" else ""
+    except OSError:
+        return ""
