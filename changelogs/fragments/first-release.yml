@@ -20,6 +20,7 @@ major_changes:
   - >-
     HTTP checks can send a method, headers, a login, a body and the PROXY header, also over HTTP/2. There are ``GRPC_CHECK``
     and ``rise``. Equal checks of several services run once.
+  - >-
     ``snat`` serves from real servers that need no change (one-arm NAT), and ``ports`` takes a list or range of ports. The role
     writes their nftables rules, for both engines.
   - An instance can track a check, a systemd unit or a quorum without a script. Weights can follow the real servers' load.
