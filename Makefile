@@ -72,8 +72,8 @@ drills: setup          # every drill of playbooks/drill.yml on lab hosts, beside
 	@tools/setup chromium
 	@tools/run-tests drills
 
-monitoring: setup      # metrics and alert rules by Prometheus' own promtool, dumps beside keepalived's for every file of the ledger
-	@tools/setup promtool trixie
+monitoring: setup      # metrics and alert rules by promtool, dumps beside keepalived's for every file of the ledger, the status page in a browser
+	@tools/setup promtool trixie chromium
 	@python -m pytest -q tests/lab/monitoring
 
 connections: setup     # a thousand downloads while directors fail and return, by every method, beside keepalived (15 minutes)

@@ -29,7 +29,11 @@ major_changes:
     description.
   - "``lvs-agent weight`` and the playbook ``weight`` set the weight of a real server at run time, until it is reset."
   - Checked backup servers (``backup_real_server``) take over when too many real servers fail, before the sorry server.
+  - The metrics listener serves a status page, ``/status.json`` and ``/master/NAME``. ``metrics_allow`` limits it to networks.
 breaking_changes:
+  - >-
+    For users of an earlier commit - whoever reaches the metrics listener can read the status page too.
+    ``@lvs_agent status_page off`` turns that off.
   - >-
     For users of an earlier commit - a master repeats its gratuitous ARP every 5 seconds. ``garp_master_refresh 0`` turns that off.
   - >-

@@ -7,12 +7,12 @@ Pure. A state is always shown as a word, not only by colour.
 
 from __future__ import annotations
 
-import functools
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ..monitoring import problems, status_tracking
+from ..monitoring.status_words import duration, list_drain_names
 
 if TYPE_CHECKING:
     from ..status_types import Announced, Checker, Drain, Group, Instance, Request, Server, Service, Share, Status
@@ -233,31 +233,6 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
         else:
             waiting.append(f"{check['check']} not run yet")
     word = ("up", "good") if server["alive"] else ("down", "bad")
-    if drained and any(name in drained for name in _names(server["name"])):
+    if drained and any(name in drained for name in list_drain_names(server["name"])):
         word = ("drained", "doubt") if server["alive"] else ("down, drained", "bad")
     return [server["name"], word, weight, "; ".join(notes + waiting) or "no check"]
-
-
-def _names(server: str) -> tuple[str, ...]:
-    """The names that a drain may have for the server [ADDRESS]:PROTOCOL:PORT."""
-    if not server.startswith("["):
-        return (server,)
-    address, _bracket, rest = server[1:].partition("]")
-    port = rest.rpartition(":")[2]
-    return address, f"{address}:{port}", f"[{address}]:{port}"
-
-
-def duration(seconds: float) -> str:
-    """Format a duration: `850 ms`, `12 s`, `3 min 5 s`, `2 h 10 min`, `4 d 3 h`."""
-    return f"{seconds * 1000:.0f} ms" if seconds < 1 else _format_whole_seconds(int(seconds))
-
-
-@functools.lru_cache(maxsize=4096)
-def _format_whole_seconds(seconds: int) -> str:
-    units = ((86400, "d"), (3600, "h"), (60, "min"), (1, "s"))
-    left, words = seconds, []
-    for size, unit in units:
-        count, left = divmod(left, size)
-        if count:
-            words.append(f"{count} {unit}")
-    return " ".join(words[:2])

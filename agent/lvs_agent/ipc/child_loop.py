@@ -9,6 +9,7 @@ import signal
 from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Callable
 
+from ..control.recent import keep_events
 from .messages import AskStatusPart, Message, Reload, Reloaded, StatusPart, Stop
 
 if TYPE_CHECKING:
@@ -39,14 +40,14 @@ def follow_parent(
     called before the loop ends. first: types of messages to handle now if they were sent before the child started.
     without_parent: called when the parent is gone; by default the loop ends. problems: gives what is wrong now.
     """
-    own = handlers or {}
+    own, recent = handlers or {}, keep_events()
 
     def on_message(message: Message) -> None:
         if isinstance(message, Reload):
             reload(message.document)
             channel.send(Reloaded())
         elif isinstance(message, AskStatusPart) and status is not None:
-            channel.send(StatusPart(message.number, status(), tuple(problems())))
+            channel.send(StatusPart(message.number, status(), tuple(problems()), tuple(recent.entries)))
         elif type(message) in own:
             own[type(message)](message)
         if isinstance(message, Stop):

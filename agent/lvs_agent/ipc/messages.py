@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Callable
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ..control.recent import Entry
     from ..problem import Problem
     from .events import StateEvent
 
@@ -70,6 +71,8 @@ class StatusPart(Message):
     number: int
     part: object
     problems: tuple[Problem, ...] = ()
+    events: tuple[Entry, ...] = ()
+    """The latest events of the child's log."""
 
 
 @dataclass(frozen=True)

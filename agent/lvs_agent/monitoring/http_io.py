@@ -1,8 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The HTTP listener for Prometheus: answers only GET /metrics, over HTTP/1.1 without keep-alive, in the parent's loop.
+"""The HTTP listener: GET and HEAD over HTTP/1.1 without keep-alive, in the parent's loop. routes_io.py has the answers.
 
 Off unless the file enables it (`@lvs_agent metrics ADDRESS PORT` in global_defs). It is read-only and never blocks.
+Clients that send or read nothing give way to others, and probes do not queue behind those that wait for the status.
 """
 
 from __future__ import annotations
@@ -11,22 +12,56 @@ import contextlib
 import logging
 import select
 import socket
-from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable
+from collections.abc import Sequence
+from http import HTTPStatus
+from ipaddress import IPv4Network, IPv6Address, IPv6Network, ip_address
+from typing import TYPE_CHECKING, Callable, NamedTuple
+from urllib.parse import parse_qsl, unquote
 
-from ..text import octets
+from ..text import from_octets, octets
 
 if TYPE_CHECKING:
     from ..loop import Loop
 
 log = logging.getLogger("lvs-agent")
 
-LONGEST, CLIENTS, CONNECTION_TIMEOUT = 8192, 16, 10.0
+LONGEST, CLIENTS, CONNECTION_TIMEOUT = 8192, 64, 10.0
 """The longest request in bytes, the most connections at once, and the seconds that one may take. If there are too many,
 the oldest one without a request is closed."""
-CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
-Fetch = Callable[[Callable[[str], None]], None]
-"""Called with a function that it passes the metrics text to, at once or later."""
+MAX_READERS = 16
+"""The most connections that wait for an answer or read it, probes apart. If there are too many, the one that has not
+read for the longest time is closed."""
+PROBE_PREFIX = "/master/"
+
+
+class Request(NamedTuple):
+    """The decoded path and query of a request. is_open: whether its client still waits."""
+
+    path: str
+    query: dict[str, str]
+    is_open: Callable[[], bool]
+
+
+class Response(NamedTuple):
+    """An answer. headers: further lines, without their line ends."""
+
+    status: int
+    body: bytes
+    content_type: str = "text/plain; charset=utf-8"
+    headers: tuple[str, ...] = ()
+
+
+Reply = Callable[[Response], None]
+Serve = Callable[[Request, Reply], None]
+"""Called with a request and a function that it passes the answer to, at once or later."""
+
+
+def say(status: int, line: str, *headers: str) -> Response:
+    """An answer of one line of text."""
+    return Response(status, octets(f"{line}\n"), headers=headers)
+
+
+_BUSY = say(503, "too many others wait for their answers; try again")
 
 
 class _Client:
@@ -35,7 +70,9 @@ class _Client:
     def __init__(self, listener: Listener, sock: socket.socket) -> None:
         sock.setblocking(False)
         self.listener, self.sock = listener, sock
-        self.inbox, self.outbox, self.asked = bytearray(), memoryview(b""), False
+        self.inbox, self.asked, self.is_reader, self.wants_body = bytearray(), False, False, True
+        self.outbox: list[memoryview] = []
+        self.sent_at = 0.0
 
     def ready(self, events: int) -> None:
         if events & select.EPOLLOUT:
@@ -57,28 +94,38 @@ class _Client:
         self.asked = True
         self.listener.loop.watch(self.sock.fileno(), select.EPOLLHUP, self.ready)
         if len(words) != 3 or not words[2].startswith(b"HTTP/1."):
-            self.answer("400 Bad Request", "this is no request\n")
-        elif words[1].split(b"?")[0] != b"/metrics":
-            self.answer("404 Not Found", "there is /metrics\n")
-        elif words[0] != b"GET":
-            self.answer("405 Method Not Allowed", "GET only\n", "Allow: GET\r\n")
+            self.answer(say(400, "this is no request"))
+        elif words[0] not in (b"GET", b"HEAD"):
+            self.answer(say(405, "GET and HEAD only", "Allow: GET, HEAD"))
         else:
-            self.listener.ask(self)
+            self.wants_body = words[0] == b"GET"
+            path, _mark, query = from_octets(words[1]).partition("?")
+            path = unquote(path, errors="surrogateescape")
+            self.listener.ask(self, Request(path, dict(parse_qsl(query)), lambda: self.sock.fileno() >= 0))
 
-    def answer(self, status: str, text: str, more: str = "") -> None:
+    def answer(self, response: Response) -> None:
         if self.sock.fileno() < 0:
             return
-        body = octets(text)
-        kind = CONTENT_TYPE if status.startswith("200") else "text/plain"
-        head = f"HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {len(body)}\r\n"
-        head += f"{more}Connection: close\r\n\r\n"
-        self.outbox = memoryview(octets(head) + body)
+        lines = (
+            f"HTTP/1.1 {response.status} {HTTPStatus(response.status).phrase}",
+            f"Content-Type: {response.content_type}",
+            f"Content-Length: {len(response.body)}",
+            *response.headers,
+            "Cache-Control: no-store",
+            "X-Content-Type-Options: nosniff",
+            "Connection: close\r\n\r\n",
+        )
+        body = memoryview(response.body if self.wants_body else b"")  # not copied: all clients share a long one
+        self.outbox = [memoryview(octets("\r\n".join(lines)) + body[:LONGEST]), body[LONGEST:]]
         self.flush()
 
     def flush(self) -> None:
+        self.sent_at = self.listener.loop.now()
         try:
-            while self.outbox:
-                self.outbox = self.outbox[self.sock.send(self.outbox[:262144]) :]
+            for number, part in enumerate(self.outbox):
+                rest = part
+                while rest:
+                    self.outbox[number] = rest = rest[self.sock.send(rest[:262144]) :]
         except BlockingIOError:
             self.listener.loop.watch(self.sock.fileno(), select.EPOLLOUT, self.ready)
             return
@@ -86,19 +133,28 @@ class _Client:
             pass
         self.listener.drop(self)
 
+    def refuse(self, response: Response) -> None:
+        """Answer a connection that is not kept, and close it."""
+        with contextlib.suppress(OSError):  # closing with unread data resets the connection
+            self.sock.recv(LONGEST)
+        self.answer(response)
+        self.listener.loop.forget(self.sock.fileno())
+        self.sock.close()
+
 
 class Listener:
     """The listening socket and its clients. `configure` opens, moves and closes it; errors are only logged."""
 
-    def __init__(self, loop: Loop, fetch: Fetch) -> None:
-        self.loop, self.fetch = loop, fetch
+    def __init__(self, loop: Loop, serve: Serve) -> None:
+        self.loop, self._serve = loop, serve
         self.place: tuple[str, int] | None = None
         self.sock: socket.socket | None = None
         self.clients: dict[int, _Client] = {}
-        self._waiting: list[_Client] = []
+        self._allowed: Sequence[IPv4Network | IPv6Network] = ()
 
-    def configure(self, place: tuple[str, int] | None) -> None:
-        """Listen on this address and port; None: do not listen."""
+    def configure(self, place: tuple[str, int] | None, allowed: Sequence[IPv4Network | IPv6Network] = ()) -> None:
+        """Listen on this address and port; None: do not listen. allowed: who may ask; everybody if it is empty."""
+        self._allowed = allowed
         if place == self.place and (self.sock is not None or place is None):
             return
         self.close()
@@ -110,7 +166,7 @@ class Listener:
         try:
             sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             sock.bind(place)
-            sock.listen(16)
+            sock.listen(CLIENTS)
         except OSError as error:
             log.error("no metrics on %s port %d: %s", *place, error.strerror)
             sock.close()
@@ -123,33 +179,41 @@ class Listener:
         if self.sock is None:
             return
         try:
-            sock, _peer = self.sock.accept()
+            sock, peer = self.sock.accept()
         except OSError:
             return
         client = _Client(self, sock)
+        if not self._is_allowed(peer[0]):
+            client.refuse(say(403, f"{peer[0]} is not in metrics_allow"))
+            return
         if len(self.clients) >= CLIENTS:
             silent = next((each for each in self.clients.values() if not each.asked), None)
             if silent is None:
-                with contextlib.suppress(OSError):  # closing with unread data resets the connection
-                    sock.recv(LONGEST)
-                client.answer("503 Service Unavailable", f"{CLIENTS} others wait for their answers; try again\n")
-                sock.close()
+                client.refuse(_BUSY)
                 return
             self.drop(silent)
         self.clients[sock.fileno()] = client
         self.loop.watch(sock.fileno(), select.EPOLLIN, client.ready)
         self.loop.wake(("metrics", sock.fileno()), self.loop.now() + CONNECTION_TIMEOUT, lambda _now: self.drop(client))
 
-    def ask(self, client: _Client) -> None:
-        """Queue a client for the metrics; one status request answers all waiting clients."""
-        self._waiting.append(client)
-        if len(self._waiting) == 1:
-            self.fetch(self._answer)
+    def _is_allowed(self, peer: str) -> bool:
+        address = ip_address(peer.partition("%")[0])
+        if isinstance(address, IPv6Address):  # a listener on :: sees an IPv4 client as ::ffff:ADDRESS
+            address = address.ipv4_mapped or address
+        return not self._allowed or any(address in network for network in self._allowed)
 
-    def _answer(self, text: str) -> None:
-        waiting, self._waiting = self._waiting, []
-        for client in waiting:
-            client.answer("200 OK", text)
+    def ask(self, client: _Client, request: Request) -> None:
+        """Have a request answered, if there is room for it."""
+        if not request.path.startswith(PROBE_PREFIX):
+            readers = [each for each in self.clients.values() if each.is_reader]
+            if len(readers) >= MAX_READERS:
+                stalled = [each for each in readers if each.outbox]
+                if not stalled:
+                    client.answer(_BUSY)
+                    return
+                self.drop(min(stalled, key=lambda each: each.sent_at))
+            client.is_reader = True
+        self._serve(request, client.answer)
 
     def drop(self, client: _Client) -> None:
         """Close one client's connection."""
@@ -158,6 +222,7 @@ class Listener:
             self.loop.wake(("metrics", number), None, lambda _now: None)
             self.loop.forget(number)
             client.sock.close()
+            client.outbox = []
 
     def close(self) -> None:
         """Close the listener and all connections."""

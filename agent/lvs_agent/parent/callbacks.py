@@ -32,8 +32,6 @@ class Callbacks:
     another one it also restores the sysctls that the child reported."""
     places: Callable[[model.Document], list[Any]]
     """A document's services and servers in the kernel's table."""
-    metrics: Callable[[model.Document], tuple[str, int] | None] = lambda _document: None
-    """The address and port on which a document enables metrics, or None."""
     services: Callable[[], Mapping[str, Service]] = dict
     """The latest plans of the virtual servers, by their names in the status."""
     add_traffic: Callable[[model.Document, Any], str] = lambda _document, _status: ""

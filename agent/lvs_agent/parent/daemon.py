@@ -13,7 +13,6 @@ Long because signals, requests and the children's messages meet only here.
 from __future__ import annotations
 
 import gc
-import json
 import logging
 import os
 import signal
@@ -25,11 +24,14 @@ from .. import __version__
 from ..config.revision_io import read_revision
 from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile
+from ..control.recent import History
 from ..ipc import messages
 from ..ipc.handover_file import CLAIM, path_of
 from ..loop import Loop
 from ..monitoring.dumps.files_io import Dumps
 from ..monitoring.http_io import Listener
+from ..monitoring.routes_io import Routes
+from ..plan.monitoring import http_settings
 from ..plan.parent import ParentSettings
 from ..problem import WARNING, Problem
 from ..system import pid_files, systemd_io
@@ -74,7 +76,6 @@ class Parent:
         self.children = {kind.name: Child(self.loop, kind, options.scripts_umask) for kind in callbacks.kinds}
         self.server: unix.Server | None = None
         self.relay = Relay()
-        self.exposition = Listener(self.loop, self._expose)
         self.mastership_requests = RequestsFile(os.path.join(os.path.dirname(options.socket_path), "mastership.json"))
         self.stopping = False
         self.loaded_at = time.time()
@@ -82,6 +83,9 @@ class Parent:
         self.last_refusal: list[str] = []
         self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status, self._list_problems)
         self.status = self.statuses.request
+        self.history = History()
+        self.routes = Routes(self.loop, self.status, callbacks.add_traffic, self.history.list_latest, config.document)
+        self.exposition = Listener(self.loop, self.routes.serve)
         self.dumps = Dumps(self.status, lambda: self.config.document, callbacks.services, options.status_file)
         self.handover = Handover(self.loop, path_of(options.socket_path), self.children, lambda: self.config.sha256)
         hooks = Hooks(
@@ -184,7 +188,9 @@ class Parent:
 
     def _apply_roles(self) -> None:
         """Start the children that the file needs, stop those it does not need, reload the others."""
-        self.exposition.configure(self._callbacks.metrics(self.config.document))
+        http = http_settings(self.config.document)
+        self.routes.configure(self.config.document, has_page=http.has_page)
+        self.exposition.configure(http.place, http.allowed)
         if self.server is not None:
             self.server.admit(self._callbacks.socket_group(self.config.document))
         self.supervisor.pass_on(messages.LoadedFile(self.config.sha256))
@@ -220,6 +226,7 @@ class Parent:
         elif isinstance(message, messages.Released):
             self._stop_table()
         elif isinstance(message, messages.StatusPart):
+            self.history.add(child.name, message.events)
             self.statuses.collect(message.number, child.name, message.part, message.problems)
         elif isinstance(message, messages.Answer):
             self.relay.on_answer(message.number, message.document)
@@ -428,14 +435,3 @@ class Parent:
             text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
             problems.append(Problem("no-control-socket", WARNING, self.options.socket_path, text))
         return problems
-
-    def _expose(self, on_metrics: Callable[[str], None]) -> None:
-        def on_status(answer: str) -> None:
-            status = json.loads(answer)
-            document = self.config.document
-            from ..monitoring import exporter_metrics, metrics  # noqa: PLC0415 - few files enable them
-
-            cluster = self._callbacks.add_traffic(document, status)
-            on_metrics(metrics.render(status, cluster) + exporter_metrics.render(document, status, cluster))
-
-        self.status(on_status)

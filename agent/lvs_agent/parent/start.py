@@ -45,7 +45,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-METRICS_PORT = 9650
 SCRIPTS_UMASK = 0o177
 """The umask of scripts without -u or `umask`, as in keepalived: only their user can access the files they create."""
 STARTED, FAILED, REFUSED, UNREADABLE = 0, 1, 2, 6
@@ -163,7 +162,6 @@ def _callbacks(daemon_options: Options, planner: _Planner) -> Callbacks:
         sweep=_release,
         watch_successors=_watch_successors,
         places=table_diff.places,
-        metrics=_metrics,
         services=services,
         add_traffic=add,
         socket_group=_socket_group,
@@ -237,11 +235,6 @@ def _watch_successors(
     from ..vrrp_process.leftovers_io import SuccessorWatch  # noqa: PLC0415 - see children.py
 
     return SuccessorWatch(loop, plan_vrrp.plan(document), on_released).close
-
-
-def _metrics(document: model.Document) -> tuple[str, int] | None:
-    place = effective.global_defs(document).metrics
-    return None if place is None else (place.address, place.port or METRICS_PORT)
 
 
 def _socket_group(document: model.Document) -> str | None:

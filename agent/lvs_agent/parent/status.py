@@ -83,17 +83,17 @@ class Statuses:
         self._pending: dict[int, _Pending] = {}
         self._last = 0
 
-    def request(self, on_status: Callable[[str], None]) -> None:
-        """Ask every child for its part and pass the whole status as JSON to `on_status`. A child that does not answer
-        in time is marked `silent`.
+    def request(self, on_status: Callable[[str], None], only: str = "", timeout: float = ANSWER_TIMEOUT) -> None:
+        """Ask every child, or only the one with this name, for its part and pass the status as JSON to `on_status`. A
+        child that does not answer within `timeout` seconds is marked `silent`.
         """
         self._last += 1
-        number, children = self._last, self._children.values()
+        number, children = self._last, [c for c in self._children.values() if only in ("", c.name)]
         channels = {c.name: c.channel for c in children if c.channel and c.needed and not c.kind.observes}
         self._pending[number] = _Pending(self._own(), {}, set(channels), on_status, list(self._own_problems()))
         for channel in channels.values():
             channel.send(AskStatusPart(number))
-        self._loop.wake(("status", number), self._loop.now() + ANSWER_TIMEOUT, lambda _now: self._finish(number))
+        self._loop.wake(("status", number), self._loop.now() + timeout, lambda _now: self._finish(number))
         if not channels:
             self._finish(number)
 

@@ -1,9 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the file and the command line enable of SNMP and D-Bus. Pure."""
+"""What the file and the command line enable of SNMP, D-Bus and the HTTP listener. Pure."""
 
 from __future__ import annotations
 
+from ipaddress import IPv4Network, IPv6Network, ip_interface
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -56,3 +57,28 @@ def dbus_enabled(document: model.Document) -> bool:
 def dbus_name(document: model.Document) -> str:
     """The name on the bus."""
     return effective.global_defs(document).dbus_service_name or DBUS_NAME
+
+
+METRICS_PORT = 9650
+
+
+class HttpSettings(NamedTuple):
+    """The listener's address and port, None if it is off; the networks that may ask, none for all; the status page."""
+
+    place: tuple[str, int] | None = None
+    allowed: tuple[IPv4Network | IPv6Network, ...] = ()
+    has_page: bool = True
+
+
+def http_settings(document: model.Document) -> HttpSettings:
+    """The settings of the HTTP listener."""
+    glob = effective.global_defs(document)
+    if glob.metrics is None:
+        return HttpSettings()
+    words = (each.partition("/") for each in glob.metrics_allow)
+    allowed = tuple(
+        ip_interface(f"{where}/{int(length)}" if slash else where).network for where, slash, length in words
+    )
+    return HttpSettings(
+        (glob.metrics.address, glob.metrics.port or METRICS_PORT), allowed, glob.status_page is not False
+    )

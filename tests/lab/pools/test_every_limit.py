@@ -275,7 +275,7 @@ def scrapes_at_once(director: Director, times: int) -> str:
         with director.connect(b"GET /metrics HTTP/1.0\r\n\r\n", metrics=True) as sock:
             got.append(sock.recv(12)[-3:].decode())
 
-    threads = [threading.Thread(target=one) for _one in range((http_io.CLIENTS - 1) * times)]
+    threads = [threading.Thread(target=one) for _one in range((http_io.MAX_READERS - 1) * times)]
     for thread in threads:
         thread.start()
     for thread in threads:

@@ -307,6 +307,7 @@ VALUES: dict[type, Any] = {
     lines.UserLine: lambda _kind: st.builds(model.UserGroup, user, maybe(user)),
     lines.FifoLine: lambda _kind: st.builds(model.Fifo, word) | st.builds(model.Fifo, word, user, maybe(user)),
     lines.HostPortLine: lambda _kind: st.builds(model.HostPort, plain, maybe(port.map(str))),
+    lines.NetworkLine: lambda _kind: st.sampled_from(("192.0.2.9", "192.0.2.0/24", "2001:db8::/32", "::/0")),
     lines.AddressesLine: lambda _kind: st.lists(address, min_size=1, max_size=3).map(tuple),
     lines.AddressPortLine: lambda _kind: st.builds(model.AddressPort, address, maybe(port)),
     ipvs_lines.LvsTimeoutsLine: lambda _kind: timeouts(),

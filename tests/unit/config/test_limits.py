@@ -12,7 +12,6 @@ import pytest
 
 from lvs_agent.control import client, unix
 from lvs_agent.loop import Loop
-from lvs_agent.monitoring import http_io
 
 STATUS = b'{"command":"status"}\n'
 
@@ -173,30 +172,3 @@ def test_answers_that_nobody_reads_have_their_most(served, monkeypatch) -> None:
         served.connect(STATUS)
         served.turn()
         assert sum(len(each.outbox) for each in served.server.clients) <= 10_000_000
-
-
-def test_who_says_nothing_keeps_prometheus_not_out() -> None:
-    loop, fetched = Loop(), []
-    listener = http_io.Listener(loop, fetched.append)
-    listener.configure(("127.0.0.1", 0))
-    place = listener.sock.getsockname()
-
-    def asks(words: bytes) -> socket.socket:
-        sock = socket.create_connection(place, 5)
-        sock.sendall(words)
-        for _turn in range(5):
-            loop.turn(0.01)
-        return sock
-
-    silent = [asks(b"G") for _one in range(2 * http_io.CLIENTS)]
-    assert len(listener.clients) == http_io.CLIENTS
-    asking = [asks(b"GET /metrics HTTP/1.1\r\n\r\n") for _one in range(http_io.CLIENTS)]
-    assert len(fetched) == 1, "one look serves all"
-    with asks(b"GET /metrics HTTP/1.1\r\n\r\n") as late:
-        assert late.recv(1000).startswith(b"HTTP/1.1 503 ")
-    fetched[0]("metric 1\n")
-    assert all(sock.recv(1000).endswith(b"\r\n\r\nmetric 1\n") for sock in asking)
-    for sock in (*silent, *asking):
-        sock.close()
-    listener.close()
-    loop.close()

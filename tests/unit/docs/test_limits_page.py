@@ -15,8 +15,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captur
 
 from lvs_agent.checks.protocols import dialogue, grpc, http, ldap, match, pgsql, simpletcp, sip, smtp
 from lvs_agent.config import prepared_table
-from lvs_agent.control import client, logs, unix
-from lvs_agent.monitoring import http_io
+from lvs_agent.control import client, logs, recent, unix
+from lvs_agent.monitoring import http_io, routes_io
+from lvs_agent.monitoring.page import markup, services, view
 from lvs_agent.notify import mail, output, scripts
 from lvs_agent.peers import session, stream_io
 
@@ -43,6 +44,15 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("time to prove the key", [int(stream_io.PROVE)]),
         ("a message, and the first message", [session.LONGEST, session.LONGEST_UNPROVED]),
         ("connections", [http_io.CLIENTS]),
+        ("clients that wait for an answer or read it, without probes", [http_io.MAX_READERS]),
+        ("time for the VRRP process to answer a probe", [routes_io.PROBE_TIMEOUT]),
+        ("age of the status on the page and in `/status.json`", [routes_io.MAX_REUSE]),
+        (
+            "services, servers and problems on the page",
+            [services.MAX_SERVICES, services.MAX_SERVERS, view.MAX_PROBLEMS],
+        ),
+        ("events of each process", [recent.MAX_EVENTS]),
+        ("a text on the page", [markup.MAX_TEXT_LENGTH]),
         ("duration of a connection", [http_io.CONNECTION_TIMEOUT]),
         ("requests at one time", [load.MAX_CLIENTS, load.MAX_CLIENTS_PER_ADDRESS]),
         ("time for a request", [load.CLIENT_LIMIT]),

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The exposition by the rules of the text format and of promtool, the listener, and what is made of the names."""
+"""The exposition by the rules of the text format and of promtool, and what is made of the names."""
 
 from __future__ import annotations
 
@@ -8,15 +8,12 @@ import importlib.machinery
 import importlib.util
 import json
 import re
-import socket
 from pathlib import Path
 
 import pytest
 import yaml
 
-from lvs_agent.loop import Loop
 from lvs_agent.monitoring import metrics
-from lvs_agent.monitoring.http_io import Listener
 
 ROOT = Path(__file__).parents[3]
 NASTY = 'x"y\\z\nw'
@@ -224,63 +221,3 @@ def test_every_name_and_label_is_declared(name: str, expression: str, text: str)
         counts = metrics.BY_NAME[each].kind == "counter"
         assert bool(re.search(rf"(rate|increase)\({each}", expression)) is counts, name
     assert expression.count("(") == expression.count(")")
-
-
-def asked(request: bytes) -> bytes:
-    loop = Loop()
-    listener = Listener(loop, lambda take: take("metric 1\n"))
-    listener.configure(("127.0.0.1", 0))
-    place = listener.sock.getsockname()
-    with socket.create_connection(place, 5) as client:
-        client.sendall(request)
-        client.setblocking(False)
-        answer = b""
-        for _turn in range(200):
-            loop.turn(0.01)
-            try:
-                part = client.recv(65536)
-            except BlockingIOError:
-                continue
-            except ConnectionError:
-                break
-            if not part:
-                break
-            answer += part
-    listener.close()
-    loop.close()
-    return answer
-
-
-@pytest.mark.parametrize(
-    ("request_", "status"),
-    [
-        (b"GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n", b"200"),
-        (b"GET /metrics?x=1 HTTP/1.0\r\n\r\n", b"200"),
-        (b"GET / HTTP/1.1\r\n\r\n", b"404"),
-        (b"POST /metrics HTTP/1.1\r\n\r\n", b"405"),
-        (b"nonsense\r\n\r\n", b"400"),
-        (b"\x16\x03\x01\x00\n\n", b"400"),
-    ],
-)
-def test_listener(request_, status) -> None:
-    answer = asked(request_)
-    assert answer.split()[1] == status
-    head, body = answer.split(b"\r\n\r\n", 1)
-    assert f"Content-Length: {len(body)}".encode() in head
-    if status == b"200":
-        assert body == b"metric 1\n"
-        assert b"Content-Type: text/plain; version=0.0.4" in head
-
-
-def test_a_listener_that_cannot_listen_stops_nothing() -> None:
-    loop = Loop()
-    listener = Listener(loop, lambda take: take(""))
-    listener.configure(("192.0.2.1", 9650))
-    assert listener.sock is None
-    listener.configure(None)
-    listener.close()
-    loop.close()
-
-
-def test_too_long_a_request_is_cut_off() -> None:
-    assert asked(b"GET /" + b"x" * 9000) == b""

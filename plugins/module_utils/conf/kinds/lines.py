@@ -10,6 +10,7 @@ Long because it contains all these kinds, with a few lines for each.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from ipaddress import ip_interface
 
 from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import command, quoted, split_command, split_script
@@ -168,6 +169,32 @@ class AddressesLine(Kind):
         if not value:
             raise ValueError("no address")
         return " ".join(write_address_port(each, None) for each in value)
+
+
+class NetworkLine(Kind):
+    """One network, or one address. The value is the word as written."""
+
+    shape = "ADDRESS[/LENGTH]"
+
+    def read(self, words: Sequence[str]) -> str:
+        word = first_word(words, "a network")
+        where, slash, length = word.partition("/")
+        if "%" in address(where):
+            raise InvalidValue(f"'{where}' names an interface", "take away % and the name", code="bad-address")
+        if slash:
+            host = ip_interface(f"{where}/{integer(length, 0, 128 if ':' in where else 32)}")
+            if host.ip != host.network.network_address:
+                help_text = f"write {host.network} for the network, or {where} for this host alone"
+                raise InvalidValue(f"'{word}' is not the start of a network", help_text, code="bad-address")
+        if len(words) > 1:
+            raise InvalidValue(f"'{words[1]}' is a second value", "write one on each line", code="extra-words", word=2)
+        return word
+
+    def write(self, value: str) -> str:
+        try:
+            return self.read([value])
+        except InvalidValue as bad:
+            raise ValueError(bad.message) from None
 
 
 def read_address_port(words: Sequence[str]) -> tuple[str, int | None]:

@@ -3,7 +3,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # ruff: noqa: TC001 - key() declares a keyword and returns a dataclass field; annotations are for readers
 
-"""global_defs: what holds for the whole daemon, in keepalived's words."""
+"""global_defs: what holds for the whole daemon, in keepalived's words.
+
+Long because it is one block, with a declaration for each of its keywords.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,16 @@ from ...network import VRRP_GROUP4, VRRP_GROUP6
 from ..kinds.fields import Declared, declared, key
 from ..kinds.ipvs_lines import LvsTimeoutsLine, SyncDaemonLine
 from ..kinds.items import NameList
-from ..kinds.lines import AddressesLine, AddressPortLine, FifoLine, GarpExtraLine, HostPortLine, ScriptLine, UserLine
+from ..kinds.lines import (
+    AddressesLine,
+    AddressPortLine,
+    FifoLine,
+    GarpExtraLine,
+    HostPortLine,
+    NetworkLine,
+    ScriptLine,
+    UserLine,
+)
 from ..kinds.scalars import Address, Choice, Flag, Int, Numbers, OnOff, OptionalWord, Seconds, Word, Words
 from ..kinds.values import AddressPort, Fifo, GarpExtraIf, HostPort, LvsSyncDaemon, LvsTimeouts, Script, UserGroup
 from ..kinds.vrrp_lines import PeerKeyLine
@@ -55,7 +67,19 @@ class GlobalDefs(Declared):
     smtp_connect_timeout: int | None = key(Int(0, 4294), "seconds to wait for the mail server", default=30)
     cluster: str | None = key(Word(), "name of the cluster: the label `cluster` of every metric", agent=True)
     metrics: AddressPort | None = key(
-        AddressPortLine(), "address and port (9650) of the listener for Prometheus: GET /metrics", agent=True
+        AddressPortLine(),
+        "address and port (9650) of the HTTP listener: /metrics, the status page, /master/NAME",
+        agent=True,
+    )
+    metrics_allow: tuple[str, ...] = key(
+        NetworkLine(),
+        "a network whose hosts may use the HTTP listener (default: all hosts)",
+        many=True,
+        agent=True,
+        guard=True,
+    )
+    status_page: bool | None = key(
+        OnOff(), "the HTTP listener serves the status page and /status.json", default=True, agent=True, guard=True
     )
     segment_watch: float | None = key(
         Seconds(10, 86400),

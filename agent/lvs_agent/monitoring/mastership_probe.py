@@ -1,0 +1,29 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The answer to /master/NAME: 200 only if the VRRP process has just said that it is MASTER. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..text import printable
+
+
+def judge(status: Mapping[str, Any], name: str) -> tuple[bool, str]:
+    """Whether this director is the master of an instance or sync group, and a line that says so or why not."""
+    vrrp = status.get("vrrp")
+    if not vrrp:
+        return False, "the VRRP process does not answer" if "vrrp" in status["processes"] else "VRRP does not run"
+    one = vrrp["instances"].get(name) or vrrp["groups"].get(name)
+    if one is None:
+        return False, f"no vrrp_instance or vrrp_sync_group is named {printable(name)}"
+    if one["state"] != "MASTER":
+        return False, one["state"]
+    # A refused route does not count: no other director would answer 200 instead, and the address is served.
+    members = (vrrp["instances"][member] for member in one.get("members", (name,)))
+    refusals = [f"the kernel refuses {address} on " for each in members for address in each["virtual_ipaddress"]]
+    for problem in status["problems"]:
+        if problem["code"] == "vrrp-kernel-differs" and any(refusal in problem["text"] for refusal in refusals):
+            return False, f"not serving: {printable(problem['text'])}"
+    return True, "MASTER"

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The virtual routers, what they track, and the other directors on the status page. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ...status_types import LEFT_OUT
+from ..status_words import duration
+from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, join, note, section, table, tag
+
+Row = tuple[State, Sequence[object]]
+_KINDS = {"MASTER": GOOD, "BACKUP": QUIET, "FAULT": BAD}
+_INSTANCE_COLUMNS = (
+    ("Instance", "name"),
+    ("Addresses", "list"),
+    ("Priority", "number"),
+    ("Time in this state", "text"),
+)
+_TRACKED_COLUMNS = (("Tracked", "name"), ("By", "list"), ("Effect", "number"), ("Last result", "text"))
+
+
+def render(status: Mapping[str, Any]) -> Iterator[Html]:
+    """The sections that this director has something for."""
+    vrrp, peers = status.get("vrrp"), status.get("peers")
+    if vrrp and vrrp["instances"]:
+        instances = vrrp["instances"].items()
+        tables = [_sort_table(_INSTANCE_COLUMNS, [_describe_instance(vrrp, *each) for each in instances])]
+        tracked = [_describe_tracked(name, each) for name, one in instances for each in one["tracked"]]
+        tables += [_sort_table(_TRACKED_COLUMNS, tracked)] if tracked else []
+        yield section("vrrp", "Virtual routers", *tables)
+    elif not vrrp and "vrrp" in status["processes"]:
+        yield render_unknown("vrrp", "Virtual routers", "VRRP")
+    if peers and peers["directors"]:
+        rows = [_describe_director(*each) for each in peers["directors"].items()]
+        yield section("directors", "Other directors", _sort_table((("Director", "name"), ("Link", "text")), rows))
+    elif not peers and "peers" in status["processes"]:
+        yield render_unknown("directors", "Other directors", "peers")
+    if peers and peers["shares"]:
+        rows = [_describe_share(*each) for each in peers["shares"].items()]
+        yield section("shares", "Shared addresses", _sort_table((("Address", "name"), ("Clients", "text")), rows))
+    announced = (status.get("checker") or {}).get("announced")
+    if announced:
+        yield section("announced", "Routes", _sort_table((("Name", "name"), ("Kind", "text")), _list_routes(announced)))
+
+
+def render_unknown(name: str, heading: str, process: str) -> Html:
+    """A section whose process does not answer."""
+    return section(name, heading, tag("p", f"Unknown: the {process} process does not answer.", class_="unknown"))
+
+
+def _sort_table(columns: Sequence[tuple[str, str]], rows: Sequence[Row]) -> Html:
+    return table(columns, sorted(rows, key=lambda row: RANKS[row[0].kind]), "plain")
+
+
+def _describe_instance(vrrp: Mapping[str, Any], name: str, one: Mapping[str, Any]) -> Row:
+    state = State("FAULT, standby", QUIET) if one["standby"] else State(one["state"], _KINDS.get(one["state"], DOUBT))
+    groups = [f", group {group}" for group, each in vrrp["groups"].items() if name in each["members"]]
+    place = note(" ", one["interface"], f", vrid {one['virtual_router_id']}", *groups)
+    addresses = " ".join([*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"]])
+    lowered = note(f" of {one['priority']}") if one["effective_priority"] != one["priority"] else ""
+    since = [tag("div", "for ", duration(one["since_seconds"]), note(f" ({one['reason']})" if one["reason"] else ""))]
+    if one["state"] == "BACKUP":
+        master = f"the master is {one['master']}, priority {one['master_priority']}"
+        since.append(tag("div", master if one["master"] else "no master is heard yet"))
+    request = vrrp["mastership"].get(name)
+    if request:
+        since.append(
+            tag("div", tag("strong", f"{request['asked']} as asked, {duration(request['seconds_left'])} left"))
+        )
+    return state, [join([name, place]), addresses, join([one["effective_priority"], lowered]), join(since)]
+
+
+def _describe_tracked(instance: str, each: Mapping[str, Any]) -> Row:
+    is_unknown = each["state"] in ("not known yet", LEFT_OUT) or each["unchecked"]
+    state = State(each["state"], BAD if each["failing"] else DOUBT if is_unknown else GOOD)
+    effect = "FAULT" if each["fault"] else f"{each['priority_change']:+d}" if each["priority_change"] else "none"
+    return state, [join([each["name"], note(" ", each["kind"])]), instance, effect, each["last"]]
+
+
+def _describe_director(name: str, one: Mapping[str, Any]) -> Row:
+    if not one["answers"]:
+        return State("silent", BAD), [name, one["trouble"]]
+    facts = ["a master" if one["master"] else "returning" if one["returning"] else "a backup"]
+    facts.append("the same services" if one["same_services"] else "other services")
+    facts += [f"revision {one['revision']}"] if one["revision"] else []
+    facts += [f"MASTER of {router} too" for router in one["both_master"]]
+    kind = BAD if one["both_master"] else GOOD if one["same_services"] else DOUBT
+    return State("answers", kind), [name, ", ".join(facts)]
+
+
+def _describe_share(address: str, share: Mapping[str, Any]) -> Row:
+    parts = ", ".join(f"{name} {part:.0%}" for name, part in share["directors"].items())
+    word = "stands by" if share["drained"] else f"{share['share']:.0%} here" if share["agreed"] else "moving"
+    kind = BAD if share["trouble"] else GOOD if share["share"] and share["agreed"] else DOUBT
+    return State(word, kind), [address, share["trouble"] or parts or "no agreement known"]
+
+
+def _list_routes(announced: Mapping[str, Any]) -> list[Row]:
+    kinds = {"announced": GOOD, "last resort": DOUBT, "Established": GOOD}
+    address = "address; this director is withdrawn, as asked" if announced["withdrawn"] else "address"
+    return [
+        (State(word, kinds.get(word, BAD)), [name, what])
+        for key, what in (("addresses", address), ("routers", "BGP session"))
+        for name, word in announced[key].items()
+    ]

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds HTML in which all text is escaped: only what these functions return is taken as markup. Pure."""
+
+from __future__ import annotations
+
+import html
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from ...text import printable
+
+MAX_TEXT_LENGTH = 500
+BAD, DOUBT, QUIET, GOOD = "bad", "doubt", "quiet", "good"
+RANKS = {BAD: 0, DOUBT: 1, QUIET: 2, GOOD: 2}
+"""The order in which things are shown."""
+SIGNS = {BAD: "\u2716", DOUBT: "\u25b2", QUIET: "\u25cb", GOOD: "\u2714"}
+
+
+class Html(NamedTuple):
+    """Markup that is safe to send."""
+
+    text: str
+
+
+class State(NamedTuple):
+    """A state in words, and its kind: BAD, DOUBT, QUIET or GOOD."""
+
+    word: str
+    kind: str
+
+
+def escape(part: object) -> str:
+    """Markup as it is; anything else as text, with control characters and direction marks made visible."""
+    if isinstance(part, Html):
+        return part.text
+    text = str(part)
+    return html.escape(printable(text if len(text) <= MAX_TEXT_LENGTH else f"{text[:MAX_TEXT_LENGTH]}\u2026"))
+
+
+def join(parts: Iterable[object]) -> Html:
+    """Several parts, one after the other."""
+    return Html("".join(map(escape, parts)))
+
+
+def tag(element: str, *children: object, **attributes: object) -> Html:
+    """An element. In the name of an attribute `_` stands for `-`, and is dropped at the end."""
+    pairs = "".join(f' {key.rstrip("_").replace("_", "-")}="{escape(value)}"' for key, value in attributes.items())
+    return Html(f"<{element}{pairs}>{join(children).text}</{element}>")
+
+
+def badge(state: State) -> Html:
+    """A state as a sign and a word, so that it needs no colour."""
+    return tag("span", tag("i", SIGNS[state.kind], aria_hidden="true"), state.word, class_=f"badge {state.kind}")
+
+
+def note(*parts: object) -> Html:
+    """Text of less importance."""
+    return tag("span", *parts, class_="note")
+
+
+def table(columns: Sequence[tuple[str, str]], rows: Iterable[tuple[State, Sequence[object]]], kind: str) -> Html:
+    """A table whose first column is a state. columns: the heading and class of each further one; the first is the name.
+
+    A narrow screen shows no headings, and puts `data-label` beside each value.
+    """
+    head = (tag("th", label, scope="col", class_=style) for label, style in (("State", "state"), *columns))
+    body = (
+        tag(
+            "tr",
+            tag("td", badge(state), class_="state"),
+            *(tag("td", cell, class_=style, data_label=label) for (label, style), cell in zip(columns, cells)),
+            class_=state.kind,
+        )
+        for state, cells in rows
+    )
+    return tag("table", tag("thead", tag("tr", *head)), tag("tbody", *body), class_=kind)
+
+
+def section(name: str, heading: str, *parts: object) -> Html:
+    """A part of the page under a heading."""
+    return tag("section", tag("h2", heading), *parts, id=name)
+
+
+def count(number: int, noun: str) -> str:
+    """`1 server`, `1,000 servers`."""
+    return f"{number:,} {noun}{'' if number == 1 else 's'}"

@@ -1,0 +1,86 @@
+// Copyright (c) 2026, lvs.cluster authors
+// SPDX-License-Identifier: GPL-3.0-or-later
+// Fetches the page again and changes only what differs, so that focus, selection and scrolling stay.
+// A page that is not current says so and loses its colours.
+"use strict";
+const INTERVAL_MS = 2000, TIMEOUT_MS = 6000, MAX_AGE_MS = 10000, TYPING_MS = 250;
+const byId = (id) => document.getElementById(id);
+let readAt = Date.now() - 1000 * document.body.dataset.age;
+let title = document.title, trouble = "", paused = false, timer, latest = 0;
+
+function patch(old, fresh) {
+  if (old.isEqualNode(fresh)) return;
+  if (old.nodeName !== fresh.nodeName) return old.replaceWith(fresh);
+  if (old.nodeType === Node.TEXT_NODE) return void (old.data = fresh.data);
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  for (const {name, value} of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+  const olds = [...old.childNodes], freshes = [...fresh.childNodes];
+  freshes.forEach((child, place) => (olds[place] ? patch(olds[place], child) : old.append(child)));
+  for (const child of olds.slice(freshes.length)) child.remove();
+}
+
+function showClockTimes(page) {
+  for (const each of page.querySelectorAll("time[data-at]")) {
+    const at = new Date(1000 * each.dataset.at), isToday = at.toDateString() === new Date().toDateString();
+    each.textContent = isToday ? at.toLocaleTimeString() : at.toLocaleString();
+  }
+}
+
+function showAge() {
+  const at = new Date(readAt).toLocaleTimeString();
+  const reason = paused ? "Paused" : trouble || (Date.now() - readAt > MAX_AGE_MS ? "No news from the agent" : "");
+  const text = reason && `${reason}. The present state is unknown; this page is from ${at}.`;
+  if (byId("stale").textContent !== text) byId("stale").textContent = text;
+  document.body.classList.toggle("stale", Boolean(reason));
+  document.title = reason ? `? ${document.querySelector("h1").firstChild.data}: ${reason}` : title;
+  byId("updated").textContent = `as of ${at}`;
+}
+
+async function refresh() {
+  clearTimeout(timer);
+  const number = ++latest, askedAt = Date.now();
+  let page, failure = "The agent does not answer";
+  try {
+    const response = await fetch(location.href, {cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MS)});
+    if (response.ok) page = new DOMParser().parseFromString(await response.text(), "text/html");
+    else failure = `The agent answers with status ${response.status}`;
+  } catch {
+    // shown as the failure
+  }
+  if (number !== latest || paused) return;
+  timer = setTimeout(refresh, INTERVAL_MS);
+  trouble = page?.getElementById("verdict") ? "" : failure;
+  if (!trouble) {
+    // Behind a virtual address another director may answer now, so the name is replaced too.
+    showClockTimes(page);
+    for (const part of ["h1", "#top", "#bottom", "#foot"]) patch(document.querySelector(part), page.querySelector(part));
+    [title, readAt] = [page.title, askedAt - 1000 * page.body.dataset.age];
+  }
+  showAge();
+}
+
+function setPaused(value) {
+  paused = value;
+  byId("pause").textContent = paused ? "Resume" : "Pause";
+  showAge();
+}
+
+byId("pause").hidden = false;
+byId("pause").addEventListener("click", () => {
+  setPaused(!paused);
+  if (!paused) refresh();
+});
+byId("filter")?.addEventListener("input", ({target}) => {
+  history.replaceState(null, "", target.value ? `?q=${encodeURIComponent(target.value)}` : location.pathname);
+  setPaused(false);
+  clearTimeout(timer);
+  timer = setTimeout(refresh, TYPING_MS);
+});
+document.addEventListener("visibilitychange", () => {
+  showAge();
+  if (!document.hidden && !paused) refresh();
+});
+showClockTimes(document);
+showAge();
+setInterval(showAge, 500);
+timer = setTimeout(refresh, INTERVAL_MS);

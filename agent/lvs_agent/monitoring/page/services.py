@@ -1,0 +1,191 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The virtual and real servers on the status page: faults first, in a limited number of rows. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+from urllib.parse import quote
+
+from ...text import octets
+from ..status_words import duration, list_drain_names
+from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
+
+MAX_SERVICES, MAX_SERVERS = 50, 300
+"""The most on one page; the filter finds the others."""
+_COLUMNS = (
+    ("Server", "name"),
+    ("Weight", "number"),
+    ("Active", "number"),
+    ("Inactive", "number"),
+    ("Conn/s", "number"),
+    ("In", "number rate"),
+    ("Out", "number rate"),
+    ("Last check", "text"),
+)
+
+
+class Server(NamedTuple):
+    """A real server's status, its state, and the text in which the filter searches."""
+
+    status: Mapping[str, Any]
+    state: State
+    words: str
+
+
+class Service(NamedTuple):
+    """A virtual server's status, its state, and its real servers, faults first."""
+
+    status: Mapping[str, Any]
+    state: State
+    servers: list[Server]
+
+
+def read(checker: Mapping[str, Any]) -> list[Service]:
+    """All services, faults first."""
+    drained = {row["server"] for row in checker["drains"]}
+    services = []
+    for service in checker["services"]:
+        servers = [_read_server(service, server, drained) for server in service["servers"]]
+        servers.sort(key=lambda server: RANKS[server.state.kind])
+        services.append(Service(service, _judge_service(service, servers, checker["kernel"]), servers))
+    return sorted(services, key=lambda service: RANKS[service.state.kind])
+
+
+def _read_server(service: Mapping[str, Any], server: Mapping[str, Any], drained: Collection[str]) -> Server:
+    names = list_drain_names(server["name"])
+    waits = server.get("backup", False) != _do_backups_serve(service)
+    state = _judge_server(server, is_drained=any(name in drained for name in names), waits=waits)
+    results = (check.get("text", "") for check in server["checks"])
+    role = "backup" if server.get("backup") else ""
+    words = (service["name"], *list_drain_names(service["name"]), server["name"], *names, state.word, role, *results)
+    return Server(server, state, " ".join(words).lower())
+
+
+def _do_backups_serve(service: Mapping[str, Any]) -> bool:
+    return "backup_pool" in service and bool(service["backup_pool"]["in"])
+
+
+def _judge_server(server: Mapping[str, Any], *, is_drained: bool, waits: bool) -> State:
+    """waits: the other pool serves, of the primary and the backup servers."""
+    checks = server["checks"]
+    cases = (
+        (server["held"], "down, kept", BAD),
+        (not server["alive"] and is_drained, "down, drained", DOUBT),
+        (not server["alive"] and checks and all(check.get("ok") for check in checks), "down, rising", BAD),
+        (not server["alive"], "down", BAD),
+        (is_drained or server.get("load", {}).get("drained"), "drained", DOUBT),
+        (any(check.get("ok") is False for check in checks), "failing", DOUBT),
+        (not all(check["has_run"] for check in checks), "not checked yet", DOUBT),
+        (not server["weight"], "up, waits" if waits else "up, idle", QUIET),
+        (not checks, "unchecked", QUIET),
+        (server["slow_start"], "up, starting", GOOD),
+    )
+    return next((State(word, kind) for holds, word, kind in cases if holds), State("up", GOOD))
+
+
+def _judge_service(service: Mapping[str, Any], servers: Sequence[Server], kernel: str) -> State:
+    up = sum(1 for each in servers if each.status["alive"] and not each.status["held"])
+    words = f"{up:,} of {len(servers):,} up"
+    if kernel != "ok":
+        return State("not in the kernel", BAD)
+    if (service["sorry_server"] or {}).get("in"):
+        return State(f"{words}, the sorry server serves", BAD)
+    if not up:
+        return State(words, BAD)
+    if not service["quorum_up"] and not _do_backups_serve(service):
+        return State(f"{words}, no quorum", BAD)
+    if not any(each.status["weight"] for each in servers):
+        return State(f"{words}, none takes connections", BAD)
+    if _do_backups_serve(service):
+        return State(f"{words}, the backup servers serve", DOUBT)
+    return State(words, DOUBT if any(each.state.kind in (BAD, DOUBT) for each in servers) else GOOD)
+
+
+def render(services: Sequence[Service], words: Sequence[str]) -> Iterator[Html]:
+    """The services with the servers that have all these words, in lower case."""
+    found = [(service, _select(service.servers, words)) for service in services]
+    found = [(service, servers) for service, servers in found if servers or not words]
+    shown = found[:MAX_SERVICES]
+    quota = _share_rows([len(servers) for _service, servers in shown])
+    for service, servers in shown:
+        yield _render_service(service, servers[:quota], servers[quota:])
+    if not found:
+        yield tag("p", "No server matches the filter.", class_="more")
+    if len(found) > len(shown):
+        left = _tally([service.state for service, _servers in found[len(shown) :]], "more service")
+        yield tag("p", f"{left}. The filter finds them.", class_="more")
+
+
+def _select(servers: list[Server], words: Sequence[str]) -> list[Server]:
+    for word in words:
+        servers = [server for server in servers if word in server.words]
+    return servers
+
+
+def _share_rows(sizes: Sequence[int]) -> int:
+    """The most rows of one service; large ones get what the small ones leave."""
+    left = MAX_SERVERS
+    for done, size in enumerate(sorted(sizes)):
+        if size * (len(sizes) - done) > left:
+            return left // (len(sizes) - done)
+        left -= size
+    return MAX_SERVERS
+
+
+def _tally(states: Sequence[State], noun: str) -> str:
+    faults = sum(1 for state in states if state.kind in (BAD, DOUBT))
+    return f"{count(len(states), noun)}, {f'{faults:,}' if faults else 'none'} with a fault"
+
+
+def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[Server]) -> Html:
+    status = service.status
+    rows = [(server.state, _list_cells(server.status)) for server in shown]
+    sorry = status["sorry_server"]
+    if sorry:
+        state = State("serves", BAD) if sorry["in"] else State("waits", QUIET)
+        rows.append((state, [sorry["name"], *[""] * (len(_COLUMNS) - 2), note("sorry server")]))
+    link = tag("a", status["name"], href=f"?q={quote(octets(status['name']))}")
+    head = tag("header", tag("h3", link), badge(service.state), note(_describe_traffic(service)))
+    more = [tag("p", f"{_tally([each.state for each in hidden], 'more server')}.", class_="more")] if hidden else []
+    return tag("article", head, table(_COLUMNS, rows, "servers"), *more)
+
+
+def _describe_traffic(service: Service) -> str:
+    traffic = service.status.get("traffic")
+    if not traffic:
+        return ""
+    active = sum(server.status["traffic"]["active"] for server in service.servers)
+    rates = f"{traffic['cps']:,} conn/s, in {_format_rate(traffic['inbps'])}, out {_format_rate(traffic['outbps'])}"
+    return f"{active:,} active, {rates}"
+
+
+def _list_cells(server: Mapping[str, Any]) -> list[object]:
+    traffic = server.get("traffic")
+    numbers = [f"{traffic[key]:,}" if traffic else "" for key in ("active", "inactive", "cps")]
+    rates = [_format_rate(traffic[key]) if traffic else "" for key in ("inbps", "outbps")]
+    checks = join(map(_describe_check, server["checks"])) if server["checks"] else note("no check")
+    marks = ["backup server"] if server.get("backup") else []
+    if "runtime_weight" in server:
+        marks.append(f"weight set at run time; the file has {server['configured_weight']}")
+    name = join([server["name"], *(tag("div", note(mark)) for mark in marks)])
+    return [name, _describe_weight(server), *numbers, *rates, checks]
+
+
+def _describe_weight(server: Mapping[str, Any]) -> Html:
+    weight, full = server["weight"], server.get("runtime_weight", server["configured_weight"])
+    return join(["\u2013" if weight is None else weight, "" if weight == full else note(f" of {full}")])
+
+
+def _describe_check(check: Mapping[str, Any]) -> Html:
+    if "text" not in check:
+        return tag("div", note(f"{check['check']} has not run yet"))
+    result = check["text"] if check["ok"] else tag("strong", check["text"])
+    return tag("div", result, " ", note(f"{check['check']}, {duration(check['took'])}, {int(check['age'])} s ago"))
+
+
+def _format_rate(bytes_per_second: int) -> str:
+    bits = 8 * bytes_per_second
+    size, unit = next((each for each in ((1e9, "G"), (1e6, "M"), (1e3, "k")) if bits >= each[0]), (1, ""))
+    return f"{bits / size:.{1 if unit and bits < 10 * size else 0}f} {unit}bit/s"

@@ -1,0 +1,106 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The content of the status page: the verdict, the problems, then the parts and the latest events. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...problem import CRITICAL
+from ..status_words import duration
+from . import directors, services
+from .markup import BAD, DOUBT, GOOD, RANKS, SIGNS, Html, State, badge, count, join, note, section, tag
+
+MAX_PROBLEMS, MAX_WORDS = 20, 8
+"""The most problems on the page, and the most words of the filter."""
+
+
+class View:
+    """One public status, prepared once for all requests. `verdict` is GOOD only if nothing on the page is wrong."""
+
+    def __init__(self, status: Mapping[str, Any]) -> None:
+        self.status = status
+        self._services = services.read(status["checker"]) if status.get("checker") else []
+        self._findings = sorted(self._list_findings(), key=lambda finding: RANKS[finding.kind])
+        kind = self._findings[0].kind if self._findings else GOOD
+        self.verdict = State({BAD: "Critical", DOUBT: "Needs attention", GOOD: "No problems"}[kind], kind)
+        self._top = join([self._render_verdict(), *directors.render(status)])
+        self._events = self._render_events()
+
+    def render(self, query: str) -> tuple[Html, Html]:
+        """The parts above and below the filter, which has this text."""
+        found: list[Html] = []
+        if self._services:
+            words = query.lower().split()[:MAX_WORDS]
+            found.append(section("services", "Services", *services.render(self._services, words)))
+        elif "checker" in self.status["processes"] and not self.status.get("checker"):
+            found.append(directors.render_unknown("services", "Services", "checker"))
+        return self._top, join([*found, self._events])
+
+    def _list_findings(self) -> Iterator[State]:
+        """The agent's problems, and what is no problem to it but must not look like a clean state."""
+        status = self.status
+        for problem in status["problems"]:
+            yield State(problem["text"], BAD if problem["severity"] == CRITICAL else DOUBT)
+        named = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
+        warned = {problem["subject"] for problem in status["problems"] if problem["code"] == "backup-pool-serves"}
+        for name, process in status["processes"].items():
+            if not process.get("ready") and name not in named:
+                yield State(f"the {name} process is starting", DOUBT)
+        if not status["processes"] and not status["problems"]:
+            yield State("the agent is stopping", BAD)
+        for service in self._services:
+            name = service.status["name"]
+            if service.state.kind == BAD and name not in named:
+                yield State(f"{name}: {service.state.word}", BAD)
+            elif service.state.kind == DOUBT and name not in warned:
+                faults = Counter(each.state.word for each in service.servers if each.state.kind in (BAD, DOUBT))
+                words = "; ".join(f"{count(number, 'server')} {word}" for word, number in faults.items())
+                yield State(f"{name}: {words or service.state.word}", DOUBT)
+        addresses = ((status.get("checker") or {}).get("announced") or {}).get("addresses", {})
+        yield from (State(f"{name}: {word}", DOUBT) for name, word in addresses.items() if word != "announced")
+        for name, one in (status.get("vrrp") or {}).get("instances", {}).items():
+            if one["state"] == "INIT" or (one["state"] == "BACKUP" and not one["master"]):
+                yield State(f"{name} is {one['state']} and has heard no master yet", DOUBT)
+
+    def _render_verdict(self) -> Html:
+        words = {BAD: "critical", DOUBT: "warning"}
+        shown = self._findings[:MAX_PROBLEMS]
+        items = [tag("li", badge(State(words[each.kind], each.kind)), tag("span", each.word)) for each in shown]
+        if len(self._findings) > len(shown):
+            items.append(tag("li", note(f"and {len(self._findings) - len(shown):,} more")))
+        heading = tag("h2", tag("i", SIGNS[self.verdict.kind], aria_hidden="true"), self.verdict.word, role="status")
+        parts = [tag("header", heading, tag("p", self._summarize())), *([tag("ul", *items)] if items else [])]
+        return tag("section", *parts, id="verdict", class_=self.verdict.kind)
+
+    def _summarize(self) -> str:
+        instances = (self.status.get("vrrp") or {}).get("instances", {})
+        by_state: dict[str, list[str]] = {}
+        for name, one in instances.items():
+            by_state.setdefault(one["state"], []).append(name)
+        parts = [
+            f"{state} of {', '.join(names) if len(names) <= 3 else count(len(names), 'instance')}"
+            for state, names in by_state.items()
+        ]
+        servers = [server.status for service in self._services for server in service.servers]
+        if self._services:
+            up = sum(1 for server in servers if server["alive"] and not server["held"])
+            parts.append(f"{up:,} of {count(len(servers), 'server')} up in {count(len(self._services), 'service')}")
+        return " \u00b7 ".join(parts)
+
+    def _render_events(self) -> Html:
+        now = self.status["time"]
+        items = [
+            tag(
+                "li",
+                tag("time", f"{duration(max(1, now - each['time']))} ago", data_at=f"{each['time']:.3f}"),
+                tag("span", each["text"]),
+            )
+            for each in self.status["events"]
+        ]
+        content = (
+            tag("ol", *items, tabindex=0, aria_label="Latest events") if items else tag("p", "None.", class_="more")
+        )
+        return section("events", "Latest events", content)

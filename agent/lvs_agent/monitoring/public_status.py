@@ -1,0 +1,98 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status as the HTTP listener may show it: without secrets, and without text that may hold unknown ones. Pure.
+
+Left out are the output of scripts, the query of a URL, and the quoted text of a refused file. What a server answers to
+a check is shown with the configuration's secrets masked, because a server may repeat a login.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from functools import cache
+from typing import TYPE_CHECKING, Any, Callable
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import Declared, keywords
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
+
+from . import problems
+
+if TYPE_CHECKING:
+    from ..control.recent import Entry
+
+_QUERY = re.compile(r"\?\S*[^\s:]")
+_PLACE_AND_CODE = re.compile(r".*?: (?:error|warning)\[[a-z0-9-]+\]")
+_START_LENGTH = 8
+"""Characters by which a secret is recognised, because a server's answer may be cut off amid it."""
+_MIN_LENGTH = 4
+"""A shorter secret is masked only as a whole word."""
+_NEVER_QUOTED = (model.HttpUrl, model.GrpcCheck)
+"""Their results have no text of the server. Masking a header's value such as `1` would only spoil addresses."""
+
+
+def find_secrets(document: Declared) -> frozenset[str]:
+    """The values of the secret keywords in a document that the result of a check may quote."""
+
+    @cache
+    def list_secret_fields(block: type) -> frozenset[str]:
+        return frozenset(each.attribute for each in keywords(block) if each.secret)
+
+    def walk(value: object, *, is_secret: bool) -> Iterator[str]:
+        if isinstance(value, Declared) and not isinstance(value, _NEVER_QUOTED):
+            block: type = value.__class__
+            secret = list_secret_fields(block)
+            for name, part in vars(value).items():
+                yield from walk(part, is_secret=is_secret or name in secret)
+        elif isinstance(value, tuple):
+            for part in value:
+                yield from walk(part, is_secret=is_secret)
+        elif is_secret and isinstance(value, str) and value.strip():
+            yield value
+
+    return frozenset(walk(document, is_secret=False))
+
+
+def make_mask(secrets: Iterable[str]) -> Callable[[str], str]:
+    """A function that masks these secrets and the queries of URLs in a text."""
+    # The last word of `Bearer TOKEN` may come back alone, and some checks quote an answer as bytes.
+    words = {word for secret in secrets for word in (secret, secret.split()[-1])}
+    words |= {repr(word.encode("utf-8", "replace"))[2:-1] for word in words}
+    longest_first = sorted(words, key=len, reverse=True)
+
+    @cache
+    def mask(text: str) -> str:
+        for word in longest_first:
+            if word in text:
+                whole_word = rf"(?<!\w){re.escape(word)}(?!\w)"
+                text = text.replace(word, MASK) if len(word) >= _MIN_LENGTH else re.sub(whole_word, MASK, text)
+        for word in longest_first:
+            if len(word) > _START_LENGTH and word[:_START_LENGTH] in text:
+                text = re.sub(rf"{re.escape(word[:_START_LENGTH])}\S*", MASK, text)
+        return _QUERY.sub(f"?{MASK}", text)
+
+    return mask
+
+
+def make_public(status: dict[str, Any], events: Iterable[Entry], secrets: Iterable[str]) -> None:
+    """Change a status in place, and add the key `events`."""
+    mask, derived = make_mask(secrets), set(problems.collect(status))
+    reported = [each for each in problems.read(status) if each not in derived]
+    places = (_PLACE_AND_CODE.match(finding) for finding in status["config"]["last_refusal"])
+    status["config"]["last_refusal"] = [place[0] if place else "the file cannot be read" for place in places]
+    vrrp = status.get("vrrp") or {}
+    tracked = [each for instance in vrrp.get("instances", {}).values() for each in instance["tracked"]]
+    for each in (*tracked, *vrrp.get("tracking", {}).values()):
+        each.pop("output", None)
+        if "last" in each:
+            each["last"] = mask(each["last"])
+    for service in (status.get("checker") or {}).get("services", ()):
+        for check in (check for server in service["servers"] for check in server["checks"] if "text" in check):
+            check["text"] = mask(check["text"])
+    status["problems"] = [each._asdict() for each in problems.collect(status, reported)]
+    status["events"] = [
+        {**each._asdict(), "text": mask(each.text) if each.event == "check" else each.text}
+        for each in events
+        if each.event != "check" or each.time >= status["config"]["loaded_at"]  # an earlier file had other secrets
+    ]

@@ -1,0 +1,161 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the HTTP listener answers: /metrics, the status page, /status.json and /master/NAME.
+
+However many clients ask, the children get one query of each kind at a time, with pauses between them. What renders an
+answer is imported at its first request, because few files enable the listener.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import time
+from functools import cache
+from typing import TYPE_CHECKING, Any, Callable
+
+from ..text import octets
+from . import mastership_probe
+from .http_io import PROBE_PREFIX, Reply, Request, Response, say
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..control.recent import Entry
+    from ..loop import Loop
+
+log = logging.getLogger("lvs-agent")
+
+METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8"
+PROBE_TIMEOUT, PROBE_PAUSE = 1.0, 0.1
+"""Seconds that a probe waits for the VRRP process, and the least between two queries of it."""
+MIN_REUSE, MAX_REUSE, REUSE_FACTOR = 0.5, 4.0, 10
+"""The page's status is used again for ten times as long as it took to make, within these seconds."""
+Answers = Callable[[Request], Response]
+
+
+class _Query:
+    """One kind of query of the status, and the requests that wait for it."""
+
+    def __init__(
+        self, loop: Loop, ask: Callable[[Callable[[str], None]], None], read: Callable[[Any], Answers], pause: float = 0
+    ) -> None:
+        """read: makes of a status the function that answers. pause: the least seconds between two queries."""
+        self._loop, self._ask, self._read, self._pause = loop, ask, read, pause
+        self._waiting: list[tuple[Request, Reply]] = []
+        self._is_running = False
+        self.began_at = float("-inf")
+
+    def add(self, request: Request, reply: Reply) -> None:
+        self._waiting = [*(each for each in self._waiting if each[0].is_open()), (request, reply)]
+        if not self._is_running:
+            self._is_running = True
+            self._loop.wake(self, max(self._loop.now(), self.began_at + self._pause), self._begin)
+
+    def _begin(self, _now: float) -> None:
+        self.began_at = self._loop.now()
+        try:
+            self._ask(self._finish)
+        except Exception:
+            self._is_running = False
+            raise
+
+    def _finish(self, text: str) -> None:
+        waiting, self._waiting, self._is_running = self._waiting, [], False
+        read = cache(self._read_text)
+        for request, reply in waiting:
+            reply(_guard(lambda one: read(text)(one), request))  # noqa: PLW0108 - reading is guarded too
+
+    def _read_text(self, text: str) -> Answers:
+        return self._read(json.loads(text))
+
+
+def _guard(answers: Answers, request: Request) -> Response:
+    """An exception would pause the parent, and any client could repeat it."""
+    try:
+        return answers(request)
+    except Exception as error:  # noqa: BLE001 - as above
+        log.error("bug in the answer to %s: %r; please report it", request.path, error)
+        return say(500, "a bug in lvs-agent; its log has more")
+
+
+class Routes:
+    """Answers the listener's requests."""
+
+    def __init__(
+        self,
+        loop: Loop,
+        status: Callable[..., None],
+        add_traffic: Callable[[model.Document, Any], str],
+        list_events: Callable[[], list[Entry]],
+        document: model.Document,
+    ) -> None:
+        """status: as Statuses.request. add_traffic: as in Callbacks."""
+        self._loop, self._add_traffic, self._list_events, self._document = loop, add_traffic, list_events, document
+        self._metrics = _Query(loop, status, self._read_metrics)
+        self._page = _Query(loop, status, self._read_page)
+        self._probe = _Query(loop, lambda then: status(then, "vrrp", PROBE_TIMEOUT), _read_probe, PROBE_PAUSE)
+        self._has_page, self._has_secrets = False, False
+        self._secrets: frozenset[str] = frozenset()
+        self._kept: Answers | None = None
+
+    def configure(self, document: model.Document, *, has_page: bool) -> None:
+        """Serve for this document from now on."""
+        self._document, self._has_page, self._kept, self._has_secrets = document, has_page, None, False
+
+    def serve(self, request: Request, reply: Reply) -> None:
+        """Answer one request, at once or later."""
+        if request.path == "/metrics":
+            self._metrics.add(request, reply)
+        elif request.path.startswith(PROBE_PREFIX):
+            self._probe.add(request, reply)
+        elif not self._has_page:
+            reply(say(404, "there are /metrics and /master/NAME"))
+        elif request.path not in ("/", "/status.json"):
+            reply(say(404, "there are /, /status.json, /metrics and /master/NAME"))
+        elif self._kept is not None:
+            reply(_guard(self._kept, request))
+        else:
+            self._page.add(request, reply)
+
+    def _read_metrics(self, status: Any) -> Answers:
+        from . import exporter_metrics, metrics  # noqa: PLC0415 - see above
+
+        cluster = self._add_traffic(self._document, status)
+        body = octets(metrics.render(status, cluster) + exporter_metrics.render(self._document, status, cluster))
+        return lambda _request: Response(200, body, METRICS_TYPE)
+
+    def _read_page(self, status: Any) -> Answers:
+        from . import public_status  # noqa: PLC0415 - see above
+        from .page import frame_io, view  # noqa: PLC0415 - see above
+
+        read_at = self._loop.now()
+        status.update(time=round(time.time(), 3), host=os.uname().nodename)
+        if not self._has_secrets:  # the earlier ones stay: a check may have run with them since the reload
+            self._secrets, self._has_secrets = self._secrets | public_status.find_secrets(self._document), True
+        status["cluster"] = self._add_traffic(self._document, status)
+        public_status.make_public(status, self._list_events(), self._secrets)
+        page = cache(lambda: view.View(status))
+        as_json = cache(lambda: json.dumps(status, separators=(",", ":")).encode())
+
+        def answer(request: Request) -> Response:
+            if request.path == "/":
+                return frame_io.respond(page(), request.query.get("q", ""), self._loop.now() - read_at)
+            return Response(200, as_json(), "application/json")
+
+        reuse = min(MAX_REUSE, max(MIN_REUSE, REUSE_FACTOR * (self._loop.now() - self._page.began_at)))
+        self._kept = answer
+        self._loop.wake(self, read_at + reuse, self._forget)
+        return answer
+
+    def _forget(self, _now: float) -> None:
+        self._kept = None
+
+
+def _read_probe(status: Any) -> Answers:
+    def answer(request: Request) -> Response:
+        is_master, line = mastership_probe.judge(status, request.path[len(PROBE_PREFIX) :])
+        return say(200 if is_master else 503, line)
+
+    return answer

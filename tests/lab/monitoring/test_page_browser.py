@@ -1,0 +1,272 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status page in chromium, of two directors that forward real traffic. The tests run in order, on one cluster.
+
+For the pictures, of which docs/_static/status-page.png is `failing-1200.png`:
+
+    tests/lab/uml/uml-run -t 900 -m 1500M -o FOLDER -- \\
+        $PWD/.venv/bin/python -m pytest -q tests/lab/monitoring/test_page_browser.py
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from browser import Browser
+from netns import Host, KeepOpen, Poller, becomes, bridge, plug, wait
+from page_director import PageDirector, fetch, fetch_status
+
+pytestmark = pytest.mark.uml(limit=400, mem="1500M")
+D1, D2, VIP, OPERATOR = "192.0.2.1", "192.0.2.2", "192.0.2.80", "192.0.2.9"
+SERVERS = ("192.0.2.11", "192.0.2.12", "192.0.2.13")
+SECRETS = ("vrrpPw77", "peerKey" + "k3" * 14, "ftpSecret99", "urlToken55", "scriptArg44")
+HOSTILE = "<img src=x onerror=alert(1)>"
+NAME = "</td><script>alert(2)</script>"
+ECHO = f"""
+import socket
+with socket.create_server(("", 21)) as listener:
+    for _one in range(10000):
+        with listener.accept()[0] as client, client.makefile("rb") as lines:
+            client.sendall(b"220 hello\\r\\n")
+            lines.readline()
+            client.sendall(b"331 go on\\r\\n")
+            client.sendall(b"530 {HOSTILE}\\x1b[2J " + lines.readline())
+"""
+
+
+def write_file(director: PageDirector, other: str, priority: int, more: str = "", tracked: str = "") -> None:
+    servers = "".join(
+        f"real_server {each} 80 {{\nweight {weight}\nHTTP_GET {{\nurl {{\npath /health\n}}\nconnect_timeout 10\n}}\n}}\n"
+        for each, weight in zip(SERVERS, (2, 1, 1))
+    )
+    director.conf.write_text(f"""global_defs {{
+script_user root
+@lvs_agent cluster shop
+@lvs_agent metrics 0.0.0.0
+@lvs_agent metrics_allow 192.0.2.0/28
+@lvs_agent peer {other}
+@lvs_agent peer_key {SECRETS[1]}
+}}
+{more}
+vrrp_instance WEB {{
+interface eth0
+virtual_router_id 51
+priority {priority}
+advert_int 2
+authentication {{\nauth_type PASS\nauth_pass {SECRETS[0]}\n}}
+virtual_ipaddress {{\n{VIP}/24\n}}
+track_interface {{\nuplink\n}}
+{tracked}
+}}
+virtual_server {VIP} 80 {{
+protocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\nretry 1\ndelay_before_retry 1
+{servers}}}
+""")
+
+
+@pytest.fixture(scope="module")
+def lab() -> Iterator[SimpleNamespace]:
+    subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr", "dummy"], check=True)
+    bridge("lan")
+    subprocess.run(
+        ["ip", "link", "set", "lan", "address", "02:00:00:00:00:09"], check=True
+    )  # else it follows its ports
+    client, real, d1, d2 = Host("client"), Host("real"), PageDirector("d1"), PageDirector("d2")
+    plug(client, "eth0", "lan", "192.0.2.8/24")
+    for address in (OPERATOR, "192.0.2.99"):  # the browser and the probes run in the guest's own namespace
+        subprocess.run(["ip", "addr", "add", f"{address}/24", "dev", "lan"], check=True)
+    plug(real, "eth0", "lan", *(f"{each}/24" for each in SERVERS))
+    real.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
+    real.batch(f"addr add {VIP}/32 dev lo")
+    webs = {each: real.web(each) for each in (VIP, *SERVERS)}
+    folder = Path("/run/browser")
+    folder.mkdir()
+    browser = Browser(folder)
+    for director, address, other, priority in ((d1, D1, D2, 200), (d2, D2, D1, 100)):
+        plug(director, "eth0", "lan", f"{address}/24")
+        director.batch("link add uplink type dummy", "link set uplink up")
+        write_file(director, other, priority)
+        director.up()
+        assert wait(lambda: fetch(D1, "/master/WEB").status == 200, 30), director.log()
+    yield SimpleNamespace(client=client, real=real, d1=d1, d2=d2, webs=webs, browser=browser)
+    browser.close()
+    for host in (d1, d2, real, client):
+        host.close()
+
+
+def shows(browser: Browser, selector: str, *texts: str) -> None:
+    found = wait(lambda: all(text in browser.read(selector) for text in texts), 20, 0.3)
+    assert found is not None, browser.read("body")
+
+
+def photograph(browser: Browser, name: str) -> None:
+    """At both widths, at which nothing may be cut off."""
+    for width in (400, 1200):
+        browser.resize(width, 300)
+        browser.resize(width, browser.evaluate("document.documentElement.scrollHeight"))
+        outside = f"each.getBoundingClientRect().right > {width}"
+        assert browser.evaluate(f"[...document.querySelectorAll('body *')].filter(each => {outside}).length") == 0
+        browser.photograph(Path(os.environ["OUT"]) / f"{name}-{width}.png")
+
+
+@contextlib.contextmanager
+def stopped(pid: int) -> Iterator[None]:
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        with contextlib.suppress(ProcessLookupError):  # the watchdog has replaced it
+            os.kill(pid, signal.SIGCONT)
+
+
+def test_a_server_fails_under_traffic(lab) -> None:
+    browser = lab.browser
+    browser.call("Page.navigate", url=f"http://{D1}:9650/")
+    shows(browser, "#verdict", "No problems", "MASTER of WEB", "3 of 3 servers up")
+    shows(browser, "#directors", "answers", D2)
+    shows(browser, "#vrrp", "uplink")
+    clients = [*(KeepOpen(lab.client, VIP, every=2) for _one in range(8)), Poller(lab.client, VIP, every=0.1)]
+    becomes(lambda: sum(map(int, browser.read("td[data-label=Active]").split())) >= 8, True, 20)
+    becomes(lambda: "0" in browser.read("td[data-label='Conn/s']").split(), False, 20)
+    photograph(browser, "healthy")
+    lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
+    shows(browser, "#verdict", "Needs attention", "1 server down", "2 of 3 servers up")
+    shows(browser, ".servers tr:first-child", "down", SERVERS[2], "refused")
+    shows(browser, "#events", f"[{SERVERS[2]}]:tcp:80 of [{VIP}]:tcp:80 is down")
+    photograph(browser, "failing")
+    for each in clients:
+        each.stop()
+    assert browser.complaints == []
+
+
+def test_the_keyboard_filters_and_keeps_its_place(lab) -> None:
+    browser = lab.browser
+    for focused in ("pause", "filter"):
+        browser.press("Tab", 9)
+        assert browser.evaluate("document.activeElement.id") == focused
+    browser.call("Input.insertText", text="refused")
+    becomes(lambda: browser.read(".servers td.name"), f"[{SERVERS[2]}]:tcp:80", 20)
+    browser.press("Tab", 9)
+    before = browser.read("#updated")
+    becomes(lambda: browser.read("#updated") == before, False, 20)
+    assert browser.evaluate("document.activeElement.textContent") == f"[{VIP}]:tcp:80"
+    browser.evaluate("document.getElementById('pause').focus()")
+    browser.press("Enter", 13, "\r")
+    shows(browser, "#stale", "Paused")
+    browser.press("Enter", 13, "\r")
+    shows(browser, "#verdict", "Needs attention")
+    lab.webs[SERVERS[2]] = lab.real.web(SERVERS[2])
+
+
+def test_a_failover(lab) -> None:
+    browser = lab.browser
+    browser.call("Page.navigate", url=f"http://{D2}:9650/")
+    shows(browser, "#vrrp", "BACKUP", f"the master is {D1}")
+    assert [fetch(each, "/master/WEB") for each in (D1, D2)] == [(200, "MASTER\n"), (503, "BACKUP\n")]
+    lab.d1.batch("link set uplink down")
+    shows(browser, "#verdict", "MASTER of WEB")
+    shows(browser, "#events", "(WEB) BACKUP -> MASTER")
+    assert [fetch(each, "/master/WEB") for each in (D1, D2)] == [(503, "FAULT\n"), (200, "MASTER\n")]
+    photograph(browser, "took-over")
+    browser.call("Page.navigate", url=f"http://{D1}:9650/")
+    shows(browser, "#verdict", "Critical", "WEB is in FAULT: interface uplink")
+    photograph(browser, "fault")
+    lab.d1.batch("link set uplink up")
+    shows(browser, "#verdict", "No problems", "MASTER of WEB")
+    assert browser.complaints == []
+
+
+def test_backup_servers_and_a_weight_at_run_time(lab) -> None:
+    browser = lab.browser
+    check = "@lvs_agent TCP_CHECK {\n@lvs_agent connect_timeout 10\n@lvs_agent }"
+    more = f"""virtual_server 192.0.2.81 80 {{\nprotocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\ndelay_before_retry 1
+real_server {SERVERS[2]} 80 {{\n{check}\n}}
+@lvs_agent backup_real_server {SERVERS[1]} 80 {{\n{check}\n@lvs_agent }}\n}}
+"""
+    write_file(lab.d1, D2, 200, more)
+    lab.d1.run(*lab.d1.agent("reload"))
+    lab.d1.run(*lab.d1.agent("weight", SERVERS[0], "7"))
+    shows(browser, "#services", f"up, waits [{SERVERS[1]}]:tcp:80 backup server", "at run time; the file has 2 7 ")
+    lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
+    shows(browser, "#verdict", "Needs attention", "the backup servers serve; 0 of 1 primary servers are up")
+    shows(browser, "#services", f"up [{SERVERS[1]}]:tcp:80 backup server 1 ")
+    shows(browser, "#events", "take over")
+    photograph(browser, "backup")
+    lab.webs[SERVERS[2]] = lab.real.web(SERVERS[2])
+    lab.d1.run(*lab.d1.agent("weight", SERVERS[0], "--reset"))
+    assert browser.complaints == []
+
+
+def test_who_may_ask(lab) -> None:
+    for path in ("/", "/status.json", "/metrics", "/master/WEB"):
+        assert fetch(D1, path, OPERATOR).status == 200
+        assert fetch(D1, path, "192.0.2.99") == (403, "192.0.2.99 is not in metrics_allow\n")
+    assert fetch(D1, "/master/web").status == 503
+
+
+def test_secrets_stay_out_and_text_stays_text(lab) -> None:
+    browser = lab.browser
+    lab.real.start(sys.executable, "-SEc", ECHO, log="/run/echo.log")
+    more = f"""vrrp_script "{NAME}" {{\nscript "/bin/cat /{SECRETS[4]}"\ninterval 3\ntimeout 10\nweight -5\n}}
+virtual_server {VIP} 21 {{\nprotocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2
+real_server {SERVERS[0]} 21 {{
+@lvs_agent FTP_CHECK {{\n@lvs_agent login me\n@lvs_agent passwd {SECRETS[2]}\n@lvs_agent }}
+}}
+real_server {SERVERS[1]} 80 {{
+HTTP_GET {{\nurl {{\npath /?token={SECRETS[3]}\nstatus_code 204\n}}\n}}
+MISC_CHECK {{\nmisc_path "/bin/false {SECRETS[4]}"\n}}
+}}\n}}
+"""
+    write_file(lab.d1, D2, 200, more, f'track_script {{\n"{NAME}"\n}}')
+    lab.d1.run(*lab.d1.agent("reload"))
+    shows(browser, "#services", f"530 {HOSTILE}\\x1b[2J PASS ********", "/?********: HTTP status code 200")
+    shows(browser, "#verdict", NAME, "exit status 1", "every server is down")
+    write_file(lab.d1, D2, 200, f"@lvs_agent {SECRETS[4]}\n")
+    lab.d1.run(*lab.d1.agent("reload"), check=False)
+    shows(browser, "#verdict", "the last reload was refused")
+    photograph(browser, "hostile")
+    for_root = lab.d1.run(*lab.d1.agent("status", "--json"), check=False)
+    assert all(secret in for_root for secret in SECRETS[3:]), "the listener has something to leave out"
+    served = "".join(fetch(D1, path).text for path in ("/", "/status.json", "/metrics"))
+    assert [secret for secret in SECRETS if secret in served] == []
+    assert browser.evaluate("document.querySelectorAll('img, main script').length") == 0
+    assert browser.complaints == []
+    write_file(lab.d1, D2, 200)
+    lab.d1.run(*lab.d1.agent("reload"))
+    shows(browser, "#verdict", "No problems")
+
+
+def test_stuck_processes_are_not_green(lab) -> None:
+    processes = fetch_status(D1)["processes"]
+    with stopped(processes["vrrp"]["pid"]):
+        assert fetch(D1, "/master/WEB") == (503, "the VRRP process does not answer\n")
+    becomes(lambda: fetch(D1, "/master/WEB").status, 200, 20)
+    with stopped(processes["checker"]["pid"]):
+        assert fetch(D1, "/master/WEB").status == 200
+        shows(lab.browser, "#verdict", "the checker child")
+    assert lab.browser.complaints == []
+
+
+def test_a_page_without_its_agent_is_not_green(lab) -> None:
+    browser = lab.browser
+    with stopped(lab.d1.program.pid):
+        shows(browser, "#stale", "The present state is unknown")
+    shows(browser, "#verdict", "of WEB")
+    lab.d1.kill()
+    shows(browser, "#stale", "The agent does not answer")
+    assert browser.read("#verdict") == ""
+    assert browser.evaluate("document.title") == "? d1: The agent does not answer"
+    colours = "[...document.querySelectorAll('.badge.good, .badge.quiet')].map(each => getComputedStyle(each).color)"
+    assert set(browser.evaluate(colours)) == {"rgb(69, 81, 94)"}
+    photograph(browser, "gone")
+    assert [each for each in browser.complaints if '"source": "network"' not in each] == []
+    lab.d1.up()
+    shows(browser, "#verdict", "of WEB")
