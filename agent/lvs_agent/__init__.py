@@ -24,7 +24,7 @@ document, changes what differs, and answers Reloaded; children that are needed n
 remove what they have set, and then stop.
 
 Each child has one channel to the parent. `ipc/messages.py` defines the messages, and `parent/supervisor.py` passes
-them on to the children that declare to hear them:
+them on to the children that subscribe to them:
 
     parent -> any child    Reload, AskStatusPart, Request, Ping, Stop
     any child -> parent    Ready, States, Reloaded, StatusPart, Answer, Pong

@@ -17,9 +17,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive a
 class ActionModule(ActionBase):
     """Runs the module, and runs it again with the archive if the host has another version."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
         if args.get("state", "present") not in ("present", "unpacked"):
             result.update(self._execute_module(module_args=args, task_vars=task_vars))

@@ -15,9 +15,9 @@ class ActionModule(ActionBase):
     """Adds the interface for a director. For other hosts it adds addresses on the same segment, to find the
     interface."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         if not args.get("interface"):
             try:

@@ -12,7 +12,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils import adopt
 
-SPEC: dict[str, dict[str, Any]] = {
+SPEC: dict[str, dict[str, object]] = {
     "views": {"type": "dict", "required": True},
     "dest": {"type": "path", "required": True},
     "force": {"type": "bool", "default": False},
@@ -24,9 +24,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         hostvars = (task_vars or {})["hostvars"]
         try:

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Mapping
+from typing import Any, TypedDict
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
@@ -24,14 +25,27 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 
 
+class _DirectorInput(TypedDict):
+    digest: str
+    needs: Mapping[str, object]
+    routers: list[dict[str, object]]
+    version: str
+
+
+class DirectorInput(_DirectorInput, total=False):
+    """What a director needs, in the format of the module director_look."""
+
+    revision: str
+
+
 class ActionModule(ActionBase):
     """Checks the configurations of all directors, and fails with all mistakes."""
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         spec = {
             "directors": {"type": "dict"},
             "engines": {"type": "dict", "default": {}},
@@ -44,8 +58,8 @@ class ActionModule(ActionBase):
                 changed=False, facts_of=[host for host in known.every_director() if _wants_facts(known, host)]
             )
             return result
-        memberships: dict[str, Any] = {}
-        directors: dict[str, Any] = {}
+        memberships: Mapping[str, object] = {}
+        directors: dict[str, DirectorInput] = {}
         if args["directors"] is None:
             out = check.check_all(known)
             out.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
@@ -57,7 +71,8 @@ class ActionModule(ActionBase):
                     for hosts in known.clusters().values():
                         digests = {host: directors[host]["digest"] for host in hosts if host in directors}
                         revision = naming.name_revision(self, task_vars or {}, digests)
-                        directors.update({host: {**directors[host], "revision": revision} for host in digests})
+                        for host in digests:
+                            directors[host]["revision"] = revision
                 except (archive.ArchiveError, AnsibleError, OSError) as error:
                     out.errors.append(str(error))
         else:
@@ -87,8 +102,7 @@ class ActionModule(ActionBase):
         return result
 
 
-def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, Any]:
-    """What each director needs, in the format of the module director_look."""
+def _directors(out: check.Outcome, known: inventory.Inventory) -> dict[str, DirectorInput]:
     engines = {host: known.variables(host).get("director_engine", "agent") for host in out.documents}
     version = archive.build().digest if "agent" in engines.values() else ""
     return {

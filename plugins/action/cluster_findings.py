@@ -6,11 +6,14 @@
 from __future__ import annotations
 
 import ipaddress
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import proof
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import findings
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.segment.view import View
 
 
 class ActionModule(ActionBase):
@@ -18,9 +21,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         spec = {
             "address": {"type": "list", "elements": "str", "required": True},
             "views": {"type": "dict", "required": True},
@@ -35,7 +38,8 @@ class ActionModule(ActionBase):
         except ValueError as error:
             result.update(failed=True, msg=f"address: {error}")
             return result
-        views: dict[str, Any] = {host: view for host, view in args["views"].items() if isinstance(view, dict)}
+        given: dict[str, View | None] = args["views"]
+        views = {host: view for host, view in given.items() if isinstance(view, dict)}
         cluster = findings.Cluster(
             addresses=addresses,
             roles={

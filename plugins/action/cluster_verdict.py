@@ -27,9 +27,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args = plain(self.validate_argument_spec(_SPEC)[1])  # type: ignore[no-untyped-call]
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         engines = {host: args["results"][host]["engine"] for host in reports}
@@ -46,11 +46,11 @@ class ActionModule(ActionBase):
         return {"changed": False, **result}
 
 
-def _refuse(problems: list[Problem], ending: str = "Nothing was changed.") -> dict[str, Any]:
+def _refuse(problems: list[Problem], ending: str = "Nothing was changed.") -> dict[str, object]:
     return {"failed": True, "msg": "\n".join([*(problem.render() for problem in problems), ending])}
 
 
-def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, Any]:
+def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, object]:
     problems = [problem for survey in surveys for problem in preflight.check_cluster(survey, engines)]
     if any(problem.finding.level == ERROR for problem in problems):
         return _refuse(problems)
@@ -59,7 +59,7 @@ def _run_preflight(surveys: list[Survey], engines: dict[str, str]) -> dict[str, 
     return {"backups": backups, "holders": holders, "pending": pending, "warnings": [one.render() for one in problems]}
 
 
-def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) -> dict[str, Any]:
+def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) -> dict[str, object]:
     moves: list[handover.Move] = []
     for survey in surveys:
         plan = handover.plan_handover(survey, host, engines.get(host, "agent"))
@@ -69,7 +69,7 @@ def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) ->
     return {"moves": [move._asdict() for move in moves]}
 
 
-def _judge(surveys: list[Survey], *, after_change: bool) -> dict[str, Any]:
+def _judge(surveys: list[Survey], *, after_change: bool) -> dict[str, object]:
     verdicts = {survey.name: verdict.judge_cluster(survey, after_change=after_change) for survey in surveys}
     lines = [
         line

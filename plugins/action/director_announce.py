@@ -15,9 +15,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_co
 class ActionModule(KeepalivedConfig):
     """Runs the module with the text for this director."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, object] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         description = inventory.plain(args.get("description"))
         if args.get("state", "present") == "present" and isinstance(description, dict) and "announce" in description:

@@ -15,9 +15,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python
 class ActionModule(ActionBase):
     """Runs the module, and explains the error if the host's Python is too old."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         result.update(old_python.explained(self._execute_module(task_vars=task_vars)))
         result["token"] = secrets.token_hex(8)  # tells the results of this play from those of an earlier one
         return result

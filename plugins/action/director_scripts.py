@@ -16,9 +16,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import 
 class ActionModule(KeepalivedConfig):
     """Puts the content of each `src` into the module's options."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
+        result: dict[str, object] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args = dict(self._task.args)
         if args.get("description") is not None:
             rendered = self._described(args, task_vars or {})

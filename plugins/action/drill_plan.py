@@ -20,7 +20,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import invento
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import plan as drill_plan
 
 ROLE = pathlib.Path(__file__).parents[2] / "roles" / "drill"
-SPEC: dict[str, dict[str, Any]] = {
+SPEC: dict[str, dict[str, object]] = {
     "path": {"type": "path", "required": True},
     "scenarios": {"type": "dict", "required": True},
     "confirmed_by": {"type": "list", "elements": "str", "default": []},
@@ -32,9 +32,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         variables = task_vars or {}
         specification = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))

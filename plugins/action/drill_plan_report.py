@@ -13,7 +13,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import game_day
 
-SPEC: dict[str, dict[str, Any]] = {
+SPEC: dict[str, dict[str, object]] = {
     "plan": {"type": "dict", "required": True},
     "dest": {"type": "path", "required": True},
     "number": {"type": "int", "required": True},
@@ -28,9 +28,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         plan, folder = args["plan"], pathlib.Path(args["dest"]) / args["plan"]["id"]
         page = os.path.relpath(args["page"], folder) if args["page"] else ""

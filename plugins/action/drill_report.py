@@ -13,10 +13,10 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import records
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare, failover_time, junit, page, report
-from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import KINDS
+from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.bounds import KINDS, Bound
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Timeline, timeline
 
-SPEC: dict[str, dict[str, Any]] = {
+SPEC: dict[str, dict[str, object]] = {
     "log": {"type": "path", "required": True},
     "dest": {"type": "path", "required": True},
     "scenario": {"type": "str", "required": True},
@@ -37,9 +37,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         names = {str(key): str(value) for key, value in args["names"].items()}
         texts: dict[str, str] = {}
@@ -53,17 +53,18 @@ class ActionModule(ActionBase):
                 parsed, broken = records.parse(lines)
             seen = timeline(parsed)
             document = report.report(seen, *_asked(args, seen, texts, hold_time), names)
+            comparison = None
             if args["previous"]:
                 with open(args["previous"], encoding="utf-8") as file:
-                    result["comparison"] = compare.compare(json.load(file), document)
+                    result["comparison"] = comparison = compare.compare(json.load(file), document)
             files = {
                 "report.json": json.dumps(document, indent=1) + "\n",
                 "junit.xml": junit.junit(document),
-                "report.html": page.page(seen, document, names, result.get("comparison")),
+                "report.html": page.page(seen, document, names, comparison),
             }
-            if args["previous"]:
-                files["comparison.json"] = json.dumps(result["comparison"], indent=1) + "\n"
-                files["comparison.txt"] = compare.text(result["comparison"])
+            if comparison is not None:
+                files["comparison.json"] = json.dumps(comparison, indent=1) + "\n"
+                files["comparison.txt"] = compare.text(comparison)
         except (OSError, ValueError, KeyError) as error:
             result.update(failed=True, msg=f"{args['log']}: {error}")
             return result
@@ -81,7 +82,7 @@ class ActionModule(ActionBase):
 
 def _asked(
     args: dict[str, Any], seen: Timeline, texts: dict[str, str], hold_time: float | None
-) -> tuple[report.Scenario, Any, report.Limits]:
+) -> tuple[report.Scenario, Bound, report.Limits]:
     scenario = report.Scenario(
         args["scenario"], args["title"] or args["scenario"], args["kind"], args["target"], args["engine"]
     )

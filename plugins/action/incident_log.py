@@ -16,9 +16,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import clock_
 class ActionModule(ActionBase):
     """Looks at the clock a few times, then runs the module."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args = dict(self._task.args)
         try:
             since, until = times.window(str(args.get("since", "-1h")), str(args.get("until", "now")), time.time())

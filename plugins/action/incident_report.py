@@ -13,7 +13,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captures_io, page, report
 
-SPEC: dict[str, dict[str, Any]] = {
+SPEC: dict[str, dict[str, object]] = {
     "logs": {"type": "dict", "required": True},
     "dest": {"type": "path", "required": True},
     "captures": {"type": "path"},
@@ -25,9 +25,9 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(SPEC)  # type: ignore[no-untyped-call]
         try:
             document = report.of_answers(args["logs"], _captures(args["captures"], args["logs"]))
@@ -48,7 +48,7 @@ class ActionModule(ActionBase):
         return result
 
 
-def _captures(place: str | None, logs: Mapping[str, Any]) -> list[report.CaptureFile]:
+def _captures(place: str | None, logs: Mapping[str, object]) -> list[report.CaptureFile]:
     """The captures on the controller that may have something of the requested time."""
     if not place or not pathlib.Path(place).exists():
         return []

@@ -22,7 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
 PATH = CONFIG_FILE
 
 
-def without_texts(args: dict[str, Any]) -> dict[str, Any]:
+def without_texts(args: dict[str, object]) -> dict[str, object]:
     """The module's arguments without the configuration, because Ansible prints all arguments with -vvv."""
     return {key: value for key, value in args.items() if key not in ("content", "config", "description")}
 
@@ -30,7 +30,7 @@ def without_texts(args: dict[str, Any]) -> dict[str, Any]:
 class ActionModule(ActionBase):
     """Fails if the text has errors. Otherwise it runs the module and adds findings, needs and the diff."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         args = dict(self._task.args)
@@ -82,7 +82,7 @@ class ActionModule(ActionBase):
         return path
 
     @staticmethod
-    def _described(args: dict[str, Any], task_vars: dict[str, Any]) -> render.Described:
+    def _described(args: dict[str, object], task_vars: dict[str, Any]) -> render.Described:
         """The text from `content`, `config` or `description`. Removes `config` and `description` from the arguments."""
         content = args.get("content")
         config, whole = args.pop("config", None), args.pop("description", None)

@@ -21,9 +21,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import captur
 class ActionModule(ActionBase):
     """Runs the module, then writes its capture."""
 
-    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
+        result: dict[str, object] = super().run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         host = str(variables.get("inventory_hostname", ""))
         try:
@@ -36,7 +36,7 @@ class ActionModule(ActionBase):
         result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
         result.pop("invocation", None)
         packed = result.pop("capture", None)
-        if packed is None or result.get("failed"):
+        if not isinstance(packed, str) or result.get("failed"):
             return result
         data = capture.shift_times(zlib.decompress(base64.b64decode(packed)), -clock.offset)
         place = pathlib.Path(str(args["dest"])) / captures_io.name(host, time.time())

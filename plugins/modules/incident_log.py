@@ -98,6 +98,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output 
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import (
     capture_io,
     changes_io,
+    host_log,
     journal,
     journal_io,
 )
@@ -148,7 +149,7 @@ def main() -> None:
         bounds.left_out.append("lines that only root may read: the play runs without become")
     texts, served = changes_io.texts(params["path"]), changes_io.document(params["path"])
     hide = changes_io.make_masker(texts, served)
-    log = {
+    log: host_log.HostLog = {
         "now": now,
         "entries": journal.without_secrets(entries, hide),
         "kernel": journal.without_secrets(kernel, hide),

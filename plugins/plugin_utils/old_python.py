@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 MESSAGE = (
     "the host's Python is too old: this collection needs 3.9 or newer there. Nothing was changed on it. Install one"
     " beside it (Enterprise Linux 8: dnf install python3.11) and set ansible_python_interpreter to it"
@@ -15,7 +13,7 @@ MESSAGE = (
 _SIGNS = ("future feature annotations is not defined", "requires a minimum of Python")
 
 
-def explained(answer: dict[str, Any]) -> dict[str, Any]:
+def explained(answer: dict[str, object]) -> dict[str, object]:
     """The result of a module. If it failed because of an old Python, its message is MESSAGE."""
     output = " ".join(str(answer.get(key, "")) for key in ("module_stderr", "module_stdout", "msg", "exception"))
     if answer.get("failed") and any(sign in output for sign in _SIGNS):

@@ -11,7 +11,7 @@ import itertools
 import logging
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipvs.connections import MAX_QUICK_LINES
@@ -20,6 +20,7 @@ from ..pool import drain, state
 from . import drain_file
 
 if TYPE_CHECKING:
+    from ..control.requests import DrainWords
     from ..ipvs.connections import Connection
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Destination, Entry
@@ -156,7 +157,7 @@ class Drains:
     # requests
 
     def handle_request(
-        self, words: tuple[Any, ...], services: Mapping[str, Service], states: Mapping[str, state.State]
+        self, words: DrainWords, services: Mapping[str, Service], states: Mapping[str, state.State]
     ) -> dict[str, object]:
         """Drain or undrain a server, and return the answer for the client."""
         kind, address, port, seconds, floor = words

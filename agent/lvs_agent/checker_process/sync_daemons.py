@@ -78,7 +78,7 @@ def desired_daemons(
 
 
 def assume_states(document: model.Document, current: tuple[Daemon, ...]) -> Mapping[str, str]:
-    """The states until the VRRP process has told them. After a restart, a master must go on sending meanwhile: the
+    """The states until the VRRP process has sent them. After a restart, a master must go on sending meanwhile: the
     kernel tells of a connection once, and again only after 50 packets.
     """
     is_sending = any(daemon.state == STATE_MASTER for daemon in current)

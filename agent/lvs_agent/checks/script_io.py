@@ -9,12 +9,11 @@ import os
 import select
 import signal
 import subprocess
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..paths import SEARCH_PATH
 from ..system.processes_io import open_pidfd
-from ..system.run_as import run_as
+from ..system.run_as import Credentials, run_as
 from .outcome import Outcome
 from .protocols.misc import TERM_GRACE, MiscCheck
 from .task import Task
@@ -84,7 +83,7 @@ class ScriptTask(Task[MiscCheck]):
         else:
             self.on_exit(0)
 
-    def _find_refusal(self, identity: Mapping[str, Any]) -> str | None:
+    def _find_refusal(self, identity: Credentials) -> str | None:
         """Why this script must not run as root; None if it may, or if another user runs it."""
         refuse_script = self.context.refuse_script
         if refuse_script is None or os.geteuid() != 0 or identity.get("user", 0) != 0:
@@ -133,7 +132,7 @@ def _environment() -> dict[str, str]:
     return {"PATH": SEARCH_PATH, **{name: value for name, value in os.environ.items() if name not in _NOT_INHERITED}}
 
 
-def _identity(user: str | None, group: str | None) -> dict[str, Any]:
+def _identity(user: str | None, group: str | None) -> Credentials:
     """Popen's arguments to run as another user. Raises KeyError for an unknown one."""
     if user is None or os.geteuid() != 0:
         return {}

@@ -14,7 +14,7 @@ import select
 import socket
 import struct
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Callable, Union
+from typing import TYPE_CHECKING, Callable, Union
 
 from ..text import octets
 
@@ -37,8 +37,8 @@ MAX_SECONDS = 7 * 86400.0
 DEFAULT_SECONDS = 600.0
 """The default duration of a takeover or standby."""
 
-Answer = Callable[[Union[dict[str, Any], str]], None]
-Handler = Callable[[dict[str, Any], Answer], None]
+Answer = Callable[[Union[Mapping[str, object], str]], None]
+Handler = Callable[[dict[str, object], Answer], None]
 """Called with the request and a function that it passes the answer to, once, at once or later."""
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Mapping
-from typing import Any
+from typing import Any, Optional
 
 import voluptuous as vol
 
@@ -18,6 +18,8 @@ from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]
+DrainWords = tuple[str, str, Optional[int], Optional[float], int]
+"""The words of a request about drains: command, address, port, seconds until the deadline, floor."""
 MAX_WEIGHT = 0x7FFFFFFF
 """The kernel's largest weight."""
 _SERVER_FORM = "server is ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
@@ -91,7 +93,8 @@ def _mastership(kind: str, request: Mapping[str, object]) -> Message:
 def _drain(kind: str, request: Mapping[str, object]) -> Message:
     fields = _validate(_DRAINS if kind == "drains" else _DRAIN, request)
     address, port = fields.get("server", ("", None))
-    return "drain", (kind, address, port, fields.get("deadline"), fields["floor"])
+    words: DrainWords = (kind, address, port, fields.get("deadline"), fields["floor"])
+    return "drain", words
 
 
 def _weight(request: Mapping[str, object]) -> Message:

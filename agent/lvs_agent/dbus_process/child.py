@@ -6,8 +6,7 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from jeepney.auth import AuthenticationError, Authenticator
 from jeepney.bus_messages import DBus
@@ -26,9 +25,11 @@ from .bus_io import connect, machine
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from jeepney.low_level import Message
 
     from ..ipc.channel import Channel
     from ..ipc.events import StateEvent
+    from ..status_types import Status
 
 log = logging.getLogger("lvs-agent")
 
@@ -77,7 +78,7 @@ class Service:
         self._pending_calls: dict[int, str] = {}
         """Our unanswered calls to the bus, by serial number."""
         self._number = 0
-        self._waiting: dict[int, Any] = {}
+        self._waiting: dict[int, Message] = {}
         """Clients' calls that the parent is handling, by number."""
         self._serves = False
 
@@ -123,7 +124,7 @@ class Service:
         for message in messages:
             self._on_message(message)
 
-    def _on_message(self, message: Any) -> None:
+    def _on_message(self, message: Message) -> None:
         kind, fields = message.header.message_type, message.header.fields
         if kind is MessageType.method_call:
             self._call(message)
@@ -145,7 +146,7 @@ class Service:
         for name, state in self._states.items():
             self._signal_state(name, state)
 
-    def _call(self, call: Any) -> None:
+    def _call(self, call: Message) -> None:
         answer = objects.answer(call, self._objects, self._states, machine())
         if isinstance(answer, objects.Request):
             self._number += 1
@@ -160,19 +161,20 @@ class Service:
         if call is not None and not call.header.flags & MessageFlag.no_reply_expected:
             self._send(new_method_return(call))
 
-    def _call_bus(self, purpose: str, message: Any) -> None:
+    def _call_bus(self, purpose: str, message: Message) -> None:
         self._pending_calls[self._serial + 1] = purpose
         self._send(message)
 
-    def _send(self, message: Any) -> None:
+    def _send(self, message: Message) -> None:
         self._serial += 1
         self._connection.send(message.serialise(serial=self._serial))
 
     # -- states --------------------------------------------------------------------
 
-    def on_status(self, status: Mapping[str, Any]) -> None:
+    def on_status(self, status: Status) -> None:
         """Take the states of the virtual routers from a status."""
-        running = (status.get("vrrp") or {}).get("instances") or {}
+        vrrp = status.get("vrrp")
+        running = vrrp["instances"] if vrrp else {}
         for name, one in running.items():
             if self._states.get(name) != one["state"]:
                 self.on_state_change(name, one["state"])

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 from xml.sax.saxutils import quoteattr
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -18,6 +18,7 @@ from jeepney.wrappers import DBusAddress, new_error, new_method_return, new_sign
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from jeepney.low_level import Message
 
 ROOT = "/org/keepalived/Vrrp1"
 DAEMON, INSTANCE = "org.keepalived.Vrrp1.Vrrp", "org.keepalived.Vrrp1.Instance"
@@ -130,7 +131,7 @@ def _part(text: str) -> str:
     return re.sub("[^A-Za-z0-9]", "_", text)
 
 
-def answer(call: Any, registered: Objects, states: Mapping[str, str], machine: str) -> Any | Request:
+def answer(call: Message, registered: Objects, states: Mapping[str, str], machine: str) -> Message | Request:
     """The answer to a method call, or the request to the agent. states: the agent's states of the virtual routers."""
     fields = call.header.fields
     path, member = str(fields[HeaderFields.path]), str(fields[HeaderFields.member])
@@ -158,7 +159,7 @@ def answer(call: Any, registered: Objects, states: Mapping[str, str], machine: s
     return new_error(call, f"{_ERROR}.UnknownMethod", "s", (text,))
 
 
-def _no_object(call: Any, path: str) -> Any:
+def _no_object(call: Message, path: str) -> Message:
     text = f"Object does not exist at path \u201c{path}\u201d"
     return new_error(call, f"{_ERROR}.UnknownMethod", "s", (text,))
 
@@ -170,7 +171,7 @@ def _properties(kind: str, router: str, states: Mapping[str, str]) -> dict[str, 
     return {"Name": ("(s)", (router,)), "State": ("(us)", STATES.get(states.get(router, "INIT"), (4, "Unknown")))}
 
 
-def _property(call: Any, member: str, properties: Mapping[str, tuple[str, object]], kind: str) -> Any:
+def _property(call: Message, member: str, properties: Mapping[str, tuple[str, object]], kind: str) -> Message:
     if member == "GetAll" and len(call.body) == 1:
         return new_method_return(call, "a{sv}", (dict(properties) if call.body[0] == kind else {},))
     name = call.body[1] if len(call.body) > 1 else ""
@@ -195,12 +196,12 @@ def introspect(path: str, registered: Objects) -> str:
     return "".join([*lines, "</node>\n"])
 
 
-def signal(registered: Objects, name: str) -> Any:
+def signal(registered: Objects, name: str) -> Message:
     """Make the signal VrrpStarted, VrrpReloaded or VrrpStopped."""
     return new_signal(DBusAddress(registered.daemon, interface=DAEMON), name)
 
 
-def changed(registered: Objects, router: str, state: str) -> list[Any]:
+def changed(registered: Objects, router: str, state: str) -> list[Message]:
     """Make the signals VrrpStatusChange for a virtual router."""
     number = STATES.get(state, (4, ""))[0]
     paths = [path for path, name in registered.routers.items() if name == router]

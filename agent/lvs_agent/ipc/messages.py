@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The messages between the parent and its children.
 
-A child sends all its messages to the parent. The parent passes each on to the other children that hear its type
+A child sends all its messages to the parent. The parent passes each on to the other children that subscribe to its type
 (`ChildKind.subscriptions`).
 """
 

@@ -24,10 +24,10 @@ import time
 from collections import deque
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, Callable, Optional
+from typing import Callable, Optional
 
 from ..paths import SEARCH_PATH
-from ..system.run_as import run_as
+from ..system.run_as import Credentials, run_as
 from ..system.signal_numbers import REPORTS
 from ..text import printable
 from .mail import Mail, Outbox
@@ -296,7 +296,7 @@ def environment(agent_environment: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def _identity(user: str | None, group: str | None, *, secure: bool) -> dict[str, Any]:
+def _identity(user: str | None, group: str | None, *, secure: bool) -> Credentials:
     """Popen's arguments to run as this user, by default DEFAULT_USER. Raises KeyError for an unknown user."""
     if os.geteuid() != 0:
         return {}

@@ -76,7 +76,7 @@ class Child:
         self.pid = 0
         self.channel: Channel | None = None
         self.prepared = False
-        """It has said Prepared and waits for Begin."""
+        """It has sent Prepared and waits for Begin."""
         self.ready = False
         self.needed = False
         self.leaving = False

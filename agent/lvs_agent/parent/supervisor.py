@@ -131,7 +131,7 @@ class Supervisor:
         self.pass_on(message, child)
 
     def _publish_states(self, child: Child, *, send: bool) -> None:
-        """Keep a child's states as a fact, if others hear them. send: also to those that run."""
+        """Keep a child's states as a fact, if others subscribe to them. send: also to those that run."""
         if child.kind.states_as is not None:
             fact = child.kind.states_as(child.states)
             self._facts[type(fact)] = fact
@@ -139,7 +139,7 @@ class Supervisor:
                 self.pass_on(fact, child)
 
     def pass_on(self, message: messages.Message, sender: Child | None = None) -> None:
-        """Send a message to the running children that hear its type, except its sender."""
+        """Send a message to the running children that subscribe to its type, except its sender."""
         if isinstance(message, messages.Fact):
             self._facts[type(message)] = message
         for child in self._children.values():

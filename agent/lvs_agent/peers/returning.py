@@ -39,7 +39,7 @@ class Peer:
     arrived; `refused`: why it does not send them; `served_at`: when it last reported that it serves.
     """
 
-    said: PeerState = PeerState()
+    state: PeerState = PeerState()
     heard: float = float("-inf")
     given: bool = False
     refused: str = ""
@@ -57,29 +57,29 @@ def takeover_blockers(
     """What this director still waits for; empty if it can take over. syncs: lvs_sync_daemon is configured here.
     pings: it is not decided yet whether another director reaches more ping nodes.
     """
-    found = []
-    serving = any(is_alive(peer, now) and peer.said.master for peer in peers.values())
+    blockers = []
+    serving = any(is_alive(peer, now) and peer.state.master for peer in peers.values())
     for name, peer in peers.items():
         if not is_alive(peer, now):
             if now - since < LOOK:
-                found.append(f"an answer from {name}")
-        elif peer.said.master:
-            if peer.said.services != here.services:
-                found.append(f"the same virtual services as {name} has")
+                blockers.append(f"an answer from {name}")
+        elif peer.state.master:
+            if peer.state.services != here.services:
+                blockers.append(f"the same virtual services as {name} has")
             elif not peer.given and not peer.refused and here.syncid >= 0:
-                found.append(f"the connections of {name}")
-        elif not (serving or here.master or peer.said.returning):
-            found.append("the election of a MASTER")
+                blockers.append(f"the connections of {name}")
+        elif not (serving or here.master or peer.state.returning):
+            blockers.append("the election of a MASTER")
     if serving and pings:
-        found.append("the answers of the ping nodes")
+        blockers.append("the answers of the ping nodes")
     if serving and syncs and here.syncid < 0:
-        found.insert(0, "the sync daemon of this host")
+        blockers.insert(0, "the sync daemon of this host")
     if serving and not here.settled:
-        found.insert(0, "the first results of all checks")
-    return tuple(dict.fromkeys(found))
+        blockers.insert(0, "the first results of all checks")
+    return tuple(dict.fromkeys(blockers))
 
 
 def wanted(here: PeerState, peer: Peer, now: float) -> bool:
     """Whether to request the peer's connections now."""
-    same = is_alive(peer, now) and peer.said.master and peer.said.services == here.services
+    same = is_alive(peer, now) and peer.state.master and peer.state.services == here.services
     return same and here.syncid >= 0 and not peer.given and not peer.refused

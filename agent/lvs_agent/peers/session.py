@@ -75,7 +75,7 @@ class Session:
                 return []
             self._derive_key(bytes(self._inbox[:OPENING]))
             del self._inbox[:OPENING]
-        found: list[bytes] = []
+        bodies: list[bytes] = []
         while len(self._inbox) >= _LENGTH.size:
             (size,) = _LENGTH.unpack_from(self._inbox)
             if size > (LONGEST if self.proved else LONGEST_UNPROVED):
@@ -91,8 +91,8 @@ class Session:
                 raise RefusedError("a message was changed on the way" if self.proved else "it has not got our key")
             self.proved = True
             del self._inbox[:end]
-            found.append(body)
-        return found
+            bodies.append(body)
+        return bodies
 
     def _derive_key(self, theirs: bytes) -> None:
         name = slice(len(WORD), len(WORD) + NAME)

@@ -225,15 +225,15 @@ class Directors:
         self._failed_masters = {name for name in peers if self._has_failed(name, now)}
         if self._failed_masters - before and self.cluster.plan.routers:
             for name in self._find_answering():
-                if name not in self._silent and not peers[name].said.returning:
+                if name not in self._silent and not peers[name].state.returning:
                     self.handover.request_all(name)
 
     def _has_failed(self, name: str, now: float) -> bool:
         """Whether a director fell silent while it served, or is back so soon that it was not missed."""
         peer = self.cluster.peers[name]
-        if peer.said.master:
+        if peer.state.master:
             return name in self._silent
-        return peer.said.returning and now - peer.served_at < returning.SILENCE
+        return peer.state.returning and now - peer.served_at < returning.SILENCE
 
     def _expect_report(self, name: str) -> float:
         """When a director's silence becomes an interruption."""
@@ -248,7 +248,7 @@ class Directors:
         if now < nodes.since:
             return
         cluster.here = here = replace(cluster.here, reached=nodes.reached())
-        states = (cluster.peers[name].said for name in cluster.find_answering(now))
+        states = (cluster.peers[name].state for name in cluster.find_answering(now))
         able = [state.reached for state in states if state.settled and not state.returning]
         before, self.reach = self.reach, reach.judge(self.reach, here.reached, able, now)
         gives = self.reach.gives_way
@@ -315,7 +315,7 @@ class Directors:
         now, before = self.loop.now(), self.cluster.peers[name]
         interrupted = name in self._silent or now >= self._expect_report(name)
         served_at = now if report.state.master else before.served_at
-        self.cluster.peers[name] = replace(before, said=report.state, heard=now, served_at=served_at)
+        self.cluster.peers[name] = replace(before, state=report.state, heard=now, served_at=served_at)
         since = self.revision_differs.pop(name, now)
         if len({report.state.revision, self.cluster.here.revision} - {""}) > 1:
             self.revision_differs[name] = since
@@ -329,8 +329,8 @@ class Directors:
             self._repeat_checks()
         if interrupted and not report.state.returning:
             self.handover.catch_up(name)
-        self.sharing.hear(name, report.name, report.shares, report.vrids)
-        if interrupted or report.state != before.said:
+        self.sharing.on_reports(name, report.name, report.shares, report.vrids)
+        if interrupted or report.state != before.state:
             self._check_return()
 
     def _repeat_checks(self) -> None:

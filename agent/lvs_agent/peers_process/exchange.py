@@ -7,7 +7,7 @@ from __future__ import annotations
 import functools
 import logging
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, BinaryIO, Callable, TextIO
+from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
 from ..ipvs.netlink_io import CONNECTIONS, Ipvs
 from ..ipvs.stats import STATE_BACKUP
@@ -17,6 +17,8 @@ from . import samples, wire
 from .transfer_io import ConnectionReceiver, ConnectionSender
 
 if TYPE_CHECKING:
+    from contextlib import AbstractContextManager
+
     from ..ipvs.stats import Daemon
     from ..loop import Loop
     from ..peers.stream_io import Stream
@@ -175,5 +177,5 @@ class Exchange:
         with self._inside():
             return open(CONNECTIONS, "rb", buffering=0)
 
-    def _inside(self) -> Any:
+    def _inside(self) -> AbstractContextManager[None]:
         return inside(self.namespace)

@@ -48,7 +48,7 @@ class Cluster:
 
     def find_serving(self, now: float) -> list[str]:
         """Those of them that serve clients."""
-        return [name for name in self.find_answering(now) if self.peers[name].said.master]
+        return [name for name in self.find_answering(now) if self.peers[name].state.master]
 
 
 class Handover:

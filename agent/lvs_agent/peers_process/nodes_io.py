@@ -63,12 +63,12 @@ class Nodes:
 
     def _socket(self, family: int, protocol: int) -> socket.socket:
         if family not in self._sockets:
-            made = socket.socket(family, socket.SOCK_RAW | socket.SOCK_NONBLOCK, protocol)
-            self._sockets[family] = made
-            self._loop.watch(made.fileno(), select.EPOLLIN, lambda _events: self._hear(made))
+            sock = socket.socket(family, socket.SOCK_RAW | socket.SOCK_NONBLOCK, protocol)
+            self._sockets[family] = sock
+            self._loop.watch(sock.fileno(), select.EPOLLIN, lambda _events: self._receive(sock))
         return self._sockets[family]
 
-    def _hear(self, sock: socket.socket) -> None:
+    def _receive(self, sock: socket.socket) -> None:
         try:
             data, where = sock.recvfrom(2048)
         except OSError:

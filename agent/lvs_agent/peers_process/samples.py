@@ -31,10 +31,10 @@ _STEP = 50
 def sample(file: TextIO) -> tuple[transfer.Key, ...]:
     """The keys of some established connections."""
     with file:
-        found = (
+        established = (
             one for one in connections.read(islice(file, connections.MAX_QUICK_LINES)) if one.state == "ESTABLISHED"
         )
-        return tuple(map(transfer.key, islice(found, MOST)))
+        return tuple(map(transfer.key, islice(established, MOST)))
 
 
 class SyncSampler:

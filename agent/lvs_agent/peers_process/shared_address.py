@@ -155,7 +155,7 @@ class SharedAddress:
 
     # inputs
 
-    def hear(self, name: str, report: ShareState) -> None:
+    def on_report(self, name: str, report: ShareState) -> None:
         """Take a director's report. If its link ends, it may keep its clients, whether or not its beacons arrive."""
         if report.master:
             self.leader_at = self._loop.now()

@@ -52,7 +52,7 @@ class Sharing:
         self.requests: Mapping[str, tuple[str, float]] = {}
         self.addresses: dict[str, SharedAddress] = {}
         self.reports: dict[str, ShareState] = {}
-        """What the other directors are to hear, by shared address."""
+        """The reports for the other directors, by shared address."""
         self.vrids: Mapping[str, int] = {}
         """By shared address."""
         self._other_vrids: dict[str, tuple[Mapping[str, int] | None, float]] = {}
@@ -104,7 +104,9 @@ class Sharing:
             self._line.send(SharesReport(sent_at, frozenset(self.addresses)))
         self.addresses = {}
 
-    def hear(self, peer: str, name: str, reports: Mapping[str, ShareState], vrids: Mapping[str, int] | None) -> None:
+    def on_reports(
+        self, peer: str, name: str, reports: Mapping[str, ShareState], vrids: Mapping[str, int] | None
+    ) -> None:
         """Take another director's reports."""
         before = self._others.get(peer)
         if peer not in self._other_vrids or self._other_vrids[peer][0] != vrids:
@@ -113,7 +115,7 @@ class Sharing:
                 self.addresses[key].forget_claim(name)
         for key, report in reports.items():
             if key in self.addresses:
-                self.addresses[key].hear(name, report)
+                self.addresses[key].on_report(name, report)
         if before == (name, reports):
             return
         for key, report in before[1].items() if before else ():

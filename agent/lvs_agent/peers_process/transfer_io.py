@@ -135,16 +135,16 @@ class ConnectionReceiver:
         if self._waiting:
             self._loop.wake(self, now + slices.REST, self._pass_on)
         else:
-            told, self._in = self._in, []
-            for each in told:
+            callbacks, self._in = self._in, []
+            for each in callbacks:
                 each()
 
-    def when_in(self, told: Callable[[], None]) -> None:
-        """Call `told` when all queued datagrams have been passed on."""
+    def when_in(self, callback: Callable[[], None]) -> None:
+        """Call `callback` when all queued datagrams have been passed on."""
         if self._waiting:
-            self._in.append(told)
+            self._in.append(callback)
         else:
-            told()
+            callback()
 
     def close(self) -> None:
         """Stop, and close the socket."""
@@ -163,11 +163,11 @@ class ConnectionReceiver:
             nonlocal syncid, number
             for datagram in datagrams:
                 try:
-                    syncid, found = sync.read(datagram)
+                    syncid, records = sync.read(datagram)
                 except ValueError as error:
                     log.warning("a director sends malformed connections: %s", error)
                     continue
-                lacking.update((transfer.key_of(one), one) for one in found)
+                lacking.update((transfer.key_of(one), one) for one in records)
                 yield False
             for number, one in enumerate(listed(self._table)):
                 lacking.pop(transfer.key(one), None)

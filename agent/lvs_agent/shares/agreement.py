@@ -30,11 +30,11 @@ def divide(weights: Mapping[str, int]) -> Division:
 
 @functools.lru_cache(maxsize=8)
 def _divide(weights: tuple[tuple[str, int], ...]) -> Division:
-    found: dict[str, list[int]] = {name: [] for name, _weight in weights}
-    names = tuple(found)
+    cells_by_name: dict[str, list[int]] = {name: [] for name, _weight in weights}
+    names = tuple(cells_by_name)
     for cell, numbers in enumerate(zip(*(_draw(name, weight) for name, weight in weights))):
-        found[names[numbers.index(max(numbers))]].append(cell)
-    return {name: frozenset(cells) for name, cells in found.items()}
+        cells_by_name[names[numbers.index(max(numbers))]].append(cell)
+    return {name: frozenset(cells) for name, cells in cells_by_name.items()}
 
 
 @functools.lru_cache(maxsize=32)

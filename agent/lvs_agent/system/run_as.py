@@ -7,10 +7,18 @@ from __future__ import annotations
 import grp
 import os
 import pwd
-from typing import Any
+from typing import TypedDict
 
 
-def run_as(user: str, group: str | None) -> dict[str, Any]:
+class Credentials(TypedDict, total=False):
+    """Popen's arguments of these names."""
+
+    user: int
+    group: int
+    extra_groups: list[int]
+
+
+def run_as(user: str, group: str | None) -> Credentials:
     """The arguments, empty for root. With a colon before the group, the user's supplementary groups are set too.
 
     Raises KeyError for an unknown user or group.

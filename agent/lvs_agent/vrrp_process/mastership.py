@@ -12,7 +12,7 @@ import functools
 import logging
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..ipc import messages
@@ -187,7 +187,7 @@ class Mastership:
                 self.ports.give(name, EVENTS["end"])
         self._answer(number, {"ok": False, "error": _failure_text(kind, failed), "instances": states})
 
-    def _answer(self, number: int, answer: dict[str, Any]) -> None:
+    def _answer(self, number: int, answer: dict[str, object]) -> None:
         self.ports.send(messages.Answer(number, answer))
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import difflib
 import os
-from typing import Callable
+from typing import Callable, TypedDict
 
 from ..change import history_io, state_io, watch
 from ..conf import masking, model, write
@@ -20,6 +20,26 @@ MAX_DIFF_LINES = 200
 """The largest number of lines of a difference in the result."""
 _SAME_CHANGE_WINDOW = 5.0
 """The time in seconds within which both saved files of one change are written."""
+
+
+class Change(TypedDict):
+    """A change of the configuration. at: by the host's clock. what: confirmed, taken back or written."""
+
+    at: float
+    what: str
+    reasons: list[str]
+    difference: list[str]
+
+
+class Router(TypedDict):
+    """A virtual router. patience: the time in seconds without an advert before it takes over."""
+
+    instance: str
+    interface: str | None
+    addresses: list[str]
+    priority: int
+    preempt: bool
+    patience: float
 
 
 def texts(path: str) -> dict[str, str]:
@@ -47,9 +67,9 @@ def make_masker(by_name: dict[str, str], served: model.Document) -> Callable[[st
     return lambda line: masking.without(masking.masked(line), secrets)
 
 
-def history(path: str, by_name: dict[str, str]) -> list[dict[str, object]]:
-    """{at, what, reasons, difference} for each known change. Times are by the host's clock."""
-    rows: list[dict[str, object]] = []
+def history(path: str, by_name: dict[str, str]) -> list[Change]:
+    """The known changes."""
+    rows: list[Change] = []
     current, previous = (_modified_at(f"{history_io.STORE}/{name}.conf") for name in ("current", "previous"))
     if current is not None and "current" in by_name:
         differs = previous is not None and abs(current - previous) < _SAME_CHANGE_WINDOW and "previous" in by_name
@@ -57,7 +77,7 @@ def history(path: str, by_name: dict[str, str]) -> list[dict[str, object]]:
         rows.append({"at": current, "what": "confirmed", "reasons": [], "difference": difference})
     state = state_io.read_state()
     if state.get("state") == watch.BACK:
-        at = state.get("at") or _modified_at(state_io.STATE)
+        at = state.get("at") or _modified_at(state_io.STATE) or 0.0
         reasons = [str(reason) for reason in state.get("reasons", ())]
         rows.append({"at": at, "what": "taken back", "reasons": reasons, "difference": []})
     modified_at = _modified_at(path)
@@ -83,15 +103,15 @@ def _difference(before: str, after: str) -> list[str]:
     return lines[:MAX_DIFF_LINES] + ([f"{more} more lines"] if more > 0 else [])
 
 
-def known_routers(served: model.Document) -> list[dict[str, object]]:
+def known_routers(served: model.Document) -> list[Router]:
     """Those of the file, and those that only the file confirmed last has: one with a mistake is not what is served."""
     by_instance = {row["instance"]: row for row in routers(document(f"{history_io.STORE}/current.conf"))}
     return list({**by_instance, **{row["instance"]: row for row in routers(served)}}.values())
 
 
-def routers(served: model.Document) -> list[dict[str, object]]:
-    """The virtual routers of a document. patience: the time in seconds without an advert before each takes over."""
-    rows: list[dict[str, object]] = []
+def routers(served: model.Document) -> list[Router]:
+    """The virtual routers of a document."""
+    rows: list[Router] = []
     for each in served.vrrp_instances:
         interval, priority = effective.advert_int(served, each), effective.priority(each)
         skew = (256 - priority) / 256 * (1 if effective.version(served, each) == 2 else interval)

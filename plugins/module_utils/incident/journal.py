@@ -69,6 +69,14 @@ class Entry(_Line, total=False):
     fields: dict[str, str]
 
 
+class Start(TypedDict):
+    """A start of the host. last: the journal's last entry before it."""
+
+    boot: str
+    at: float
+    last: Entry | None
+
+
 def is_relevant(entry: Entry) -> bool:
     """Whether a message of the kernel is about a network link, or about a problem that blocks the director."""
     loud = entry["text"].startswith("IPVS: ") and entry["level"] <= 4  # it greets at each start

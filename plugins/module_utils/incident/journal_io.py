@@ -93,12 +93,12 @@ def _clock(at: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(at))
 
 
-def starts(entries: Sequence[journal.Moment], since: float, now: journal.Moment) -> list[dict[str, object]]:
-    """The starts of this host since then: {boot, at, last: the journal's last entry before it, None without one}."""
+def starts(entries: Sequence[journal.Moment], since: float, now: journal.Moment) -> list[journal.Start]:
+    """The starts of this host since then."""
     begins: dict[str, float] = {}
     for one in (*entries, now):
         begins.setdefault(one["boot"], one["at"] - one["mono"])
-    result: list[dict[str, object]] = []
+    result: list[journal.Start] = []
     for boot, at in sorted(begins.items(), key=lambda each: each[1])[-STARTS:]:
         if at >= since:
             result.append({"boot": boot, "at": at, "last": _last_before(at)})

@@ -5,24 +5,49 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Final, TypedDict
 
-SECONDS = ("blackout", "return_blackout", "detection", "vip_move", "first_answer", "held_pause")
-COUNTS = ("requests", "lost", "held", "kept", "broken", "silent", "datagrams", "datagrams_lost")
+if TYPE_CHECKING:
+    from .report_types import Report
+
+SECONDS: Final = ("blackout", "return_blackout", "detection", "vip_move", "first_answer", "held_pause")
+COUNTS: Final = ("requests", "lost", "held", "kept", "broken", "silent", "datagrams", "datagrams_lost")
 GOOD_WHEN_MORE = ("requests", "held", "kept", "datagrams")
 
 
-def compare(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
+class Row(TypedDict):
+    """One measured value in both reports."""
+
+    name: str
+    old: float | None
+    new: float | None
+    difference: float | None
+    judgement: str
+
+
+class Comparison(TypedDict):
+    """comparison.json. `verdicts` and `started` have the old report's value, then the new one's."""
+
+    format: str
+    version: int
+    comparable: bool
+    why_not: list[str]
+    resolution: float
+    verdicts: list[str]
+    started: list[str]
+    rows: list[Row]
+
+
+def compare(old: Report, new: Report) -> Comparison:
     """The comparison as a document for JSON.
 
     Times that differ by no more than the coarser resolution of the two probes count as "same".
     """
     resolution = max(old["probe"]["resolution"], new["probe"]["resolution"])
-    rows = []
-    for name in (*SECONDS, *COUNTS):
+    rows: list[Row] = []
+    for name in SECONDS + COUNTS:
         old_value, now = old["measured"][name], new["measured"][name]
-        row: dict[str, Any] = {"name": name, "old": old_value, "new": now, "difference": None, "judgement": "unknown"}
+        row: Row = {"name": name, "old": old_value, "new": now, "difference": None, "judgement": "unknown"}
         if old_value is not None and now is not None:
             difference = now - old_value
             row["difference"] = round(difference, 6)
@@ -51,22 +76,23 @@ def _judge(name: str, difference: float, resolution: float) -> str:
     return "better" if better else "worse"
 
 
-def _differences(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
+def _differences(old: Report, new: Report) -> list[str]:
     """The reasons why the two reports cannot be compared, for example different scenarios."""
-    differences = []
-    for part, key in (
-        ("scenario", "name"),
-        ("scenario", "engine"),
-        ("probe", "address"),
-        ("probe", "port"),
-        ("theory", "seconds"),
-    ):
-        if old[part][key] != new[part][key]:
-            differences.append(f"{part} {key}: {old[part][key]} and {new[part][key]}")
-    return differences
+    before, now = _list_conditions(old), _list_conditions(new)
+    return [f"{name}: {before[name]} and {now[name]}" for name in before if before[name] != now[name]]
 
 
-def text(comparison: Mapping[str, Any]) -> str:
+def _list_conditions(report: Report) -> dict[str, object]:
+    return {
+        "scenario name": report["scenario"]["name"],
+        "scenario engine": report["scenario"]["engine"],
+        "probe address": report["probe"]["address"],
+        "probe port": report["probe"]["port"],
+        "theory seconds": report["theory"]["seconds"],
+    }
+
+
+def text(comparison: Comparison) -> str:
     """The comparison as a table for a terminal."""
     rows: list[tuple[str, ...]] = [("", comparison["started"][0], comparison["started"][1], "difference", "")]
     rows.append(("verdict", *comparison["verdicts"], "", ""))

@@ -10,27 +10,63 @@ so a controller that fails leaves the rows of all drills until then.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import compare
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import page as drill_page
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.report_types import Report
 
 FORMAT = "lvs.cluster game day report"
 VERSION = 1
 NOT_PLAYED, UNFINISHED = "not played", "unfinished"
 """The verdicts of drills without a report: those that have not begun, and one that has not ended."""
-Document = dict[str, Any]
+
+
+class Drill(TypedDict):
+    """The row of one drill. page: the path of its HTML page."""
+
+    verdict: str
+    reasons: list[str]
+    page: str
+    report: Report | None
+    comparison: compare.Comparison | None
+    scenario: str
+    title: str
+
+
+class Document(TypedDict):
+    """The whole report. previous: `started`, `verdict` and `page` of the game day that it is compared with."""
+
+    format: str
+    version: int
+    name: str
+    started: str
+    verdict: str
+    previous: dict[str, str] | None
+    drills: list[Drill]
 
 
 def begin(name: str, started: str, scenarios: Iterable[Mapping[str, str]]) -> Document:
     """The report before the first drill. scenarios: `scenario` and `title` of each drill."""
-    empty: Document = {"verdict": NOT_PLAYED, "reasons": [], "page": "", "report": None, "comparison": None}
-    drills = [{**empty, "scenario": one["scenario"], "title": one["title"]} for one in scenarios]
+    drills: list[Drill] = [
+        {
+            "verdict": NOT_PLAYED,
+            "reasons": [],
+            "page": "",
+            "report": None,
+            "comparison": None,
+            "scenario": one["scenario"],
+            "title": one["title"],
+        }
+        for one in scenarios
+    ]
     return {"format": FORMAT, "version": VERSION, "name": name, "started": started, "verdict": UNFINISHED,
             "previous": None, "drills": drills}  # fmt: skip
 
 
-def enter(document: Document, number: int, report: Mapping[str, Any] | None, page: str = "", failure: str = "") -> None:
+def enter(document: Document, number: int, report: Report | None, page: str = "", failure: str = "") -> None:
     """Enter what is known of drill `number`, counted from 0.
 
     report: the drill's own report. page: the path of its HTML page. failure: why the drill did not end as it should.
@@ -41,7 +77,7 @@ def enter(document: Document, number: int, report: Mapping[str, Any] | None, pag
     verdict = report["verdict"] if report else UNFINISHED
     if failure and verdict != "failed":
         verdict, reasons = "failed", [failure, *reasons]
-    row.update(verdict=verdict, reasons=reasons, page=page, report=report)
+    row.update({"verdict": verdict, "reasons": reasons, "page": page, "report": report})
     verdicts = [one["verdict"] for one in document["drills"]]
     order = ("failed", NOT_PLAYED, UNFINISHED, "unmeasured", "passed")
     worst = next(one for one in order if one in verdicts)
@@ -73,7 +109,7 @@ def compare_with(document: Document, previous: Document, page: str) -> None:
                 row["comparison"] = compare.compare(same, row["report"])
 
 
-def _subject(report: Mapping[str, Any]) -> tuple[object, ...]:
+def _subject(report: Report) -> tuple[object, ...]:
     return report["scenario"]["name"], report["probe"]["address"], report["probe"]["port"]
 
 
@@ -82,7 +118,7 @@ def summary(document: Document) -> list[str]:
     return [f"{number}. {_line(row)}" for number, row in enumerate(document["drills"], 1)]
 
 
-def _line(row: Document) -> str:
+def _line(row: Drill) -> str:
     report = row["report"]
     if not report:
         return f"{row['scenario']}: {row['verdict']}" + (f" ({'; '.join(row['reasons'])})" if row["reasons"] else "")
@@ -98,7 +134,7 @@ def _line(row: Document) -> str:
     return text + (f" ({'; '.join(row['reasons'])})" if row["reasons"] else "")
 
 
-def changed(row: Document, name: str) -> Document | None:
+def changed(row: Drill, name: str) -> compare.Row | None:
     """How a measured value differs from the previous game day. None if there is nothing to compare."""
     rows = row["comparison"]["rows"] if row["comparison"] else []
     return next((one for one in rows if one["name"] == name and one["old"] is not None), None)

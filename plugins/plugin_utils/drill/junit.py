@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING
 from xml.sax.saxutils import escape, quoteattr
 
+if TYPE_CHECKING:
+    from .report_types import Report
 
-def junit(report: Mapping[str, Any]) -> str:
+
+def junit(report: Report) -> str:
     """The XML text."""
     scenario = report["scenario"]["name"]
     cases = _cases(report)
@@ -38,13 +40,16 @@ def junit(report: Mapping[str, Any]) -> str:
     return "\n".join([*rows, "</testsuite>", ""])
 
 
-def _cases(report: Mapping[str, Any]) -> list[tuple[str, str, str]]:
+def _cases(report: Report) -> list[tuple[str, str, str]]:
     """(name, seconds, reason of the failure or "") for each limit that is set, and for the drill itself."""
-    reasons: list[str] = list(report["reasons"])
+    reasons = list(report["reasons"])
     measured = report["measured"]
     rows = []
-    for name, time in (("max_blackout", measured["blackout"]), ("max_lost", report["duration"])):
-        if report["limits"][name] is not None:
+    for name, limit, time in (
+        ("max_blackout", report["limits"]["max_blackout"], measured["blackout"]),
+        ("max_lost", report["limits"]["max_lost"], report["duration"]),
+    ):
+        if limit is not None:
             own_reasons = [reason for reason in reasons if name in reason]
             reasons = [reason for reason in reasons if reason not in own_reasons]
             rows.append((name, str(time), "; ".join(own_reasons)))

@@ -7,13 +7,15 @@ from __future__ import annotations
 
 import pathlib
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import jinja2
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import picture
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.report import MEANINGS
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.compare import Comparison
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.report_types import Report
     from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.timeline import Timeline
 
 TEMPLATES = pathlib.Path(__file__).parents[3] / "roles" / "drill" / "templates"
@@ -28,9 +30,9 @@ def template(name: str, *folders: pathlib.Path) -> jinja2.Template:
 
 def page(
     timeline: Timeline,
-    report: Mapping[str, object],
+    report: Report,
     names: Mapping[str, str],
-    comparison: Mapping[str, Any] | None = None,
+    comparison: Comparison | None = None,
 ) -> str:
     """The HTML page, with a comparison if an earlier report is given. The page needs no other files."""
     return template("report.html.j2").render(

@@ -12,11 +12,12 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from .report import Names, moments
 
 if TYPE_CHECKING:
+    from .report_types import Report
     from .shapes import Band, Flag, Lane, Shape, Tick
     from .timeline import Attempt, Connection, Timeline
 
@@ -53,7 +54,7 @@ class Scale:
         return end - self.zero >= self.begin and begin - self.zero <= self.end
 
 
-def pictures(timeline: Timeline, report: Mapping[str, Any], names: Mapping[str, str]) -> list[dict[str, object]]:
+def pictures(timeline: Timeline, report: Report, names: Mapping[str, str]) -> list[dict[str, object]]:
     """A diagram of the whole time. If the interruption is only a small part of it, a diagram of that part comes
     first."""
     fault, _undo = moments(timeline)
@@ -70,8 +71,8 @@ def pictures(timeline: Timeline, report: Mapping[str, Any], names: Mapping[str, 
     return diagrams
 
 
-def _picture(title: str, timeline: Timeline, report: Mapping[str, Any], name: Names, scale: Scale) -> dict[str, object]:
-    hosts = sorted({row["host"] for row in [*report["holders"], *report["speakers"]]})
+def _picture(title: str, timeline: Timeline, report: Report, name: Names, scale: Scale) -> dict[str, object]:
+    hosts = sorted({row["host"] for row in report["holders"]} | {row["host"] for row in report["speakers"]})
     colours = {host: f"n{index % 6}" for index, host in enumerate(hosts)}
     column = scale.column(float(timeline.settings.get("interval") or 0.01))
     lanes = [_histogram("New connections", timeline.new, scale, 64.0, column)]
@@ -187,7 +188,7 @@ def _grouped(lanes: list[Lane]) -> list[Lane]:
 
 
 def _holder_lanes(
-    timeline: Timeline, report: Mapping[str, Any], name: Names, colours: Mapping[str, str], scale: Scale
+    timeline: Timeline, report: Report, name: Names, colours: Mapping[str, str], scale: Scale
 ) -> list[Lane]:
     lanes: list[Lane] = []
     for host in sorted({row["host"] for row in report["holders"] if row["address"] == report["probe"]["address"]}):
@@ -273,7 +274,7 @@ def nice(step: float) -> float:
     return next(factor * power for factor in (1, 2, 5, 10) if factor * power >= step * 0.999)
 
 
-def _bands(report: Mapping[str, Any], scale: Scale) -> list[Band]:
+def _bands(report: Report, scale: Scale) -> list[Band]:
     """The shaded area of the interruption across all rows, if there was one."""
     measured = report["measured"]
     if measured["blackout"] <= 5 * report["probe"]["resolution"]:
@@ -290,14 +291,14 @@ def _bands(report: Mapping[str, Any], scale: Scale) -> list[Band]:
 WORDS: Mapping[str, str] = {"fault": "fault", "done": "", "undo": "put back", "undone": ""}
 
 
-def _flags(timeline: Timeline, report: Mapping[str, Any], scale: Scale) -> list[Flag]:
+def _flags(timeline: Timeline, report: Report, scale: Scale) -> list[Flag]:
     """Vertical lines for the marks, and for the longest interruption that the protocol allows."""
     rows: list[tuple[float, str, str]] = []
     for mark in timeline.marks:
         words = WORDS.get(mark.label, mark.label)
         if words:
             rows.append((mark.at, words, "moment"))
-    bound: float | None = report["theory"]["seconds"]
+    bound = report["theory"]["seconds"]
     if bound:
         rows.append((scale.zero + bound, f"allowed {bound:.2f} s", "bound"))
     rows = [row for row in sorted(rows) if scale.shows(row[0], row[0])]

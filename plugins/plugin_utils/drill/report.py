@@ -12,13 +12,14 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING
 
 from ...module_utils.segment import frames
 from .timeline import Attempt, Span, Timeline, gaps, longest
 
 if TYPE_CHECKING:
     from .bounds import Bound
+    from .report_types import Holder, Measured, Moment, Probe, Report
 
 FORMAT = "lvs.cluster drill report"
 VERSION = 1
@@ -61,38 +62,16 @@ class Limits:
     max_lost: int | None = None
 
 
-class Measured(TypedDict):
-    """The measured values of a drill, which MEANINGS explains."""
-
-    blackout: float
-    blackout_begin: float
-    blackout_end: float
-    blackout_open: bool
-    return_blackout: float
-    detection: float | None
-    vip_move: float | None
-    first_answer: float | None
-    requests: int
-    lost: int
-    held: int
-    kept: int
-    broken: int
-    silent: int
-    held_pause: float | None
-    datagrams: int
-    datagrams_lost: int
-
-
 def report(
     timeline: Timeline, scenario: Scenario, limit: Bound, limits: Limits, names: Mapping[str, str] | None = None
-) -> dict[str, Any]:
+) -> Report:
     """The report as a document for JSON. `names`: the host names by MAC and IP address."""
     fault, undo = moments(timeline)
     zero = fault if fault is not None else timeline.begin
     name = Names(names or {})
     measured = _measured(timeline, zero, undo)
     interval = float(timeline.settings.get("interval") or 0.01)
-    probe = {
+    probe: Probe = {
         "host": timeline.host,
         "address": timeline.settings.get("address"),
         "port": timeline.settings.get("port"),
@@ -103,22 +82,26 @@ def report(
         "drops": timeline.drops,
         "ended": timeline.end_reason,
     }
-    theory = {"kind": scenario.kind, "seconds": _round(limit.seconds), "formula": limit.formula}
-    document: dict[str, Any] = {
+    outcome, reasons = verdict(measured, limits, probe, fault is not None, _baseline(timeline, zero))
+    return {
         "format": FORMAT,
         "version": VERSION,
-        "scenario": dict(vars(scenario)),
+        "scenario": {
+            "name": scenario.name,
+            "title": scenario.title,
+            "kind": scenario.kind,
+            "target": scenario.target,
+            "engine": scenario.engine,
+        },
         "started": _iso(timeline.wall),
         "duration": round(timeline.end - timeline.begin, 3),
         "probe": probe,
         "measured": measured,
-        "theory": theory,
-        "limits": dict(vars(limits)),
+        "theory": {"kind": scenario.kind, "seconds": _round(limit.seconds), "formula": limit.formula},
+        "limits": {"max_blackout": limits.max_blackout, "max_lost": limits.max_lost},
         "moments": _moments(timeline, zero, measured),
         "holders": [
-            dict(_span(span, zero, name(span.name)), address=address, mac=span.name)
-            for address, held in timeline.holders.items()
-            for span in held
+            _holder(span, zero, name(span.name), address) for address, held in timeline.holders.items() for span in held
         ],
         "speakers": [
             {
@@ -140,9 +123,9 @@ def report(
             {"begin": round(begin - zero, 6), "end": round(end - zero, 6), "hosts": sorted(map(name, macs))}
             for begin, end, macs in both_held(timeline)
         ],
+        "verdict": outcome,
+        "reasons": reasons,
     }
-    document["verdict"], document["reasons"] = verdict(document, fault is not None, _baseline(timeline, zero))
-    return document
 
 
 class Names:
@@ -251,9 +234,10 @@ def _baseline(timeline: Timeline, zero: float) -> tuple[int, int]:
     return len(quiet), sum(1 for a in quiet if a.answered is None and not a.open)
 
 
-def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, int]) -> tuple[str, list[str]]:
+def verdict(
+    measured: Measured, limits: Limits, probe: Probe, has_fault: bool, baseline: tuple[int, int]
+) -> tuple[str, list[str]]:
     """`passed`, `failed` or `unmeasured`, with the reasons."""
-    measured, limits, probe = document["measured"], document["limits"], document["probe"]
     unsure = []
     if not has_fault:
         unsure.append("no mark of the fault in the probe's log: the times are relative to the log's begin")
@@ -267,10 +251,10 @@ def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, i
         unsure.append(f"the probe itself stood still for {probe['stall']:.3f} s: it sees no better than that")
     broken = []
     worst = max(measured["blackout"], measured["return_blackout"])
-    if limits["max_blackout"] is not None and worst > limits["max_blackout"]:
-        broken.append(f"blackout {worst:.3f} s is above max_blackout {limits['max_blackout']:g} s")
-    if limits["max_lost"] is not None and measured["lost"] > limits["max_lost"]:
-        broken.append(f"{measured['lost']} requests lost are above max_lost {limits['max_lost']}")
+    if limits.max_blackout is not None and worst > limits.max_blackout:
+        broken.append(f"blackout {worst:.3f} s is above max_blackout {limits.max_blackout:g} s")
+    if limits.max_lost is not None and measured["lost"] > limits.max_lost:
+        broken.append(f"{measured['lost']} requests lost are above max_lost {limits.max_lost}")
     if measured["blackout_open"]:
         broken.append("the service did not come back before the end of the observation")
     if broken:
@@ -278,15 +262,18 @@ def verdict(document: Mapping[str, Any], has_fault: bool, baseline: tuple[int, i
     return ("unmeasured" if unsure else "passed"), unsure
 
 
-def _moments(timeline: Timeline, zero: float, measured: Mapping[str, object]) -> list[dict[str, object]]:
-    rows = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in timeline.marks]
-    own = ("detection", "vip_move", "first_answer")
-    rows += [{"at": measured[label], "label": label, "host": ""} for label in own if measured[label] is not None]
-    return sorted(rows, key=lambda row: float(str(row["at"])))
+def _moments(timeline: Timeline, zero: float, measured: Measured) -> list[Moment]:
+    rows: list[Moment] = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in timeline.marks]
+    for label in ("detection", "vip_move", "first_answer"):
+        at = measured[label]
+        if at is not None:
+            rows.append({"at": at, "label": label, "host": ""})
+    return sorted(rows, key=lambda row: row["at"])
 
 
-def _span(span: Span, zero: float, host: str) -> dict[str, object]:
-    return {"host": host, "begin": round(span.begin - zero, 6), "end": round(span.end - zero, 6), "count": span.count}
+def _holder(span: Span, zero: float, host: str, address: str) -> Holder:
+    begin, end = round(span.begin - zero, 6), round(span.end - zero, 6)
+    return {"host": host, "begin": begin, "end": end, "count": span.count, "address": address, "mac": span.name}
 
 
 def _servers(attempts: Sequence[Attempt]) -> dict[str, int]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, TypedDict
 
 if TYPE_CHECKING:
     from ...module_utils.drill.records import Record
@@ -77,6 +77,19 @@ class Connection:
         return max((later - earlier for earlier, later in zip(times, times[1:])), default=0.0)
 
 
+class ProbeSettings(TypedDict, total=False):
+    """The settings in the log's first record that reports use; module_utils/drill/settings.py describes them."""
+
+    address: str
+    port: int
+    protocol: str
+    interval: float
+    timeout: float
+    arp_interval: float
+    held_interval: float
+    udp_interval: float
+
+
 @dataclass(frozen=True)
 class Timeline:
     """Everything that one probe recorded. `holders`: by watched address, the periods in which a MAC address answered
@@ -85,7 +98,7 @@ class Timeline:
     begin: float
     end: float
     wall: float
-    settings: Mapping[str, Any]
+    settings: ProbeSettings
     host: str
     new: tuple[Attempt, ...]
     skipped: tuple[float, ...]

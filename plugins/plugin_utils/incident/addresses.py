@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 if TYPE_CHECKING:
     from .events import Event, Log
     from .holders import Routers, Span
+    from .report_types import Labelled
 
 CHANGED = "vrrp-addresses-changed"
 LOGGED = ("vrrp-addresses", CHANGED)
@@ -103,8 +104,10 @@ class AddressHistory:
         """Whether the agent that a host ran at that time logged addresses, and so removals too."""
         return any(name == host and self._find_logged(host, router, at) is not None for name, router in self._logged)
 
-    def describe(self, router: str, found: Addresses) -> dict[str, object]:
-        """The keys of a row about these addresses. label: the text for them on the page."""
+    def describe(self, router: str, addresses: Addresses) -> Labelled:
+        """The keys of a row about these addresses."""
         instance = self._instances.get(router, router)
-        label = f"{instance} ({found})" if found.is_assumed and found.addresses else str(found) or instance
-        return {"addresses": list(found.addresses), "assumed": found.is_assumed, "label": label}
+        label = (
+            f"{instance} ({addresses})" if addresses.is_assumed and addresses.addresses else str(addresses) or instance
+        )
+        return {"addresses": list(addresses.addresses), "assumed": addresses.is_assumed, "label": label}

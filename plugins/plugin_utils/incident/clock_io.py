@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from typing import Any, Callable
+from typing import Callable
 
 from . import clocks
 
 SAMPLES = 5
 
 
-def measure(execute: Callable[[str], Mapping[str, Any]]) -> clocks.Clock:
+def measure(execute: Callable[[str], Mapping[str, object]]) -> clocks.Clock:
     """The host's clock. execute: runs a command there, and returns its stdout. Raises ValueError."""
 
     def take_sample() -> tuple[float, str, float]:

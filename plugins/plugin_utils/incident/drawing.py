@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.picture import (
     GAP,
@@ -24,6 +24,7 @@ from .times import clock
 
 if TYPE_CHECKING:
     from ..drill.shapes import Band, Flag, Lane, Shape, Tick
+    from .report_types import Labelled, Report
 
 ADDRESSES, SERVERS, SENDERS, MOMENTS = 6, 12, 6, 10
 """The largest number of each in the diagram. The tables contain all of them."""
@@ -34,7 +35,7 @@ _DAY = 86400.0
 _MOMENTS = {"reloaded": "reload", "change": "change", "start": "start", "killed": "killed", "clock": "clock set"}
 
 
-def pictures(report: Mapping[str, Any]) -> list[dict[str, object]]:
+def pictures(report: Report) -> list[dict[str, object]]:
     """A diagram of the whole time. If the events are only in a small part of it, a diagram of that part comes first."""
     since, until = report["since"], report["until"]
     times = [event["at"] for event in report["events"] if event["kind"] in ("vrrp-state", "server-down", "start")]
@@ -48,7 +49,7 @@ def pictures(report: Mapping[str, Any]) -> list[dict[str, object]]:
     return diagrams
 
 
-def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, object]:
+def _picture(title: str, report: Report, scale: Scale) -> dict[str, object]:
     hosts = [one["host"] for one in report["directors"]]
     colours = {host: f"n{index % 6}" for index, host in enumerate(hosts)}
     lanes = [*_masters(report, colours, scale), *_adverts(report, colours, scale), *_outages(report, scale)]
@@ -72,16 +73,16 @@ def _picture(title: str, report: Mapping[str, Any], scale: Scale) -> dict[str, o
         "ticks": _ticks(scale),
         "bands": _bands(report, scale),
         "flags": flags,
-        "said": [*_describe_masters(report, scale), *_describe_outages(report, scale)],
+        "sentences": [*_describe_masters(report, scale), *_describe_outages(report, scale)],
     }
 
 
-def _name_addresses(row: Mapping[str, Any]) -> str:
+def _name_addresses(row: Labelled) -> str:
     """The name of a master's addresses in a diagram: the first of them, if they are known."""
-    return str(row["addresses"][0] if row["addresses"] and not row["assumed"] else row["label"])
+    return row["addresses"][0] if row["addresses"] and not row["assumed"] else row["label"]
 
 
-def _describe_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
+def _describe_masters(report: Report, scale: Scale) -> list[str]:
     """For each address of the diagram, who was its master from when to when."""
     turns: dict[str, list[tuple[float, float, str]]] = {}
     for one in report["masters"]:
@@ -101,7 +102,7 @@ def _describe_masters(report: Mapping[str, Any], scale: Scale) -> list[str]:
     return sentences
 
 
-def _describe_outages(report: Mapping[str, Any], scale: Scale) -> list[str]:
+def _describe_outages(report: Report, scale: Scale) -> list[str]:
     """How often each real server of the diagram was down."""
     times: dict[str, list[float]] = {}
     for one in report["outages"]:
@@ -135,7 +136,7 @@ def _lane(label: str, spans: Iterable[tuple[float, float]], colour: str, scale: 
     return {"label": label, "height": 14.0, "shapes": shapes, "last": last}
 
 
-def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[Lane]:
+def _masters(report: Report, colours: Mapping[str, str], scale: Scale) -> list[Lane]:
     spans: dict[str, dict[str, list[tuple[float, float]]]] = {}
     for one in report["masters"]:
         begin = report["since"] if one["begin"] is None else one["begin"]
@@ -150,7 +151,7 @@ def _masters(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale
     return lanes
 
 
-def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale) -> list[Lane]:
+def _adverts(report: Report, colours: Mapping[str, str], scale: Scale) -> list[Lane]:
     """The adverts in captures: one row for each sender and each host that captured them."""
     spans: dict[tuple[str, str], list[tuple[float, float]]] = {}
     for one in report["adverts"]:
@@ -161,7 +162,7 @@ def _adverts(report: Mapping[str, Any], colours: Mapping[str, str], scale: Scale
     ]
 
 
-def _outages(report: Mapping[str, Any], scale: Scale) -> list[Lane]:
+def _outages(report: Report, scale: Scale) -> list[Lane]:
     spans: dict[str, list[tuple[float, float]]] = {}
     for one in report["outages"]:
         end = report["until"] if one["end"] is None else one["end"]
@@ -188,7 +189,7 @@ def _ticks(scale: Scale) -> list[Tick]:
     return rows
 
 
-def _bands(report: Mapping[str, Any], scale: Scale) -> list[Band]:
+def _bands(report: Report, scale: Scale) -> list[Band]:
     """Shaded areas for the times without a master or with more than one. Those that overlap are joined."""
     rows: list[Band] = []
     for one in sorted(report["odd"], key=lambda each: each["begin"]):
@@ -203,7 +204,7 @@ def _bands(report: Mapping[str, Any], scale: Scale) -> list[Band]:
     return rows
 
 
-def _flags(report: Mapping[str, Any], scale: Scale) -> list[Flag]:
+def _flags(report: Report, scale: Scale) -> list[Flag]:
     """Vertical lines for single events. If two are close together, the text of the later one is placed higher."""
     flagged = [one for one in report["events"] if one["kind"] in _MOMENTS and scale.shows(one["at"], one["at"])]
     placed: list[Flag] = []

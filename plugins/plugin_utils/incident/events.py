@@ -19,6 +19,7 @@ from .clocks import Clock, Dates, steps
 from .keepalived_lines import Translator, plain
 
 if TYPE_CHECKING:
+    from ...module_utils.incident.host_log import HostLog
     from ...module_utils.incident.journal import Entry
 
 REVERTED = "taken back"
@@ -62,7 +63,7 @@ _LINES: tuple[tuple[str, re.Pattern[str]], ...] = (
 )
 
 
-def of_host(host: str, log: Mapping[str, Any], clock: Clock) -> Log:
+def of_host(host: str, log: HostLog, clock: Clock) -> Log:
     """The events in the log of one host."""
     date = Dates(log["now"], clock)
     by_boot: dict[str, Translator] = collections.defaultdict(Translator)  # no state outlives the host's end

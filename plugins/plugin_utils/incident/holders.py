@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
+    from ...module_utils.incident.changes_io import Router
     from .events import Event, Log
 
 
@@ -60,7 +61,7 @@ class Span(NamedTuple):
 class Routers:
     """The virtual routers in the files of all hosts."""
 
-    def __init__(self, reported: Mapping[str, Iterable[Mapping[str, Any]]]) -> None:
+    def __init__(self, reported: Mapping[str, Iterable[Router]]) -> None:
         self._members: dict[tuple[str, str], Member] = {}
         self._names: dict[str, str] = {}
         self._by_address: dict[str, str] = {}

@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from .event_index import EventIndex
     from .events import Event
+    from .report_types import Outage, OutageSum
 
 _ENDS = {
     "server-up": "up",
@@ -21,21 +22,27 @@ _ENDS = {
     "start": "engine ended",
 }
 """By the kind of an event, how it ends an outage. An engine that starts does not log the servers that are up."""
-_Open = dict[tuple[str, str], dict[str, Any]]
+_Open = dict[tuple[str, str], "Outage"]
 """The outages of a host that have not ended, by service and server."""
 
 
-def find_outages(index: EventIndex) -> list[dict[str, Any]]:
-    """The outages in order. end: None if one lasted until the end. ended: how it ended. perhaps_removed: the time of
-    the first reload that may have removed the server of such an outage without a line that says so."""
-    outages: list[dict[str, Any]] = []
+def find_outages(index: EventIndex) -> list[Outage]:
+    """The outages in order."""
+    outages: list[Outage] = []
     by_host: dict[str, _Open] = {}
     for event in index.events:
         down = by_host.setdefault(event.host, {})
         service, server = key = (event.fields.get("virtual_server", ""), event.fields.get("real_server", ""))
         if event.kind == "server-down" and key not in down:
-            down[key] = {"service": service, "server": server, "host": event.host, "begin": round(event.at, 3)}
-            down[key].update(end=None, ended="", perhaps_removed=None)
+            down[key] = {
+                "service": service,
+                "server": server,
+                "host": event.host,
+                "begin": round(event.at, 3),
+                "end": None,
+                "ended": "",
+                "perhaps_removed": None,
+            }
             outages.append(down[key])
         elif event.kind in _ENDS:
             ended = _find_ended(event, down)
@@ -43,7 +50,7 @@ def find_outages(index: EventIndex) -> list[dict[str, Any]]:
                 _mark_doubt((down[each] for each in ended), event)
                 continue
             for each in ended:
-                down.pop(each).update(end=round(event.at, 3), ended=_ENDS[event.kind], perhaps_removed=None)
+                down.pop(each).update({"end": round(event.at, 3), "ended": _ENDS[event.kind], "perhaps_removed": None})
         elif down and _hides_removals(event, index):
             _mark_doubt(down.values(), event)
     return outages
@@ -67,20 +74,27 @@ def _hides_removals(event: Event, index: EventIndex) -> bool:
     return not index.addresses.is_logged(event.host, event.at)
 
 
-def _mark_doubt(outages: Iterable[dict[str, Any]], event: Event) -> None:
+def _mark_doubt(outages: Iterable[Outage], event: Event) -> None:
     for outage in outages:
         outage["perhaps_removed"] = outage["perhaps_removed"] or round(event.at, 3)
 
 
-def sum_by_server(outages: Iterable[Mapping[str, Any]], until: float) -> list[dict[str, Any]]:
+def sum_by_server(outages: Iterable[Outage], until: float) -> list[OutageSum]:
     """For each director, how often and for how many seconds in total it had a server of a service down."""
-    servers: dict[tuple[str, str, str], dict[str, Any]] = {}
+    servers: dict[tuple[str, str, str], OutageSum] = {}
     for one in outages:
-        names = {name: one[name] for name in ("server", "service", "host")}
-        row = servers.setdefault(
-            (one["server"], one["service"], one["host"]), {**names, "times": 0, "seconds": 0.0, "begin": one["begin"]}
-        )
+        key = (one["server"], one["service"], one["host"])
+        before = servers.get(key)
         seconds = (until if one["end"] is None else one["end"]) - one["begin"]
-        row.update(times=row["times"] + 1, seconds=round(row["seconds"] + seconds, 3))
-        row.update({name: one[name] for name in ("end", "ended", "perhaps_removed")})
+        servers[key] = {
+            "server": one["server"],
+            "service": one["service"],
+            "host": one["host"],
+            "times": before["times"] + 1 if before else 1,
+            "seconds": round(before["seconds"] + seconds if before else seconds, 3),
+            "begin": (before or one)["begin"],
+            "end": one["end"],
+            "ended": one["ended"],
+            "perhaps_removed": one["perhaps_removed"],
+        }
     return list(servers.values())

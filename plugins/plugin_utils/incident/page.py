@@ -7,17 +7,20 @@ from __future__ import annotations
 
 import datetime as dt
 import pathlib
-from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill.page import template
 
 from . import drawing
 from .times import clock, format_duration
 
+if TYPE_CHECKING:
+    from .report_types import Report
+
 TEMPLATES = pathlib.Path(__file__).parents[3] / "playbooks" / "templates"
 
 
-def page(report: Mapping[str, object]) -> str:
+def page(report: Report) -> str:
     """The HTML page. Its times are in the controller's time zone."""
     return template("incident.html.j2", TEMPLATES).render(
         report=report, pictures=drawing.pictures(report), clock=clock, lasted=format_duration, day=_day

@@ -12,7 +12,7 @@ import base64
 import json
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
 from . import capture_events, causes, events, holders, kills, packets, reloads, rows
 from .addresses import AddressHistory
@@ -20,6 +20,10 @@ from .clocks import Clock
 from .event_index import EventIndex
 from .outages import find_outages, sum_by_server
 from .summary import summary
+
+if TYPE_CHECKING:
+    from ...module_utils.incident.host_log import HostLog
+    from .report_types import AdvertRow, AnomalyRow, CaptureRow, Director, Mastership, MissedAdverts, Report
 
 FORMAT = "lvs.cluster incident report"
 VERSION = 1
@@ -30,10 +34,10 @@ MAX_SPANS = 1000
 """The largest number of rows in each table, except that of the events."""
 
 
-def unpacked(log: str) -> dict[str, Any]:
+def unpacked(log: str) -> HostLog:
     """The log from the module's result. Raises ValueError."""
     try:
-        content: dict[str, Any] = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
+        content: HostLog = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
     except zlib.error as error:
         raise ValueError(str(error)) from error
     return content
@@ -50,12 +54,21 @@ class CaptureFile(NamedTuple):
     problem: str = ""
 
 
-def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> dict[str, Any]:
+class Answer(TypedDict):
+    """The result of incident_log. log: for `unpacked`. clock: the fields of a Clock."""
+
+    log: str
+    clock: dict[str, float]
+    since: float
+    until: float
+
+
+def of_answers(logs: Mapping[str, Any], files: Sequence[CaptureFile] = ()) -> Report:
     """The report from the results of all directors, including failed ones. Raises ValueError if none has a log.
 
     files: the captures on the controller.
     """
-    answers = {str(host): log for host, log in logs.items() if isinstance(log, dict) and "log" in log}
+    answers: dict[str, Answer] = {str(host): log for host, log in logs.items() if _has_log(log)}
     missing = {str(host): _describe_failure(log) for host, log in logs.items() if str(host) not in answers}
     if not answers:
         reasons = "".join(f"\n  {host}: {reason}" for host, reason in missing.items())
@@ -69,6 +82,10 @@ def of_answers(logs: Mapping[Any, Any], files: Sequence[CaptureFile] = ()) -> di
         raise ValueError(message) from error
 
 
+def _has_log(result: object) -> bool:
+    return isinstance(result, dict) and "log" in result
+
+
 def _describe_failure(log: object) -> str:
     """The reason why a director has no log, in one line."""
     message = str(log.get("msg") or "") if isinstance(log, dict) else ""
@@ -76,12 +93,12 @@ def _describe_failure(log: object) -> str:
 
 
 def report(
-    answers: Mapping[str, Mapping[str, Any]],
+    answers: Mapping[str, Answer],
     missing: Mapping[str, str],
     since: float,
     until: float,
     files: Sequence[CaptureFile] = (),
-) -> dict[str, Any]:
+) -> Report:
     """The report. answers: the results of the directors with a log. missing: the reasons for the others. Raises
     ValueError."""
     logs = {host: unpacked(answer["log"]) for host, answer in answers.items()}
@@ -101,23 +118,20 @@ def report(
     outages, missed = find_outages(index), _missed(index)
     masters = _masters(spans, history, since, until)
     spells = [spell for one in captures for spell in one.advert_runs]
-    document = {
+    document: Report = {
         "format": FORMAT,
         "version": VERSION,
         "since": round(since, 3),
         "until": round(until, 3),
         "directors": [
             *(_director(host, logs[host], read[host], clocks[host]) for host in sorted(logs)),
-            *({"host": host, "asked": False, "why": reason} for host, reason in sorted(missing.items())),
+            *(_missing_director(host, reason) for host, reason in sorted(missing.items())),
         ],
         "masters": masters[:MAX_SPANS],
-        "odd": [
-            {**one._asdict(), **history.describe(one.router, history.find_common(one.hosts, one.router, one.begin))}
-            for one in anomalies[:MAX_SPANS]
-        ],
+        "odd": [_anomaly(one, history) for one in anomalies[:MAX_SPANS]],
         "missed": missed[:MAX_SPANS],
         "captures": captured[:MAX_SPANS],
-        "adverts": [spell._asdict() for spell in spells[:MAX_SPANS]],
+        "adverts": [_advert_run(spell) for spell in spells[:MAX_SPANS]],
         "outages": outages[:MAX_SPANS],
         "servers": sum_by_server(outages, until)[:MAX_SPANS],
         "events": table,
@@ -130,11 +144,30 @@ def report(
             "adverts": max(0, len(spells) - MAX_SPANS),
             "captures": max(0, len(captured) - MAX_SPANS),
         },
+        "summary": [],
     }
-    return {**document, "summary": summary(document)}
+    document["summary"] = summary(document)
+    return document
 
 
-def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> events.Log:
+def _anomaly(one: holders.Anomaly, history: AddressHistory) -> AnomalyRow:
+    addresses = history.describe(one.router, history.find_common(one.hosts, one.router, one.begin))
+    return {"router": one.router, "hosts": one.hosts, "begin": one.begin, "end": one.end, **addresses}
+
+
+def _advert_run(run: capture_events.AdvertRun) -> AdvertRow:
+    return {
+        "host": run.host,
+        "sender": run.sender,
+        "router": run.router,
+        "priority": run.priority,
+        "begin": run.begin,
+        "end": run.end,
+        "adverts": run.adverts,
+    }
+
+
+def _read_events(host: str, log: HostLog, clock_of: Clock) -> events.Log:
     """The events of one host, with those that only several lines together prove."""
     host_events, before = events.of_host(host, log, clock_of)
     states = [one for one in before if one.kind == "vrrp-state"]
@@ -142,7 +175,7 @@ def _read_events(host: str, log: Mapping[str, object], clock_of: Clock) -> event
     return events.Log(reloads.mark_reverts(marked), before)
 
 
-def _on_host(host: str, log: Mapping[str, Any], clock_of: Clock) -> list[CaptureFile]:
+def _on_host(host: str, log: HostLog, clock_of: Clock) -> list[CaptureFile]:
     """The captures that a director had itself, by its own clock."""
     captures = log.get("captures", ())
     return [CaptureFile(host, one["path"], base64.b64decode(one["data"]), clock_of.offset) for one in captures]
@@ -150,11 +183,11 @@ def _on_host(host: str, log: Mapping[str, Any], clock_of: Clock) -> list[Capture
 
 def _captures(
     files: Iterable[CaptureFile], since: float, until: float, names: capture_events.Names
-) -> tuple[list[capture_events.Capture], list[dict[str, Any]]]:
+) -> tuple[list[capture_events.Capture], list[CaptureRow]]:
     """What the files prove, and a row for each file with something of this time, or with a problem."""
     derived, summaries = [], []
     for one in files:
-        row: dict[str, Any] = {"host": one.host, "path": one.path, "problem": one.problem}
+        row: CaptureRow = {"host": one.host, "path": one.path, "problem": one.problem}
         if not one.problem:
             try:
                 read = packets.read(one.data, since, until, one.ahead)
@@ -164,7 +197,8 @@ def _captures(
                 if not read.end:
                     continue
                 derived.append(capture_events.capture(one.host, read, names))
-                row.update(messages=len(read.packets), begin=round(read.begin, 3), end=round(read.end, 3), cut=read.cut)
+                row["messages"], row["begin"] = len(read.packets), round(read.begin, 3)
+                row["end"], row["cut"] = round(read.end, 3), read.cut
         summaries.append(row)
     return derived, summaries
 
@@ -176,7 +210,7 @@ def _within(log: events.Log, since: float, until: float) -> events.Log:
     return events.Log([one for one in log.events if since <= one.at <= until], states)
 
 
-def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clock) -> dict[str, Any]:
+def _director(host: str, log: HostLog, read: events.Log, clock_of: Clock) -> Director:
     engines = {one["by"].partition("_")[0].lower() for one in log["entries"]} & {"lvs-agent", "keepalived"}
     return {
         "host": host,
@@ -188,24 +222,33 @@ def _director(host: str, log: Mapping[str, Any], read: events.Log, clock_of: Clo
     }
 
 
-def _masters(
-    spans: Iterable[holders.Span], history: AddressHistory, since: float, until: float
-) -> list[dict[str, Any]]:
+def _missing_director(host: str, reason: str) -> Director:
+    return {"host": host, "asked": False, "why": reason}
+
+
+def _masters(spans: Iterable[holders.Span], history: AddressHistory, since: float, until: float) -> list[Mastership]:
     """A row for each time in which a host was master of the same addresses."""
-    parts = [(part, found) for span in spans for part, found in history.split(span, since) if part.within(since, until)]
+    parts = [
+        (part, addresses)
+        for span in spans
+        for part, addresses in history.split(span, since)
+        if part.within(since, until)
+    ]
     return [
         {
-            **part._asdict(),
+            "router": part.router,
+            "host": part.host,
+            "begin": part.begin,
             "end": None if part.end is None or part.end > until else part.end,
-            **history.describe(part.router, found),
+            **history.describe(part.router, addresses),
         }
-        for part, found in sorted(parts, key=lambda each: each[0].begin or 0.0)
+        for part, addresses in sorted(parts, key=lambda each: each[0].begin or 0.0)
     ]
 
 
-def _missed(index: EventIndex) -> list[dict[str, Any]]:
+def _missed(index: EventIndex) -> list[MissedAdverts]:
     """The times in which the adverts of a master did not arrive at another director, as proved by its takeover."""
-    rows = []
+    rows: list[MissedAdverts] = []
     for one in index.events:
         if one.kind != "vrrp-state":
             continue

@@ -17,6 +17,7 @@ from .times import clock, format_duration
 
 if TYPE_CHECKING:
     from .event_index import EventIndex
+    from .report_types import EventRow
 
 MAX_ROWS = 2000
 """The largest number of rows on a page. The page shows how many were left out."""
@@ -48,7 +49,7 @@ _FINDING = re.compile(r"(?:error|warning)\[([a-z0-9-]+)\]: ")
 _ROUTINE = ("check", "check-failed-once", "script", "vrrp-group", "server-weight", "child-started")
 
 
-def rows(index: EventIndex) -> tuple[list[dict[str, object]], dict[str, int]]:
+def rows(index: EventIndex) -> tuple[list[EventRow], dict[str, int]]:
     """The rows in order, and the number of events without a row as {"routine": ..., "less important": ...}."""
     subjects: dict[tuple[str, ...], list[Event]] = {}
     routine = 0
@@ -114,7 +115,7 @@ def _subject(one: Event) -> tuple[str, ...]:
     return one.kind, one.text
 
 
-def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, object]:
+def _row(one: Event, more: list[Event], index: EventIndex) -> EventRow:
     text, cause = _description(one, index)
     times = sum(_is_counted(each) for each in (one, *more))
     if times > 1 and one.kind in _SERVER:
@@ -123,7 +124,7 @@ def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, object]:
         text = f"{one.fields.get('virtual_server')} lost its quorum {times} times"
     elif times > 1:
         text = f"{text} {times} times"
-    row = {
+    row: EventRow = {
         "at": round(one.at, 3),
         "host": one.host,
         "kind": one.kind,
@@ -135,7 +136,7 @@ def _row(one: Event, more: list[Event], index: EventIndex) -> dict[str, object]:
     if one.kind == "change":
         row["difference"] = list(one.fields["difference"])
     if more:
-        row.update(count=len(more) + 1, until=round(more[-1].at, 3))
+        row["count"], row["until"] = len(more) + 1, round(more[-1].at, 3)
     return row
 
 
@@ -206,8 +207,8 @@ def _describe_reload(one: Event) -> tuple[str, str]:
 def _state(one: Event, index: EventIndex) -> tuple[str, str]:
     change = holders.move(one, index.routers)
     instance = one.fields.get("vrrp_instance", "")
-    found = index.addresses.find(one.host, change.router, one.at)
-    router_text = f"{instance} ({found})" if found.addresses else instance
+    addresses = index.addresses.find(one.host, change.router, one.at)
+    router_text = f"{instance} ({addresses})" if addresses.addresses else instance
     if change.after == "MASTER":
         text = f"{one.host} became master of {router_text}"
     elif change.before == "MASTER":

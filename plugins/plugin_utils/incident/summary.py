@@ -5,13 +5,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from .addresses import CHANGED
 from .times import clock, format_duration
 
-_Row = Mapping[str, Any]
+if TYPE_CHECKING:
+    from .report_types import EventRow, Report
+
 _LIMITS = {
     "takeovers": 5,
     "lost masterships": 5,
@@ -36,7 +38,7 @@ _NAMING_HOST = ("vrrp-state", "killed", "change")
 """The kinds of events whose text names the director."""
 
 
-def summary(document: _Row) -> list[str]:
+def summary(document: Report) -> list[str]:
     """What the page begins with: the same that its tables show, in sentences."""
     lines = [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
     for one in document["directors"]:
@@ -44,10 +46,10 @@ def summary(document: _Row) -> list[str]:
             way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
             length = format_duration(abs(one["clock"]["offset"]))
             lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
-    for one in document["odd"][:10]:
-        holders_text = f"{' and '.join(one['hosts'])} were both master of" if one["hosts"] else "nobody was master of"
-        length = format_duration(one["end"] - one["begin"])
-        lines.append(f"{holders_text} {one['label']} for {length}, from {clock(one['begin'])} to {clock(one['end'])}")
+    for odd in document["odd"][:10]:
+        holders_text = f"{' and '.join(odd['hosts'])} were both master of" if odd["hosts"] else "nobody was master of"
+        length = format_duration(odd["end"] - odd["begin"])
+        lines.append(f"{holders_text} {odd['label']} for {length}, from {clock(odd['begin'])} to {clock(odd['end'])}")
     if len(document["odd"]) > 10:
         lines.append(f"that happened {len(document['odd']) + document['left_out']['odd'] - 10} more times")
     lines += _describe_events(document["events"])
@@ -65,9 +67,9 @@ def summary(document: _Row) -> list[str]:
     return lines
 
 
-def _describe_events(rows: Sequence[_Row]) -> list[str]:
+def _describe_events(rows: Sequence[EventRow]) -> list[str]:
     """The first rows of each topic in the order of time, then the number of the others."""
-    by_topic: dict[str, list[_Row]] = {topic: [] for topic in _LIMITS}
+    by_topic: dict[str, list[EventRow]] = {topic: [] for topic in _LIMITS}
     for row in rows:
         topic = _find_topic(row)
         if topic:
@@ -85,7 +87,7 @@ def _describe_events(rows: Sequence[_Row]) -> list[str]:
     return lines
 
 
-def _find_topic(row: _Row) -> str:
+def _find_topic(row: EventRow) -> str:
     if row["kind"] == "vrrp-state":
         if "became master" in row["what"]:
             return "takeovers"
@@ -95,7 +97,7 @@ def _find_topic(row: _Row) -> str:
     return _TOPICS.get(row["kind"], "")
 
 
-def _describe_row(row: _Row) -> str:
+def _describe_row(row: EventRow) -> str:
     when = f"{', first' if 'count' in row else ''} at {clock(row['at'])}"
     if row["kind"] in ("reload-refused", "child-died"):
         return f"{row['host']}{when}: {row['cause'] or row['what']}"

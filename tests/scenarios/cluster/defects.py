@@ -26,7 +26,7 @@ def _wait_for_idle_directors():
     find_blockers = returning.takeover_blockers
 
     def wrong(here, peers, since, now, **options):
-        states = (peer.said for peer in peers.values() if returning.is_alive(peer, now))
+        states = (peer.state for peer in peers.values() if returning.is_alive(peer, now))
         idle = not here.master and any(not (state.master or state.returning) for state in states)
         return find_blockers(here, peers, since, now, **options) + ("an idle director",) * idle
 

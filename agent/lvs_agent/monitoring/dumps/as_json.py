@@ -23,7 +23,7 @@ def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.C
     for running in vrrp.instances(document, status):
         block, one, _own = running
         garp = effective.garp(document, block)
-        values: dict[str, Any] = {
+        values: dict[str, object] = {
             "iname": block.name,
             "dont_track_primary": int(bool(block.dont_track_primary)),
             "skip_check_adv_addr": int(effective.skip_check_adv_addr(document, block)),

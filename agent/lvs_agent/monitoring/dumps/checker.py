@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
     from ...plan.checks import Service
 
+_Value = TypeVar("_Value")
 _ON = {True: "ON", False: "OFF"}
 _CHECKSUMS = {"nocsum": "no checksum", "csum": "checksum", "remcsum": "remote checksum"}
 
@@ -167,7 +168,7 @@ def _real(
     ]
 
 
-def _own_or_inherited(own: Any | None, above: Any | None) -> Any:
+def _own_or_inherited(own: _Value | None, above: _Value | None) -> _Value | None:
     return above if own is None else own
 
 
