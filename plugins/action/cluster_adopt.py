@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import os
 import pathlib
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 from ansible_collections.lvs.cluster.plugins.plugin_utils import adopt
 
 SPEC: dict[str, dict[str, object]] = {
@@ -77,7 +77,4 @@ def _text(path: pathlib.Path) -> str | None:
 def _write(path: pathlib.Path, text: str) -> None:
     """For its owner alone."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    new = path.with_name(f".{path.name}.new")
-    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="utf-8") as file:
-        file.write(text)
-    new.replace(path)
+    replace_file(str(path), text.encode("utf-8"))

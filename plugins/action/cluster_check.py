@@ -28,7 +28,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 class _DirectorInput(TypedDict):
     digest: str
     needs: Mapping[str, object]
-    routers: list[dict[str, object]]
+    routers: list[standing.RouterRow]
     version: str
 
 

@@ -161,7 +161,7 @@ def restore(module: AnsibleModule) -> None:
     name = module.params["name"]
     armed = bool(fault.state(name)["armed"])
     state = fault.state(name) if module.check_mode else fault.restore(name, module.params["limit"])
-    bad = [row for row in (state["undone"] or {}).get("results", ()) if row["rc"]]
+    bad = [row for row in state["undone"]["results"] if row["rc"]] if state["undone"] else []
     if bad:
         words = "; ".join(f"{row['command']}: exit {row['rc']}: {row['output'].strip()}" for row in bad)
         module.fail_json(msg=f"not all was put back: {words}", done=state["done"], undone=state["undone"])

@@ -140,7 +140,6 @@ backup_file:
 """
 
 import os
-from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import (
@@ -167,7 +166,7 @@ def write(module: AnsibleModule) -> None:
     differ = before is None or file_io.digest(before) != module.params["_digest"]
     if before is not None and not differ and file_io.is_private(path):
         module.exit_json(changed=False)
-    result: dict[str, Any] = {"changed": True, "_before": encode_for_diff(before or b""), "_differ": differ}
+    result: dict[str, object] = {"changed": True, "_before": encode_for_diff(before or b""), "_differ": differ}
     if module.check_mode or source is None:
         module.exit_json(**result)
     data = file_io.consume(source)

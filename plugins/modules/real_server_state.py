@@ -131,7 +131,7 @@ def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan
         module.fail_json(msg=reason, real_servers=list(dict.fromkeys(destination for _service, destination in places)))
 
 
-def by_agent(module: AnsibleModule, target: plan.Target, drains: list[dict[str, Any]]) -> dict[str, Any]:
+def by_agent(module: AnsibleModule, target: plan.Target, drains: list[dict[str, Any]]) -> dict[str, object]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if target.service:
         module.fail_json(msg="service: the agent takes a server out of all its services; say port instead")
@@ -168,7 +168,7 @@ def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> No
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
 
 
-def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, Any]:
+def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
     rows, record, held, state = table(), records_io.weights(), records_io.held(), module.params["state"]
     document = records_io.document(module.params["path"])

@@ -23,7 +23,7 @@ import voluptuous as vol
 
 __all__ = ["Explain", "Invalid", "Validator", "each", "expect", "expect_type", "keys", "reader", "validate", "vol"]
 
-Validator = Callable[[Any], Any]
+Validator = Callable[[Any], object]
 """Returns the value in its own type, or raises vol.Invalid."""
 Explain = Callable[[Any], InvalidValue]
 """Gives the message, help and code for a refused value or key."""

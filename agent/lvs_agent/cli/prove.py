@@ -10,8 +10,8 @@ import os
 import sys
 from collections.abc import Sequence
 
-from ..config.load import Unreadable, load
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
+from .check import read
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
@@ -32,10 +32,8 @@ def main(arguments: list[str]) -> int:
     p.add_argument("--format", choices=("text", "json"), default="text", help="output format (default: text)")
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
-    try:
-        config = load(options.file, options.config_id)
-    except Unreadable as error:
-        print(f"lvs-agent: {error}", file=sys.stderr)
+    config = read(options.file, options.config_id)
+    if config is None:
         return UNREADABLE
     if config.errors:
         for finding in config.findings:

@@ -12,11 +12,11 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from typing import NamedTuple
 
-from ..config.load import Unreadable, load
 from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
+from .check import read
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3
 """Exit statuses: done; an error in the file or in an option; the file cannot be read."""
@@ -48,10 +48,8 @@ def main(arguments: list[str]) -> int:
     except ValueError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return ERRORS
-    try:
-        config = load(options.file, options.config_id)
-    except Unreadable as error:
-        print(f"lvs-agent: {error}", file=sys.stderr)
+    config = read(options.file, options.config_id)
+    if config is None:
         return UNREADABLE
     if config.errors:
         for finding in config.findings:

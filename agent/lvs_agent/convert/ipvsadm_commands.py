@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs.restore import LONG, WITH_VALUE
 from ..ipvs.save import TUNNEL_FLAGS
+from ..network import format_endpoint, format_host
 from . import shell_run
 from .names import Names, is_address, parse_port
 from .shell_words import UNKNOWN, ShellError
@@ -187,7 +188,7 @@ class _Table:
     def _endpoint(self, at: int, word: str, protocol: str) -> str:
         match = re.fullmatch(r"\[?([^\]]*?)\]?(?::([^:\]]+))?", word) if not is_address(word) else None
         if match is None:
-            return f"[{word}]" if is_address(word) and ":" in word else word
+            return format_host(word) if is_address(word) else word
         host, port = match[1], match[2]
         remedy = "write the address, or save the table with numbers: ipvsadm -S -n"
         if not is_address(host):
@@ -201,8 +202,7 @@ class _Table:
             if port_number is None:
                 raise self.source.refuse(at, f"'{port}' is no port")
             port = str(port_number)
-        host_text = f"[{host}]" if ":" in host else host
-        return f"{host_text}:{port}" if port is not None else host_text
+        return format_host(host) if port is None else format_endpoint(host, port)
 
     def _change(self, command: Command, options: Options) -> None:
         at = command.line

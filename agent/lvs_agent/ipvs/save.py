@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from functools import cmp_to_key
 from ipaddress import IPv4Address
 from socket import AF_INET, AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP, inet_pton
-from typing import Any
+from typing import TYPE_CHECKING
 
 from lvs_agent.ipvs.table import (
     F_ONEPACKET,
@@ -33,6 +33,9 @@ from lvs_agent.ipvs.table import (
 )
 
 from ..network import format_endpoint
+
+if TYPE_CHECKING:
+    from _typeshed import SupportsAllComparisons
 
 PROTOCOLS = {IPPROTO_TCP: "-t", IPPROTO_UDP: "-u", IPPROTO_SCTP: "--sctp-service"}
 FORWARDS = {Forward.MASQ: "-m", Forward.TUN: "-i", Forward.DR: "-g", Forward.LOCALNODE: "-g", Forward.BYPASS: "-g"}
@@ -74,12 +77,12 @@ def _words(family: int, address: str) -> tuple[int, ...]:
     return struct.unpack("!4I" if family == AF_INET6 else "!I", inet_pton(family, address)) if address else ()
 
 
-def service_order(key: ServiceKey) -> Any:
+def service_order(key: ServiceKey) -> SupportsAllComparisons:
     """A sort key for ipvsadm's order of services: marks last, then by family, protocol, address, port."""
     return _ordered((key.fwmark, key.family, key.protocol, *_words(key.family, key.address), key.port))
 
 
-def destination_order(destination: Destination) -> Any:
+def destination_order(destination: Destination) -> SupportsAllComparisons:
     """A sort key for ipvsadm's order of a service's destinations: by family, address, port."""
     family = destination.family
     return _ordered((family, *_words(family, destination.address), destination.port))

@@ -11,7 +11,7 @@ import socket
 import struct
 from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import Any, ClassVar
+from typing import ClassVar
 
 from pyroute2.netlink.rtnl.fibmsg import fibmsg
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
@@ -73,7 +73,7 @@ def message(kernel_object: KernelObject, indexes: Mapping[str, int], sequence: i
     return bytes(message.data)
 
 
-def _address_message(address: Address, indexes: Mapping[str, int], *, remove: bool) -> Any:
+def _address_message(address: Address, indexes: Mapping[str, int], *, remove: bool) -> ifaddrmsg:
     message = ifaddrmsg()
     message["family"] = socket.AF_INET if len(address.address) == 4 else socket.AF_INET6
     message["prefixlen"], message["index"] = address.prefixlen, indexes[address.interface]
@@ -95,7 +95,7 @@ def _address_message(address: Address, indexes: Mapping[str, int], *, remove: bo
     return message
 
 
-def _route_message(route: Route, indexes: Mapping[str, int], *, remove: bool) -> Any:
+def _route_message(route: Route, indexes: Mapping[str, int], *, remove: bool) -> _Route:
     message = _Route()
     message["family"] = socket.AF_INET if len(route.destination) == 4 else socket.AF_INET6
     message["dst_len"], message["tos"], message["proto"], message["type"] = (
@@ -157,7 +157,7 @@ def _nexthop(hop: Hop, indexes: Mapping[str, int]) -> dict[str, object]:
     return {"oif": oif, "hops": hop.weight - 1, "flags": _ONLINK * hop.onlink, "attrs": gateway + _tunnel(hop)}
 
 
-def _rule_message(rule: Rule) -> Any:
+def _rule_message(rule: Rule) -> fibmsg:
     message = fibmsg()
     message["family"] = socket.AF_INET if rule.family == 4 else socket.AF_INET6
     message["table"] = rule.table if rule.table < 256 else 0

@@ -21,6 +21,7 @@ from ..conf import masking  # imported now: the files of the module are gone whi
 from ..director_files import file_io, validate
 from ..engine import layout
 from ..host.detach import DetachError, detach
+from ..paths import UNIT_FOLDER
 from ..text import from_octets, octets
 from . import addresses_io, adverts, history_io, install_io, present_io, state_io, undo, watch
 from .history_io import STORE
@@ -265,7 +266,7 @@ class Director:
         wanted = self.change.wanted
         folders = {os.path.dirname(path) for path in (*wanted.files, *wanted.own_files)}
         if self._is_armed:
-            undo.disarm(*folders, layout.TOP, STORE, "/etc/systemd/system/multi-user.target.wants")
+            undo.disarm(*folders, layout.TOP, STORE, f"{UNIT_FOLDER}/multi-user.target.wants")
         self._is_armed = False
 
 

@@ -38,7 +38,7 @@ class Revision:
     keepalived: Service | None = None
     created: float = 0.0
     routers: tuple[Router, ...] = ()
-    real_servers: Mapping[str, Any] | None = None
+    real_servers: Mapping[str, Sequence[object]] | None = None
 
     @property
     def data(self) -> bytes | None:
@@ -56,7 +56,7 @@ class Revision:
         foreign = tuple(path for path in self.foreign if path != self.path)
         return replace(self, files={**self.files, self.path: file}, foreign=foreign, keepalived=None)
 
-    def dump(self) -> dict[str, Any]:
+    def dump(self) -> dict[str, object]:
         """The JSON document that `load` reads."""
         wants = settings.to_text(settings.Record(self.wants))
         return {**vars(self), "wants": wants, "routers": dump_routers(self.routers)}

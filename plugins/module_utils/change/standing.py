@@ -9,7 +9,7 @@ import hashlib
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
-from typing import Any
+from typing import Any, TypedDict
 
 
 @dataclass(frozen=True)
@@ -25,12 +25,20 @@ class Router:
         return self.name == other.name or not set(self.addresses).isdisjoint(other.addresses)
 
 
-def load_routers(rows: Sequence[Mapping[str, Any]] | None) -> tuple[Router, ...]:
+class RouterRow(TypedDict):
+    """A Router as JSON."""
+
+    name: str
+    addresses: list[str]
+    values: dict[str, str]
+
+
+def load_routers(rows: Sequence[RouterRow] | None) -> tuple[Router, ...]:
     """The routers of a JSON document."""
     return tuple(Router(str(row["name"]), tuple(row["addresses"]), dict(row["values"])) for row in rows or ())
 
 
-def dump_routers(routers: Sequence[Router]) -> list[dict[str, Any]]:
+def dump_routers(routers: Sequence[Router]) -> list[RouterRow]:
     """The JSON document that `load_routers` reads."""
     return [{"name": one.name, "addresses": list(one.addresses), "values": dict(one.values)} for one in routers]
 
@@ -71,7 +79,7 @@ class Hold:
             return None
         return cls(tuple(data["instances"]), str(data["holder"]), str(data["expects"]), float(data["seconds"]))
 
-    def dump(self) -> dict[str, Any]:
+    def dump(self) -> dict[str, object]:
         """The JSON document that `load` reads."""
         return {**asdict(self), "instances": list(self.instances)}
 
@@ -88,7 +96,7 @@ class Entry:
     created: float = 0.0
     runs: bool = True
     routers: tuple[Router, ...] = ()
-    real_servers: Mapping[str, Any] | None = None
+    real_servers: Mapping[str, Sequence[object]] | None = None
 
 
 @dataclass(frozen=True)
@@ -120,6 +128,6 @@ class Standing:
         revision, engine, holds = str(data["revision"]), str(data["engine"]), tuple(data["holds"])
         return cls(revision, engine, holds, routers, bool(data["pending"]), hold, history, str(data["stopped"]))
 
-    def dump(self) -> dict[str, Any]:
+    def dump(self) -> dict[str, object]:
         """The JSON document that `load` reads."""
         return dict(json.loads(json.dumps(asdict(self))))

@@ -136,7 +136,7 @@ def settle(*, release: bool) -> str:
     return message
 
 
-def format_result(state: Mapping[str, Any]) -> dict[str, Any]:
+def format_result(state: Mapping[str, Any]) -> dict[str, object]:
     """The result of the module for a state of a change."""
     if state.get("state") != watch.BACK:
         return {"changed": True}

@@ -22,6 +22,7 @@ from ..director_files import file_io as configuration
 from ..engine import layout
 from ..engine.commands import ENGINES, switch_back_script
 from ..paths import UNDO_SCRIPT as SCRIPT
+from ..paths import UNIT_FOLDER
 from .observer import run
 
 if TYPE_CHECKING:
@@ -29,7 +30,7 @@ if TYPE_CHECKING:
 
 FOLDER = os.path.dirname(SCRIPT)
 OLD = f"{FOLDER}/old.conf"
-UNITS = "/etc/systemd/system"
+UNITS = UNIT_FOLDER
 UNIT = "lvs-take-back.service"
 WAITER = "lvs-guard.service"
 TIMEOUT = 60.0

@@ -19,7 +19,7 @@ import socket
 from collections.abc import Iterator
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from .parse import read
 from .rules.machine import Machine, OwnHost
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from .cache import Cache
     from .result import Reading
 
-Noted = Callable[[str, str, Any], None]
+Noted = Callable[[str, str, object], None]
 """Called for everything that an include reads: ("file", path, its text or None), ("folder", path, its names or None)
 where wildcards are in the last part of a pattern, and ("pattern", path, None) where they are in an earlier one."""
 _MAX_FILE_SIZE = 32 << 20

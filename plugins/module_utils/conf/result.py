@@ -35,7 +35,7 @@ def _block(block: Any, left_out: Collection[LeftOut]) -> Any:
     """A block without these parts. None if the rest has no effect."""
     if (id(block), "", None) in left_out:
         return None
-    values: dict[str, Any] = {}
+    values: dict[str, object] = {}
     for name, value in vars(block).items():
         remaining = None if (id(block), name, None) in left_out else _value(block, name, value, left_out)
         if remaining is not None or value is None:
@@ -46,7 +46,7 @@ def _block(block: Any, left_out: Collection[LeftOut]) -> Any:
     return None if is_incomplete else build(block.__class__, values)
 
 
-def _value(block: object, name: str, value: object, left_out: Collection[LeftOut]) -> Any:
+def _value(block: object, name: str, value: object, left_out: Collection[LeftOut]) -> object:
     """The value of a keyword without these parts. None if nothing is left."""
     if value.__class__ is tuple and value:
         items = [_item(one, left_out) for at, one in enumerate(value) if (id(block), name, at) not in left_out]
@@ -56,7 +56,7 @@ def _value(block: object, name: str, value: object, left_out: Collection[LeftOut
     return _item(value, left_out)
 
 
-def _item(value: object, left_out: Collection[LeftOut]) -> Any:
+def _item(value: object, left_out: Collection[LeftOut]) -> object:
     return _block(value, left_out) if isinstance(value, Declared) and _is_block(value.__class__) else value
 
 

@@ -13,6 +13,7 @@ import json
 import os
 import stat
 import urllib.parse
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import file_io
@@ -128,7 +129,7 @@ def _read(name: str) -> dict[str, Any] | None:
     return None if data is None else dict(json.loads(data))
 
 
-def _save(name: str, words: dict[str, Any]) -> bool:
+def _save(name: str, words: Mapping[str, object]) -> bool:
     place = _place(name)
     if os.path.exists(place):
         return False

@@ -56,7 +56,7 @@ def diff(path: str, before: str, after: str, *, differ: bool | None = None) -> d
 FINDING_KEYS = ("level", "code", "message", "help", "file", "line", "column")
 
 
-def finding_data(finding: Finding, text: str) -> dict[str, Any]:
+def finding_data(finding: Finding, text: str) -> dict[str, object]:
     """One finding as data, with the secrets of the file masked."""
     shown = {word: getattr(finding, word) for word in FINDING_KEYS}
     for word in ("message", "help"):

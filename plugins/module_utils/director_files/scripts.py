@@ -10,7 +10,7 @@ import json
 import os
 import pwd
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from . import file_io, original_state
 
@@ -50,7 +50,7 @@ class Script(NamedTuple):
         return (now.data, now.mode, now.uid, now.gid, now.link) == (self.data, self.mode, self.uid, self.gid, None)
 
 
-def split_contents(scripts: Sequence[Mapping[str, Any]]) -> tuple[list[dict[str, Any]], str]:
+def split_contents(scripts: Sequence[Mapping[str, object]]) -> tuple[list[dict[str, object]], str]:
     """The scripts without their contents, and these as one text for the option `_contents`.
 
     Ansible writes a module's options to the host's log, and a script can be a key. Only `_contents` has no_log: a
@@ -60,7 +60,7 @@ def split_contents(scripts: Sequence[Mapping[str, Any]]) -> tuple[list[dict[str,
     return [{**script, "content": None} for script in scripts], contents
 
 
-def join_contents(scripts: Sequence[Mapping[str, Any]], contents: str | None) -> list[dict[str, Any]]:
+def join_contents(scripts: Sequence[Mapping[str, object]], contents: str | None) -> list[dict[str, object]]:
     """The reverse of `split_contents`. Without `contents` the scripts are complete."""
     texts = json.loads(contents)["contents"] if contents else [script.get("content") for script in scripts]
     return [{**script, "content": text} for script, text in zip(scripts, texts)]

@@ -19,7 +19,7 @@ import subprocess
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 from ..atomic_io import replace_file
 from ..host.detach import detach
@@ -117,9 +117,9 @@ def _cause(fault: Fault, report: Report) -> None:
     _write(fault.name + ".done", {"results": results, "at": time.time()})
 
 
-def _run(commands: tuple[str, ...]) -> list[dict[str, Any]]:
+def _run(commands: tuple[str, ...]) -> list[CommandResult]:
     """Run all commands in order, even if one fails. Each is ended after COMMAND_LIMIT seconds."""
-    results: list[dict[str, object]] = []
+    results: list[CommandResult] = []
     environment = dict(os.environ, PATH="/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin", LC_ALL="C")
     for command in commands:
         try:
@@ -145,7 +145,7 @@ def _write(name: str, value: Mapping[str, object]) -> None:
     replace_file(_path(name), json.dumps(value).encode(), 0o644, sync=False)
 
 
-def _read(name: str) -> dict[str, Any] | None:
+def _read(name: str) -> Any:
     try:
         with open(_path(name), encoding="utf-8") as file:
             value = json.load(file)
@@ -154,9 +154,31 @@ def _read(name: str) -> dict[str, Any] | None:
     return value if isinstance(value, dict) else None
 
 
-def state(name: str) -> dict[str, Any]:
-    """`armed`: the process ID of the waiting repair, or 0. `done` and `undone`: the results of the commands, or
-    None."""
+class CommandResult(TypedDict):
+    """rc: the exit status, -1 if the command could not be run or took too long."""
+
+    command: str
+    rc: int
+    output: str
+
+
+class Outcome(TypedDict):
+    """The results of the commands of a fault or of its repair, and the time of their end in seconds since 1970."""
+
+    results: list[CommandResult]
+    at: float
+
+
+class State(TypedDict):
+    """`armed`: the process ID of the waiting repair, or 0. `done` and `undone`: the results of the commands."""
+
+    armed: int
+    done: Outcome | None
+    undone: Outcome | None
+
+
+def state(name: str) -> State:
+    """The state of the fault with this name."""
     armed = 0
     try:
         fd = os.open(_path(name + ".armed"), os.O_RDONLY | os.O_CLOEXEC)
@@ -172,7 +194,7 @@ def state(name: str) -> dict[str, Any]:
     return {"armed": armed, "done": _read(name + ".done"), "undone": _read(name + ".undone")}
 
 
-def restore(name: str, limit: float) -> dict[str, Any]:
+def restore(name: str, limit: float) -> State:
     """Repair the fault now and wait for the end of that, at most `limit` seconds. Returns the state. Raises
     FaultError."""
     armed = state(name)["armed"]

@@ -18,7 +18,7 @@ import platform
 import signal
 import time
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable, Protocol
 
 from ..host.detach import DetachError, detach
 from ..segment import socket_io
@@ -61,6 +61,11 @@ class Log:
             self.size += os.write(self.fd, data)
 
 
+class _Job(Protocol):
+    def close(self) -> None:
+        """End the job, and log what is still open."""
+
+
 def serve(settings: Settings, ready: Callable[[], None]) -> None:
     """Run the probe until its limit, SIGTERM or SIGINT. Calls `ready` as soon as all sockets are open. Raises
     OSError."""
@@ -76,7 +81,7 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     except PermissionError:
         pass
     _begin(settings, log)
-    jobs: list[Any] = []
+    jobs: list[_Job] = []
 
     def observe() -> None:
         if not jobs:
@@ -122,7 +127,7 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     log.flush()
 
 
-def _jobs(loop: Loop, settings: Settings, log: Log) -> Iterator[Any]:
+def _jobs(loop: Loop, settings: Settings, log: Log) -> Iterator[_Job]:
     """Start everything that sends packets to the address."""
     if settings.interface:
         watch = dict.fromkeys((settings.address, *settings.watch))

@@ -16,12 +16,12 @@ import re
 import shlex
 from collections.abc import Mapping
 
-from ..paths import CONTROL_SOCKET
+from ..paths import CONTROL_SOCKET, UNIT_FOLDER
 from . import layout
 
 NAME = "keepalived.service"
 LINK = f"/usr/local/lib/systemd/system/{NAME}"
-LOCAL_UNIT = f"/etc/systemd/system/{NAME}"
+LOCAL_UNIT = f"{UNIT_FOLDER}/{NAME}"
 """The place of an administrator's own unit or mask, which takes precedence over LINK."""
 SAVED_SUFFIX = ".before-lvs-agent"
 """A unit file that would hide the alias has this suffix for as long as the agent is the engine."""
@@ -46,7 +46,7 @@ exit 0
 """
 DROP_IN_FOLDER = f"{LOCAL_UNIT}.d"
 _PROGRAM_SETTING = re.compile(r"^\s*(ExecStart|ExecStop|ExecReload|Type|PIDFile|KillMode)\s*=", re.MULTILINE)
-_WANTED = f"/etc/systemd/system/multi-user.target.wants/{NAME}"
+_WANTED = f"{UNIT_FOLDER}/multi-user.target.wants/{NAME}"
 CLAIM = f"{CONTROL_SOCKET.rpartition('/')[0]}/succession.json.claim"
 """While the process that this file names runs, the agent's children serve without a parent (ipc/handover_file.py)."""
 

@@ -17,7 +17,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ..paths import AGENT_STATE
+from ..paths import AGENT_STATE, UNIT_FOLDER
 from . import service_options
 
 SANDBOX = """\
@@ -52,7 +52,7 @@ DISTRIBUTIONS = ("/usr/sbin/keepalived", "/usr/bin/keepalived")
 BUS_POLICY = "/etc/dbus-1/system.d/lvs-agent.conf"
 PROGRAMS = (LAUNCHER, COMMAND)
 SERVICE = "lvs-agent.service"
-UNIT = f"/etc/systemd/system/{SERVICE}"
+UNIT = f"{UNIT_FOLDER}/{SERVICE}"
 PROGRAM_DROP_IN = f"{UNIT}.d/zzz-lvs-cluster.conf"
 """It is applied after keepalived's drop-ins, and exists only if one of them would replace the program."""
 STATE = AGENT_STATE

@@ -13,7 +13,7 @@ import time
 from collections.abc import Sequence
 from typing import Any, Callable
 
-from ..paths import CONTROL_SOCKET
+from ..paths import CONTROL_SOCKET, SYSTEMD_MARKER
 from . import alias, layout
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
@@ -54,7 +54,7 @@ def read_units(run: Run) -> dict[str, Unit]:
 
     While keepalived's name is an alias of the agent, its unit is given as it will be without the alias.
     """
-    if not os.path.isdir("/run/systemd/system"):
+    if not os.path.isdir(SYSTEMD_MARKER):
         raise ServiceError("systemd does not run this host: set service_manager (director_service_manager) to none")
     blocks = show_engines(run, _PROPERTIES)
     names = {service: engine for engine, service in ENGINES.items()}

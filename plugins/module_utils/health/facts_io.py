@@ -48,15 +48,14 @@ def collect_facts(expected: Expected, links: dict[str, Link]) -> checks.Facts:
     )
 
 
-def read_table() -> dict[str, list[ipvs_table.Service]]:
+def read_table() -> dict[str, list[ipvs_table.RealServer]]:
     """The real servers in the kernel's table, by service. A firewall mark without servers is left out."""
     table = {}
     for one in ipvs_table.services(host_io.read_text("/proc/net/ip_vs")):
         if one["ip_family"] is not None:
             family = 6 if one["ip_family"] == "inet6" else 4
-            table[name_service(one["protocol"], one["address"], one["port"], one["fwmark"], family)] = one[
-                "real_servers"
-            ]
+            endpoint = one["protocol"] or "", one["address"] or "", one["port"] or 0
+            table[name_service(*endpoint, one["fwmark"] or 0, family)] = one["real_servers"]
     return table
 
 

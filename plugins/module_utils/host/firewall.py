@@ -18,11 +18,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ..network import SYNC_PORT
+from ..paths import SETTINGS_FOLDER
 from . import openings as syntax
 from .openings import Opening
 from .settings import UNITS, Desired, Kind, Setting
 
-FOLDER = "/etc/lvs-cluster"
+FOLDER = SETTINGS_FOLDER
 RULES = f"{FOLDER}/director.nft"
 UNIT = "lvs-firewall.service"
 TABLE = "inet lvs_director"

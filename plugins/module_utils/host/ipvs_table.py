@@ -16,12 +16,37 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Container, Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple, TypedDict
 
 from ..network import format_endpoint
 
 _METHODS = {"Masq": "NAT", "Local": "NAT", "Route": "DR", "Tunnel": "TUN", "Bypass": "BYPASS"}
-Service = dict[str, Any]
+
+
+class RealServer(TypedDict):
+    """A real server, by the keywords of keepalived.conf."""
+
+    address: str
+    port: int
+    lvs_method: str
+    weight: int
+    active_connections: int
+    inactive_connections: int
+
+
+class Service(TypedDict):
+    """A virtual service. It has either a mark, or a protocol, an address and a port."""
+
+    fwmark: int | None
+    protocol: str | None
+    address: str | None
+    port: int | None
+    ip_family: str | None
+    lvs_sched: str
+    ops: bool
+    persistent: bool
+    persistence_granularity: str | None
+    real_servers: list[RealServer]
 
 
 def services(text: str) -> list[Service]:
@@ -60,7 +85,7 @@ def _service(words: list[str]) -> Service:
     }
 
 
-def _real_server(words: list[str]) -> dict[str, Any]:
+def _real_server(words: list[str]) -> RealServer:
     address, port = _place(words[1])
     return {
         "address": address,
@@ -129,8 +154,8 @@ def _name(service: Service) -> str:
     )
 
 
-def _endpoint(place: dict[str, Any]) -> str:
-    return format_endpoint(place["address"], place["port"])
+def _endpoint(place: Service | RealServer) -> str:
+    return format_endpoint(place["address"] or "", place["port"] or 0)
 
 
 def local_servers(text: str, own: Container[str]) -> frozenset[str]:

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any, Callable, Optional
 
 from ..atomic_io import replace_file
+from ..paths import SYSTEMD_MARKER
 from . import firewalls, sysctl_order
 from .settings import Facts, Kind, Plan, Record, Setting, Step, Value, family, from_text, ip_words, to_text
 
@@ -135,7 +136,7 @@ def sysctl_files() -> dict[str, str]:
 
 def has_systemd() -> bool:
     """Whether systemd is the init system of this host."""
-    return os.path.isdir("/run/systemd/system")
+    return os.path.isdir(SYSTEMD_MARKER)
 
 
 def write_file(path: str, text: str, mode: int = 0o644) -> None:

@@ -46,7 +46,7 @@ DesiredByOwner = Mapping[str, Optional[Desired]]
 """The settings that each owner needs, by its name. None: the owner needs none any more."""
 
 
-def settle(module: AnsibleModule, owner: str, desired: Desired | None, **results: object) -> None:
+def settle(module: AnsibleModule, owner: str, desired: Desired | None, **results: Any) -> None:
     """Apply the settings of `owner` (None: restore the values from before), then exit the module. Does not return."""
     settle_all(module, read_record(module), [{owner: desired}], **results)
 

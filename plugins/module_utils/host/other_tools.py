@@ -10,7 +10,7 @@ import re
 import socket
 from collections.abc import Iterable, Sequence
 from glob import glob
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ..paths import CONFIG_FILE
 
@@ -113,7 +113,7 @@ def sysctls(links: Iterable[str]) -> dict[str, str]:
     }
 
 
-def names(texts: Iterable[str]) -> dict[str, Any]:
+def names(texts: Iterable[str]) -> dict[str, object]:
     """The host and port names in ldirectord's files, resolved on this host: {"hosts": {name: [addresses]}, "ports":
     {name: {protocol: number}}}."""
     hosts: dict[str, list[str]] = {}

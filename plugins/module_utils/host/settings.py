@@ -22,7 +22,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Optional
 
-UNITS = "/etc/systemd/system"
+from ..paths import UNIT_FOLDER
+
+UNITS = UNIT_FOLDER
 """The directory for units of the local administrator."""
 MODULE_OPTIONS = "/etc/modprobe.d"
 """The directory for options of kernel modules. Its files are written before any module is loaded."""

@@ -14,12 +14,13 @@ from __future__ import annotations
 
 import shlex
 
+from ..paths import SETTINGS_FOLDER
 from . import watcher
 from .settings import Desired, Kind, Setting, family, gateway, ip_words
 from .watcher import HEAD
 
-WAYS = "/etc/lvs-cluster/way-back-"
-ADDRESSES = "/etc/lvs-cluster/addresses-"
+WAYS = f"{SETTINGS_FOLDER}/way-back-"
+ADDRESSES = f"{SETTINGS_FOLDER}/addresses-"
 SYSCTLS = "/etc/sysctl.d/zz-lvs-real-server-"
 _LATER = (Kind.ROUTE, Kind.RULE)
 _FIRST = """\

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import hashlib
 
+from ..paths import SETTINGS_FOLDER
 from .settings import UNITS, Desired, Kind, Setting
 
-FOLDER = "/etc/lvs-cluster"
+FOLDER = SETTINGS_FOLDER
 HEAD = "# Written by the Ansible collection lvs.cluster; changes here are lost.\n"
 POLL_INTERVAL = 2  # seconds between two checks of settings for which the kernel sends no notification
 _LOOP = """

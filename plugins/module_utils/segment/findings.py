@@ -12,12 +12,12 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, TypedDict
 
 from .frames import SHARED_MAC, VIRTUAL_MAC
 
 if TYPE_CHECKING:
-    from .view import View
+    from .view import AdvertRow, View
 
 DIRECTOR, REAL_SERVER = "director", "real_server"
 VRRP, ACTIVE_ACTIVE, ANNOUNCE = "vrrp", "active_active", "announce"
@@ -263,19 +263,43 @@ def unheard(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     return findings
 
 
-def speakers(views: Mapping[str, View]) -> list[dict[str, Any]]:
-    """All senders of adverts on the segment, each with the hosts that received or sent them."""
-    rows: dict[tuple[int, int, str], dict[str, Any]] = {}
+class Speaker(TypedDict):
+    """A sender of adverts. observers: the hosts that received or sent them. host: its name, "" if it is not known."""
+
+    vrid: int
+    version: int
+    source: str
+    mac: str
+    priority: int
+    interval: float
+    addresses: list[str]
+    count: int
+    observers: list[str]
+    host: str
+
+
+def speakers(views: Mapping[str, View]) -> list[Speaker]:
+    """All senders of adverts on the segment."""
+    hosts = {own: host for host, view in views.items() for own, _device in view["addresses"]}
+    rows: dict[tuple[int, int, str], Speaker] = {}
     for observer, view in views.items():
         for row in view["adverts"]:
             key = (row["vrid"], row["version"], row["source"])
-            merged = rows.setdefault(key, dict(row, observers=[]))
-            merged["observers"].append(observer)
-            merged["count"] = max(merged["count"], row["count"])
-    hosts = {own: host for host, view in views.items() for own, _device in view["addresses"]}
-    for merged in rows.values():
-        merged["host"] = hosts.get(merged["source"], "")
-        del merged["sent"]
+            if key not in rows:
+                rows[key] = {
+                    "vrid": row["vrid"],
+                    "version": row["version"],
+                    "source": row["source"],
+                    "mac": row["mac"],
+                    "priority": row["priority"],
+                    "interval": row["interval"],
+                    "addresses": row["addresses"],
+                    "count": row["count"],
+                    "observers": [],
+                    "host": hosts.get(row["source"], ""),
+                }
+            rows[key]["observers"].append(observer)
+            rows[key]["count"] = max(rows[key]["count"], row["count"])
     return [rows[key] for key in sorted(rows)]
 
 
@@ -320,8 +344,8 @@ def free_vrids(view: View) -> str:
     return _free(view["adverts"])
 
 
-def _free(senders: Sequence[Mapping[str, Any]]) -> str:
-    used: set[int] = {int(row["vrid"]) for row in senders}
+def _free(senders: Sequence[AdvertRow]) -> str:
+    used = {row["vrid"] for row in senders}
     return ", ".join(str(vrid) for vrid in [v for v in range(1, 256) if v not in used][:3])
 
 

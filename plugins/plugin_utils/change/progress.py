@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import compare_routers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import transaction
@@ -193,12 +193,12 @@ class Progress:
             and all(each and not each.engine for one in directors.values() for each in (one.initial, one.latest))
         ]
 
-    def find_real_servers(self, *, final: bool) -> dict[str, list[Any]] | None:
+    def find_real_servers(self, *, final: bool) -> dict[str, list[object]] | None:
         """The settings of the real servers that the directors have stored. None if they are not known for all clusters.
 
         final: those of the revisions that the directors run now. Otherwise those that a rollback goes to.
         """
-        settings: dict[str, list[Any]] = {}
+        settings: dict[str, list[object]] = {}
         unserved = self.list_unserved() if final else []
         for directors in (one for name, one in self.clusters().items() if name not in unserved):
             standings = {host: one.latest if final else one.initial for host, one in directors.items()}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, mapping
@@ -42,16 +42,16 @@ class Described(NamedTuple):
         return f"{host}: {self.origins.moved(finding).render()}" if host else self.origins.moved(finding).render()
 
 
-def described(config: Any, path: str) -> Described:
+def described(config: object, path: str) -> Described:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
-    if includes.has_includes(config):
+    if isinstance(config, dict) and includes.has_includes(config):
         return _joined(config, None, path)
     return _render_derived(derive.Derived(config, [], {}), path)
 
 
-def of_host(description: Any, host: str, inventory: Inventory, path: str) -> Described:
+def of_host(description: object, host: str, inventory: Inventory, path: str) -> Described:
     """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
-    if includes.has_includes(description):
+    if isinstance(description, dict) and includes.has_includes(description):
         return _joined(description, host.split(".", 1)[0], path)
     return _render_derived(derive.derive(description, host, inventory, path), path)
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, routers
 
@@ -45,7 +45,7 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     )
 
 
-def completed(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, Any]:
+def completed(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, object]:
     """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
     requested = args.get("address") or []
     interface = place(

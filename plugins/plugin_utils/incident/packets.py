@@ -13,7 +13,7 @@ import io
 import logging
 import struct
 from collections.abc import Mapping
-from typing import Any, NamedTuple, Union
+from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     BFD_MULTIHOP_PORT,
@@ -21,6 +21,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     SYNC_PORT,
     VRRP_PROTOCOL,
 )
+
+if TYPE_CHECKING:
+    from types import ModuleType
+
+    from scapy.packet import Packet as Layer
+    from scapy.utils import RawPcapReader
 
 MAX_FRAMES = 30_000
 """The largest number of different frames that are read of one file. scapy reads about 2,000 in a second."""
@@ -129,7 +135,7 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
     return Read(sorted(packets, key=lambda one: one.at), min(times, default=0.0), max(times, default=0.0), cut)
 
 
-def _place(frames: Any, about: Any) -> tuple[float, int]:
+def _place(frames: RawPcapReader, about: Any) -> tuple[float, int]:
     """(the time of a frame, the number of its link layer), from what scapy has of both kinds of files."""
     if hasattr(about, "tshigh"):
         return ((about.tshigh << 32) + about.tslow) / about.tsresol, about.linktype
@@ -143,7 +149,7 @@ def _without_varying_fields(frame: bytes) -> bytes:
     return frame[:18] + frame[20:24] + frame[26:]
 
 
-def _scapy() -> Any:
+def _scapy() -> ModuleType:
     """scapy.utils, after the layers that this file knows are loaded. Raises CaptureError without scapy."""
     logging.getLogger("scapy").setLevel(logging.ERROR)  # it warns if the controller has no IPv6 route
     try:
@@ -157,9 +163,9 @@ def _scapy() -> Any:
         raise CaptureError("the controller has no scapy; install it with: pip install scapy") from error
 
 
-def of_frame(frame: Any) -> Packet | None:
+def of_frame(frame: Layer) -> Packet | None:
     """The message in a frame that scapy has parsed, with the time 0. None for all others."""
-    layers: dict[str, Any] = {}
+    layers: dict[str, Layer] = {}
     layer = frame
     while layer:
         layers[type(layer).__name__] = layer
@@ -181,7 +187,7 @@ def of_frame(frame: Any) -> Packet | None:
     return None
 
 
-def _advert(mac: str, network: Any, advert: Any, sealed: bool) -> Advert:
+def _advert(mac: str, network: Layer, advert: Layer, sealed: bool) -> Advert:
     rest = bytes(advert.payload)
     if sealed:
         guard = "AH"
@@ -194,13 +200,13 @@ def _advert(mac: str, network: Any, advert: Any, sealed: bool) -> Advert:
     return Advert(*head, interval, tuple(str(one) for one in advert.addrlist), guard)
 
 
-def _arp(message: Any) -> Holder | None:
+def _arp(message: Layer | None) -> Holder | None:
     if message is None or message.psrc == "0.0.0.0":
         return None
     return Holder(0.0, str(message.psrc), str(message.hwsrc), message.psrc == message.pdst)
 
 
-def _neighbor(mac: str, network: Any, layers: Mapping[str, Any]) -> Holder | None:
+def _neighbor(mac: str, network: Layer, layers: Mapping[str, Layer]) -> Holder | None:
     """RFC 4861, 4.3 and 4.4."""
     advertisement = layers.get("ICMPv6ND_NA")
     if advertisement is not None:

@@ -70,7 +70,8 @@ def format_path(path: Path) -> str:
 
 
 def _position(positions: Positions, reader: Reader, document: Document, path: Path) -> Position:
-    block, rest = document, list(path)
+    block: object = document
+    rest = list(path)
     node, of = reader.written[id(document)]
     while rest:
         inner, steps = _step(block, rest)
@@ -86,7 +87,7 @@ def _position(positions: Positions, reader: Reader, document: Document, path: Pa
     return file, line, positions.column(at[1], min(word, last), at[0]), source
 
 
-def _step(block: object, rest: list[str | int]) -> tuple[Any, int]:
+def _step(block: object, rest: list[str | int]) -> tuple[object, int]:
     """The block at the next one or two steps of the path, and the number of these steps."""
     inner = getattr(block, str(rest[0]), None)
     if isinstance(inner, tuple) and len(rest) > 1 and isinstance(rest[1], int):

@@ -103,8 +103,8 @@ def from_json(text: str) -> tuple[model.Document | None, tuple[PathFinding, ...]
     return from_mapping(mapping)
 
 
-def _block(block: Any, mask: bool) -> dict[str, Any]:
-    mapping: dict[str, Any] = {}
+def _block(block: object, mask: bool) -> dict[str, object]:
+    mapping: dict[str, object] = {}
     block_class: type = type(block)
     of = spec(block_class)
     for name in head_names(block_class):
@@ -120,7 +120,7 @@ def _block(block: Any, mask: bool) -> dict[str, Any]:
     return mapping
 
 
-def _value(keyword: Keyword, value: Any, mask: bool) -> Any:
+def _value(keyword: Keyword, value: Any, mask: bool) -> object:
     if isinstance(keyword.kind, Checks):
         return [{check.keyword: _block(check, mask)} for check in value]
     if isinstance(keyword.kind, Block):
@@ -132,7 +132,7 @@ def _value(keyword: Keyword, value: Any, mask: bool) -> Any:
     return _masked(items) if mask and keyword.secret else items
 
 
-def _masked(value: Any) -> Any:
+def _masked(value: object) -> object:
     if isinstance(value, dict):
         return {key: _masked(part) for key, part in value.items()}
     return MASK if isinstance(value, str) else value

@@ -80,12 +80,14 @@ class MappingReader:
         keys. Without them, an object that is in the mapping many times is read once, and its value is shared.
         """
         self.longest, self.origins = longest, origins
-        self._values: dict[tuple[int, int], tuple[Any, Any]] = {}  # by the ids of keyword and item: item and value
+        self._values: dict[
+            tuple[int, int], tuple[object, object]
+        ] = {}  # by the ids of keyword and item: item and value
         self.findings: list[PathFinding] = []
         self.paths: dict[int, str] = {}
         self.keys: dict[int, dict[str, str]] = {}
 
-    def block(self, kind: Block, item: Any, path: str) -> Any:
+    def block(self, kind: Block, item: object, path: str) -> Any:
         """The dataclass of a block. None if the values of its first line are wrong."""
         block = kind.block
         if "address" in kind.head and isinstance(item, str):
@@ -95,7 +97,7 @@ class MappingReader:
             self._report_invalid(InvalidValue(f"{shape_of(item)} does not belong here", help_text), path)
             return None
         keys = _keys(block)
-        heads: dict[str, Any] = {}
+        heads: dict[str, object] = {}
         values: dict[str, Any] = {}
         keys_used: dict[str, str] = {}
         for key, part in item.items():
@@ -123,13 +125,13 @@ class MappingReader:
             self.paths[id(value)], self.keys[id(value)] = path, keys_used
         return value
 
-    def _head(self, kind: Block, heads: dict[str, Any], path: str) -> dict[str, Any] | None:
+    def _head(self, kind: Block, heads: dict[str, object], path: str) -> dict[str, object] | None:
         """The attributes of the first line of the block."""
         if kind.head == ("address", "port") and isinstance(heads.get("port"), int):  # most blocks of a long file
             with suppress(InvalidValue):
                 return dict(kind.read([text_of(heads.get("address")), text_of(heads["port"])]))
         names = head_names(kind.block) if kind.block else ()
-        attributes: dict[str, Any] = {}
+        attributes: dict[str, object] = {}
         if "members" in names:
             attributes["members"] = self._items(_MEMBERS, heads.pop("members", None) or (), join(path, "members"))
         empty = [name for name, item in heads.items() if item is None]
@@ -174,7 +176,7 @@ class MappingReader:
         self,
         key_entry: tuple[Keyword, Entry | None, bool],
         name: str,
-        item: Any,
+        item: object,
         path: str,
         values: dict[str, Any],
         keys_used: dict[str, str],
@@ -209,7 +211,7 @@ class MappingReader:
         elif value is not None:
             values[attribute] = value
 
-    def _value_once(self, keyword: Keyword, item: Any, path: str) -> Any:
+    def _value_once(self, keyword: Keyword, item: object, path: str) -> Any:
         """Like `value`. An item with a finding is read each time, so that the finding names each path."""
         key, before = (id(keyword), id(item)), len(self.findings)
         if key in self._values:
@@ -221,7 +223,7 @@ class MappingReader:
             self._values[key] = item, value
         return value
 
-    def value(self, keyword: Keyword, item: Any, path: str) -> Any:
+    def value(self, keyword: Keyword, item: object, path: str) -> Any:
         """The value of a keyword, which can be a single value, a block, or a tuple of them."""
         before = len(self.findings)
         value = self._read(keyword, item, path)
@@ -233,17 +235,17 @@ class MappingReader:
             self._report_invalid(misleading, path)
         return value
 
-    def _read(self, keyword: Keyword, item: Any, path: str) -> Any:
+    def _read(self, keyword: Keyword, item: object, path: str) -> object:
         kind = keyword.kind
         if isinstance(kind, Checks):
-            items: list[Any] = []
+            items: list[object] = []
             for number, one in enumerate(self._list(item, path)):
                 items += self._named_check(one, f"{path}[{number}]")
             return items
         if isinstance(kind, Block):
             if not keyword.many:
                 return self.block(kind, item, path)
-            if kind.block and habits.is_by_name(kind.block, item):
+            if kind.block and isinstance(item, dict) and habits.is_by_name(kind.block, item):
                 self._report_invalid(habits.by_name(kind.block, item), path)
                 return ()
             blocks = [self.block(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
@@ -252,11 +254,11 @@ class MappingReader:
             return self._items(kind, item, path)
         return self._one(kind, item, path)
 
-    def _items(self, kind: Kind, item: Any, path: str) -> tuple[Any, ...]:
+    def _items(self, kind: Kind, item: object, path: str) -> tuple[object, ...]:
         values = [self._one(kind, one, f"{path}[{number}]") for number, one in enumerate(self._list(item, path))]
         return tuple(value for value in values if value is not None)
 
-    def _one(self, kind: Kind, item: Any, path: str) -> Any:
+    def _one(self, kind: Kind, item: object, path: str) -> object:
         self._report_habits(kind, item, path)
         try:
             value = value_of(kind, item)
@@ -273,7 +275,7 @@ class MappingReader:
             self._report_invalid(bad, path, convert_value_help(kind, item, bad))
             return None
 
-    def _report_habits(self, kind: Kind, item: Any, path: str) -> None:
+    def _report_habits(self, kind: Kind, item: object, path: str) -> None:
         """Warn of a value that is valid, but may not be the one that was written or meant."""
         if isinstance(item, dict):
             for key, part in item.items():
@@ -294,7 +296,7 @@ class MappingReader:
                 f"the value has {size} bytes", f"keepalived takes {self.longest} in a line", code="too-long"
             )
 
-    def _named_check(self, item: Any, path: str) -> list[Any]:
+    def _named_check(self, item: object, path: str) -> list[object]:
         """A check in a list. It is a name, or a mapping with the name as its only key."""
         if isinstance(item, str):
             item = {item: None}
@@ -310,7 +312,7 @@ class MappingReader:
             return []
         return self._check(words[str(name)], inner, join(path, str(name)))
 
-    def _check(self, entry: Entry, item: Any, path: str) -> list[Any]:
+    def _check(self, entry: Entry, item: object, path: str) -> list[object]:
         """The checks of one kind: a single one, one without options, or a list."""
         switch = habits.truth(item)
         if switch is False:
@@ -323,7 +325,7 @@ class MappingReader:
             checks = [self.block(entry.kind, {} if item is None or switch else item, path)]
         return [one for one in checks if one is not None]
 
-    def _list(self, item: Any, path: str) -> list[Any]:
+    def _list(self, item: object, path: str) -> list[object]:
         if item != {}:
             return habits.as_list(item)
         self._report_invalid(InvalidValue(f"{shape_of(item)} does not belong here", "a list"), path)
@@ -353,7 +355,7 @@ class MappingReader:
         return any(finding.level == ERROR for finding in self.findings)
 
 
-def _accepts(keyword: Keyword, item: Any) -> bool:
+def _accepts(keyword: Keyword, item: object) -> bool:
     reader = MappingReader()
     reader.value(keyword, item, "")
     return not reader.failed
@@ -367,7 +369,7 @@ def _writable(name: str) -> str:
         raise InvalidValue(str(wrong), "keepalived.conf has no way to say this") from None
 
 
-def _without(secret: Any, finding: PathFinding) -> PathFinding:
+def _without(secret: object, finding: PathFinding) -> PathFinding:
     """The finding with the secret masked. The description of the mistake stays."""
     from ..masking import MASK, without  # noqa: PLC0415 - only a mistake needs it
 
@@ -377,7 +379,7 @@ def _without(secret: Any, finding: PathFinding) -> PathFinding:
     return replace(finding, message=without(message, secrets))
 
 
-def _texts(item: Any) -> list[str]:
+def _texts(item: object) -> list[str]:
     """All texts in a value, the longest first."""
     parts = item.values() if isinstance(item, dict) else item if isinstance(item, (list, tuple)) else None
     if parts is not None:

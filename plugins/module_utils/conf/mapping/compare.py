@@ -59,7 +59,7 @@ def differences(before: Document, after: Document, ignore: Collection[str] = ())
     return [Difference(steps, _value_at(old, steps), _value_at(new, steps)) for steps in paths]
 
 
-def _paths(before: Any, after: Any, steps: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
+def _paths(before: object, after: object, steps: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
     if before == after:
         return
     if isinstance(before, dict) and isinstance(after, dict):
@@ -72,7 +72,7 @@ def _paths(before: Any, after: Any, steps: tuple[str | int, ...]) -> Iterator[tu
         yield steps
 
 
-def _value_at(value: Any, steps: tuple[str | int, ...]) -> Any:
+def _value_at(value: Any, steps: tuple[str | int, ...]) -> object:
     for step in steps:
         value = value.get(step) if isinstance(value, dict) else value[step]
     return value

@@ -24,7 +24,7 @@ _LEFT_OUT = object()
 
 
 def select(
-    description: Any, host: str, path: str = "", directors: Sequence[str] = ()
+    description: object, host: str, path: str = "", directors: Sequence[str] = ()
 ) -> tuple[Any, list[PathFinding], dict[str, str]]:
     """(the description with the values of `host`, findings, the original path of each list item that moved).
 
@@ -35,7 +35,7 @@ def select(
     return ({} if selected is _LEFT_OUT else selected), selection.findings, selection.places
 
 
-def router_defaults(router: dict[str, Any], position: int) -> dict[str, Any]:
+def router_defaults(router: dict[str, object], position: int) -> dict[str, object]:
     """The state and priority of a virtual router on the director at this position, counted from 0.
 
     nopreempt and preempt_delay have no effect with state MASTER, so all directors start as BACKUP with them.
@@ -51,7 +51,7 @@ class _Selection:
         self.findings: list[PathFinding] = []
         self.places: dict[str, str] = {}
 
-    def value(self, item: Any, path: str, new_path: str) -> Any:
+    def value(self, item: object, path: str, new_path: str) -> object:
         """The item for this host. path: its place in the description. new_path: its place in the result."""
         if isinstance(item, dict):
             if BY_DIRECTOR in item:
@@ -65,7 +65,7 @@ class _Selection:
             return {key: part for key, part in values.items() if part is not _LEFT_OUT}
         if not isinstance(item, (list, tuple)):
             return item
-        remaining: list[Any] = []
+        remaining: list[object] = []
         for number, part in enumerate(item):
             old, new = f"{path}[{number}]", f"{new_path}[{len(remaining)}]"
             selected = self.value(part, old, new)
@@ -75,7 +75,7 @@ class _Selection:
                     self.places.setdefault(new, old)
         return remaining
 
-    def _own(self, item: dict[str, Any], path: str, new_path: str) -> Any:
+    def _own(self, item: dict[str, object], path: str, new_path: str) -> object:
         values, path = item[BY_DIRECTOR], join(path, BY_DIRECTOR)
         if len(item) > 1 or not isinstance(values, dict):
             message = f"{BY_DIRECTOR} must be the only key here, with a mapping of directors to values"

@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import re
 from functools import cache
-from typing import Any, Callable
+from typing import Callable
 
 from ..findings import ERROR, WARNING, InvalidValue
 from ..kinds import scalars
@@ -98,7 +98,7 @@ def false_default(word: str, opposite: str) -> InvalidValue:
     return _warning(f"false only leaves {word} out, which does not switch it off", f"write {opposite}: true")
 
 
-def misleading(kind: scalars.Kind, item: object, accepts: Callable[[Any], bool]) -> InvalidValue | None:
+def misleading(kind: scalars.Kind, item: object, accepts: Callable[[object], bool]) -> InvalidValue | None:
     """The warning for a text that does not mean what it seems to say, or None. accepts: whether a value is valid."""
     if not isinstance(item, str):
         return None
@@ -152,7 +152,7 @@ def split_endpoint(text: str) -> tuple[str, str | None]:
     return (match[1] or match[2] or match[4], match[3] or match[5]) if match else (text, None)
 
 
-def with_port_apart(block: dict[str, Any]) -> dict[str, Any]:
+def with_port_apart(block: dict[str, object]) -> dict[str, object]:
     """The block with the port of its `address` as `port`. It is unchanged if it has another port already."""
     address = block.get("address")
     if not isinstance(address, str):
@@ -174,7 +174,7 @@ def is_by_name(block: type, item: object) -> bool:
     return keys.isdisjoint(item) and all(part is None or isinstance(part, dict) for part in item.values())
 
 
-def by_name(block: type, item: dict[Any, Any]) -> InvalidValue:
+def by_name(block: type, item: dict[object, object]) -> InvalidValue:
     """The error for such a mapping."""
     examples = []
     for name in map(str, list(item)[:2]):
@@ -193,6 +193,6 @@ def _key_for_name(heads: tuple[str, ...], name: str) -> str:
     return "" if "fwmark" in heads else "host"
 
 
-def as_list(item: Any) -> list[Any]:
+def as_list(item: object) -> list[object]:
     """The items of a list. One value stands for a list of it."""
     return list(item) if isinstance(item, (list, tuple)) else [] if item is None else [item]

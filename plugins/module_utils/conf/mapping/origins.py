@@ -13,7 +13,7 @@ those in messages and help texts, are replaced by paths with the keys of the map
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ..kinds.fields import head_names
 from ..model.spec import BLOCK, LISTED, MEMBERS, NAMES, Entry, spec
@@ -85,7 +85,7 @@ class _Walk:
         self.places, self.reader = places, reader
         self.lines: dict[int, Origin] = {}
 
-    def block(self, value: Any, nodes: list[Node], path: str) -> None:
+    def block(self, value: object, nodes: list[Node], path: str) -> None:
         of: type = type(value)
         words, keys = spec(of).words, self.reader.keys.get(id(value), {})
         counts: dict[str, int] = {}
@@ -98,7 +98,7 @@ class _Walk:
             key_path = f"{path}.{key}" if path else key
             self._keyword(entry, node, value, key_path, number)
 
-    def _keyword(self, entry: Entry, node: Node, value: Any, path: str, number: int) -> None:
+    def _keyword(self, entry: Entry, node: Node, value: object, path: str, number: int) -> None:
         items: list[Node] = node[2] or []
         if entry.mode in (BLOCK, MEMBERS):
             inner = getattr(value, entry.attribute)
@@ -123,7 +123,7 @@ class _Walk:
         self.lines[self.places.line(node[1])[1]] = Origin(path, words or ())
 
 
-def _heads(block: Any, text: str, path: str) -> tuple[str, ...]:
+def _heads(block: object, text: str, path: str) -> tuple[str, ...]:
     """The paths of the words on the first line of a block. Its keyword has the path of the block."""
     of: type = type(block)
     names = [name for name in head_names(of) if name != "members"]

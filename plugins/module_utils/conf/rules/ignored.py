@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..findings import WARNING, Finding
 from ..kinds.blocks import Block
@@ -31,8 +31,8 @@ def ignored(document: Document, path: str) -> list[Finding]:
     return list(findings.values())
 
 
-def _set_keywords(block: Any, where: str) -> Iterator[tuple[str, Keyword]]:
-    kind = block.__class__
+def _set_keywords(block: object, where: str) -> Iterator[tuple[str, Keyword]]:
+    kind: type = type(block)
     own = vars(block)
     for keyword in _marked(kind):
         value = own.get(keyword.attribute)
@@ -44,8 +44,9 @@ def _set_keywords(block: Any, where: str) -> Iterator[tuple[str, Keyword]]:
             yield from _set_keywords(one, f"{' '.join([word, *_title(one)])}: ")
 
 
-def _title(block: Any) -> list[str]:
-    return [str(value) for name in head_names(block.__class__) if isinstance(value := getattr(block, name), (str, int))]
+def _title(block: object) -> list[str]:
+    kind: type = type(block)
+    return [str(value) for name in head_names(kind) if isinstance(value := getattr(block, name), (str, int))]
 
 
 @cache
