@@ -7,7 +7,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -33,8 +33,6 @@ _METHODS = {"NAT": 1, "DR": 2, "TUN": 3}
 _TUNNELS = {"ipip": 1, "gue": 2, "gre": 3}
 _CHECKSUMS = {"nocsum": 1, "csum": 2, "remcsum": 3}
 _MILLION = 1000000
-
-_Row = TypeVar("_Row")
 
 
 class Virtual(NamedTuple):
@@ -100,10 +98,10 @@ def _tunnel(method: model.Forwarding, part: str) -> int | None:
     return None if kind == "ipip" else _CHECKSUMS[method.checksum or "nocsum"]
 
 
-def _numbers(columns: Sequence[tuple[int, Kind, str]], counted: Callable[[_Row], Counters]) -> tuple[Column, ...]:
+def _numbers(columns: Sequence[tuple[int, Kind, str]], counted: Callable[[Any], Counters]) -> tuple[Column, ...]:
     """Columns of IPVS counters: a name with < gives the lower 32 bits, one with > the upper ones."""
 
-    def read(row: _Row, name: str) -> int:
+    def read(row: object, name: str) -> int:
         value: int = getattr(counted(row), name.rstrip("<>"))
         return value >> 32 if name.endswith(">") else value & 0xFFFFFFFF if name.endswith("<") else value
 

@@ -344,7 +344,7 @@ def free_vrids(view: View) -> str:
     return _free(view["adverts"])
 
 
-def _free(senders: Sequence[AdvertRow]) -> str:
+def _free(senders: Sequence[Speaker | AdvertRow]) -> str:
     used = {row["vrid"] for row in senders}
     return ", ".join(str(vrid) for vrid in [v for v in range(1, 256) if v not in used][:3])
 

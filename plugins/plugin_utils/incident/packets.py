@@ -25,8 +25,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import (
 if TYPE_CHECKING:
     from types import ModuleType
 
-    from scapy.packet import Packet as Layer
-    from scapy.utils import RawPcapReader
 
 MAX_FRAMES = 30_000
 """The largest number of different frames that are read of one file. scapy reads about 2,000 in a second."""
@@ -135,7 +133,7 @@ def read(data: bytes, since: float, until: float, ahead: float = 0.0) -> Read:
     return Read(sorted(packets, key=lambda one: one.at), min(times, default=0.0), max(times, default=0.0), cut)
 
 
-def _place(frames: RawPcapReader, about: Any) -> tuple[float, int]:
+def _place(frames: Any, about: Any) -> tuple[float, int]:
     """(the time of a frame, the number of its link layer), from what scapy has of both kinds of files."""
     if hasattr(about, "tshigh"):
         return ((about.tshigh << 32) + about.tslow) / about.tsresol, about.linktype
@@ -163,9 +161,9 @@ def _scapy() -> ModuleType:
         raise CaptureError("the controller has no scapy; install it with: pip install scapy") from error
 
 
-def of_frame(frame: Layer) -> Packet | None:
+def of_frame(frame: Any) -> Packet | None:
     """The message in a frame that scapy has parsed, with the time 0. None for all others."""
-    layers: dict[str, Layer] = {}
+    layers: dict[str, Any] = {}
     layer = frame
     while layer:
         layers[type(layer).__name__] = layer
@@ -187,7 +185,7 @@ def of_frame(frame: Layer) -> Packet | None:
     return None
 
 
-def _advert(mac: str, network: Layer, advert: Layer, sealed: bool) -> Advert:
+def _advert(mac: str, network: Any, advert: Any, sealed: bool) -> Advert:
     rest = bytes(advert.payload)
     if sealed:
         guard = "AH"
@@ -200,13 +198,13 @@ def _advert(mac: str, network: Layer, advert: Layer, sealed: bool) -> Advert:
     return Advert(*head, interval, tuple(str(one) for one in advert.addrlist), guard)
 
 
-def _arp(message: Layer | None) -> Holder | None:
+def _arp(message: Any) -> Holder | None:
     if message is None or message.psrc == "0.0.0.0":
         return None
     return Holder(0.0, str(message.psrc), str(message.hwsrc), message.psrc == message.pdst)
 
 
-def _neighbor(mac: str, network: Layer, layers: Mapping[str, Layer]) -> Holder | None:
+def _neighbor(mac: str, network: Any, layers: Mapping[str, Any]) -> Holder | None:
     """RFC 4861, 4.3 and 4.4."""
     advertisement = layers.get("ICMPv6ND_NA")
     if advertisement is not None:

@@ -65,14 +65,14 @@ def test_the_text_says_what_the_picture_shows():
         d2.log(second + 5, events.SERVER_UP, "192.0.2.11:80", SERVICE)
     told = report.report({"d1": d1.answer(), "d2": d2.answer()}, {}, BEGIN, BEGIN + 600)
     near, whole = drawing.pictures(told)
-    assert near["said"] == [
+    assert near["sentences"] == [
         f"Master of {VIP}: d1 until {clock(BEGIN + 100)}; d2 from {clock(BEGIN + 103.6)}.",
         f"192.0.2.11:80 was down 2 times, first at {clock(BEGIN + 110)}.",
     ]
     text = Page(page.page(told)).text
     for picture in (near, whole):
-        assert all(sentence in text for sentence in picture["said"])
-        shown = " ".join(picture["said"])
+        assert all(sentence in text for sentence in picture["sentences"])
+        shown = " ".join(picture["sentences"])
         assert all(word in shown for lane in picture["lanes"] for word in lane["label"].split() if word[0].isdigit())
 
 
