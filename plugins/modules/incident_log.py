@@ -92,18 +92,21 @@ import json
 import os
 import time
 import zlib
+from typing import TYPE_CHECKING
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.incident import (
     capture_io,
     changes_io,
-    host_log,
     journal,
     journal_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import observe
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.incident.host_log import HostLog
 
 BOOT = "/proc/sys/kernel/random/boot_id"
 
@@ -149,7 +152,7 @@ def main() -> None:
         bounds.left_out.append("lines that only root may read: the play runs without become")
     texts, served = changes_io.texts(params["path"]), changes_io.document(params["path"])
     hide = changes_io.make_masker(texts, served)
-    log: host_log.HostLog = {
+    log: HostLog = {
         "now": now,
         "entries": journal.without_secrets(entries, hide),
         "kernel": journal.without_secrets(kernel, hide),
