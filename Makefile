@@ -59,8 +59,9 @@ interop: setup         # our agent on one segment with keepalived, and with FRR 
 	@LVS_INTEROP=$(CURDIR)/docs/interop.md python -m pytest -q tests/lab/vrrp/test_vrrp_interop.py
 	@LVS_INTEROP_FRR=$(CURDIR)/docs/interop-frr.md python -m pytest -q tests/lab/interop/test_vrrp_frr.py
 
-bench: setup           # beside keepalived and ipvsadm, interleaved, in one run; for a quiet machine
-	@for each in tests/bench/*_*.py; do echo "== $$each"; python $$each || exit 1; done
+bench: setup           # beside keepalived and HAProxy on a quiet machine; writes docs/benchmarks.md (25 minutes); BENCH=--help
+	@tools/setup newkernel
+	@cd tests && python -m bench.report $(BENCH)
 
 fuzz: setup            # a million mutated keepalived.conf: no traceback, nothing slow (hours)
 	@PYTHONPATH=agent:$$(python conftest.py) python tests/unit/conf/mutate.py 1000000

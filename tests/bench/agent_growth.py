@@ -61,25 +61,6 @@ def asked(path: str) -> bytes:
         return bytes(answer)
 
 
-def processes(pid: int) -> dict[str, float]:
-    """Resident and proportional memory of an agent's processes, MB: the largest, and the sum of all shares."""
-    sizes, shares = [], []
-    for entry in Path("/proc").glob("[0-9]*"):
-        try:
-            if int((entry / "stat").read_text().rpartition(")")[2].split()[3]) != pid:
-                continue
-            rollup = (entry / "smaps_rollup").read_text()
-        except (OSError, ValueError, IndexError):
-            continue
-        words = {line.split(":")[0]: int(line.split()[1]) / 1024 for line in rollup.splitlines()[1:]}
-        sizes.append(words["Rss"])
-        shares.append(words["Pss"])
-    return {
-        "memory of the largest process, MB": max(sizes),
-        "memory of all of them, shared parts once, MB": sum(shares),
-    }
-
-
 def gaps(witness: Witness, source: str) -> list[float]:
     """Milliseconds between adverts since the last time."""
     times = [seen.at for seen in witness.take() if seen.kind == "advert" and seen.who == source]
@@ -141,7 +122,6 @@ def size(servers: int, rounds: int, seconds: float, director: Director, witness:
     )
     for what, work in works:
         figures[what] = statistics.median(timed(lambda work=work, n=n: work(n)) for n in range(rounds))
-    figures.update(processes(director.program.pid))
     witness.take()
     end, count = time.monotonic() + seconds, 0
     while time.monotonic() < end:

@@ -24,6 +24,8 @@ import tempfile
 import time
 from pathlib import Path
 
+from report.figures import Headline, show
+
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTORS_PYTHON = "/usr/bin/python3"
 BODY = b"x" * 1000
@@ -119,6 +121,18 @@ def measure(engine: str, kind: str, options: argparse.Namespace, shim: str, coun
     return used / checks * 10_000, checks / took
 
 
+def print_medians(figures: dict[tuple[str, str], list[tuple[float, float]]]) -> None:
+    import stage  # not in the process that is measured
+
+    rows = []
+    for kind, name in (("TCP", "TCP_CHECK"), ("HTTP", "HTTP_GET with a digest")):
+        mine, other = (statistics.median(one[0] for one in figures[kind, engine]) for engine in stage.ENGINES)
+        rows.append((name, f"{mine:.3f}", f"{other:.3f}", f"{mine / other:.2f}"))
+        if kind == "HTTP":
+            show(Headline("processor time for 10,000 HTTP checks", mine, other, "s"))
+    print(stage.table(("check", "lvs-agent, s", "keepalived, s", "agent / keepalived"), rows))
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--servers", type=int, default=1000)
@@ -154,9 +168,7 @@ def main() -> int:
                         f"round {number + 1} {kind:4} {engine:10} {figure[0]:.3f} s per 10,000, {figure[1]:.0f} checks/s",
                         flush=True,
                     )
-    for kind in ("TCP", "HTTP"):
-        mine, other = (statistics.median(f[0] for f in figures[kind, engine]) for engine in ("lvs-agent", "keepalived"))
-        print(f"{kind:4} lvs-agent {mine:.3f} s, keepalived {other:.3f} s per 10,000 checks: ratio {mine / other:.2f}")
+    print_medians(figures)
     return 0
 
 

@@ -22,6 +22,7 @@ from pathlib import Path
 import conf_read
 import packaged
 import stage
+from report.figures import Headline, show
 
 SMALL = stage.configuration(stage.Timing(3, 1.0), 100) + conf_read.text(2, 1).partition("}\n")[2]
 
@@ -30,6 +31,7 @@ def main() -> None:
     """All commands in turns."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=11)
+    parser.add_argument("--servers", type=int, default=10_000, help="in the large file")
     options = parser.parse_args()
     if "BENCH_INSIDE" not in os.environ:
         os.environ["BENCH_INSIDE"] = "1"
@@ -41,13 +43,13 @@ def main() -> None:
         agent = packaged.agent(folder / "agent")
         small, large = folder / "small.conf", folder / "large.conf"
         small.write_text(SMALL)
-        large.write_text(conf_read.text(10_000, 1000))
+        large.write_text(conf_read.text(options.servers, options.servers // 10))
         nowhere = ("--socket", str(folder / "none.sock"))
         commands = {
             "check, small file": (agent, "check", str(small)),
             "keepalived -t, small file": ("keepalived", "-t", "-f", str(small)),
-            "check, 10,000 real servers": (agent, "check", str(large)),
-            "keepalived -t, 10,000 real servers": ("keepalived", "-t", "-f", str(large)),
+            f"check, {options.servers:,} real servers": (agent, "check", str(large)),
+            f"keepalived -t, {options.servers:,} real servers": ("keepalived", "-t", "-f", str(large)),
             "status": (agent, "status", *nowhere),
             "drain": (agent, "drain", *nowhere),
             "ipvs list": (agent, "ipvs", "list"),
@@ -60,6 +62,8 @@ def main() -> None:
                 taken[name].append((time.perf_counter() - begun) * 1000)
     rows = [(name, f"{statistics.median(times):.0f}", f"{min(times):.0f}") for name, times in taken.items()]
     print(stage.table(("command", "median, ms", "least, ms"), rows))
+    medians = (statistics.median(taken[f"{name}, small file"]) for name in ("check", "keepalived -t"))
+    show(Headline("checking a small file", *medians, "ms"))
 
 
 if __name__ == "__main__":

@@ -3,17 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """10,000 servers beside Debian's keepalived, in turns, in one guest with real ip_vs.
 
-    tests/bench/ipvs_scale.py [RUNS [SERVERS]]
+    tests/bench/ipvs_scale.py [--sizes 1000,10000] [--rounds 1] [--reloads 5] [--deaths 2]
 
-Ten servers to a virtual server, each with a TCP_CHECK that answers. Per engine and run, in a namespace of its own:
-start to full table, one changed weight by HUP to the kernel, a server dying to its removal, resident memory, and a
-second start, for which the agent has a prepared table. The agent is installed as a play installs it.
-For the agent also what load, dump, status and reload cost at a tenth of the servers, so that a quadratic step shows.
+Ten servers to a virtual server, each with a TCP_CHECK that answers. For each engine and size, in a namespace of its own:
+start to full table, one changed weight by HUP to the kernel, a server's death to its removal, the stop, and a second
+start, for which the agent has a stored table. The agent is installed as a play installs it.
 """
 
 from __future__ import annotations
 
-import os
+import argparse
+import itertools
 import signal
 import socket
 import statistics
@@ -23,19 +23,14 @@ import threading
 import time
 from pathlib import Path
 
-import packaged
+import stage
+from report.figures import Headline, Target, show
+from stage import ENGINES, ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "agent"), str(ROOT / "tests" / "lab" / "support"), str(ROOT / ".ansible" / "collections")]
-DEATHS = 6
 AGENT = ("env", f"PYTHONPATH={ROOT / 'agent'}:{ROOT / '.ansible' / 'collections'}", sys.executable, "-m", "lvs_agent")
-INSTALLED = "/run/agent/lvs-agent"
-FLOORS = {
-    "Python starts and ends": "pass",
-    "Python starts and imports the file's parser": "sys.path.insert(0, '/run/agent'); "
-    "import ansible_collections.lvs.cluster.plugins.module_utils.conf",
-}
-"""What no start of the agent can be faster than: with a prepared table, and with a new file."""
+RELOAD = "one changed weight by HUP"
+RELOAD_PATIENCE = 15
+"""Seconds after which no further reload is begun."""
 
 
 def place(number: int) -> str:
@@ -78,20 +73,7 @@ def listen(host, port: int) -> socket.socket:
     return listener
 
 
-def memory(pid: int) -> float:
-    """The largest resident set of a process and its children, MB."""
-    found = []
-    for entry in Path("/proc").glob("[0-9]*"):
-        try:
-            status = (entry / "status").read_text()
-        except OSError:
-            continue
-        if int(entry.name) == pid or f"PPid:\t{pid}\n" in status:
-            found += [int(line.split()[1]) / 1024 for line in status.splitlines() if line.startswith("VmRSS")]
-    return max(found)
-
-
-def until(condition, limit: float = 120.0, every: float = 0.01) -> float:
+def until(condition, limit: float = 120.0, every: float = 0.005) -> float:
     start = time.monotonic()
     while time.monotonic() - start < limit:
         if condition():
@@ -105,26 +87,14 @@ def command(engine: str, folder: Path) -> tuple[str, ...]:
     conf = str(folder / "keepalived.conf")
     if engine == "keepalived":
         return ("keepalived", "-C", "-n", "-f", conf, "-p", f"{folder}/1", "-c", f"{folder}/2")
-    return (INSTALLED, "run", "-C", "-n", "-f", conf, "--socket", f"{folder}/control.sock")
+    return (stage.installed(), "run", "-C", "-n", "-f", conf, "--socket", f"{folder}/control.sock")
 
 
-def commands(folder: Path) -> dict[str, tuple[str, ...]]:
-    """What is timed while the agent runs."""
-    python = ("/usr/bin/python3", "-ISB", "-c")
-    return {
-        "status": (INSTALLED, "status", "--json", "--socket", f"{folder}/control.sock"),
-        "dump": (INSTALLED, "dump", str(folder / "keepalived.conf")),
-        **{what: (*python, f"import sys, posix; {code}; posix._exit(0)") for what, code in FLOORS.items()},
-    }
-
-
-def one(engine: str, servers: int, times: dict[str, list[float]], run: int) -> None:
-    from netns import Host
-
+def one(engine: str, servers: int, options: argparse.Namespace, times: stage.Figures, run: int) -> None:
     from lvs_agent.ipvs.netlink_io import Ipvs
     from lvs_agent.ipvs.table import ServiceKey
 
-    host = Host(f"{engine[:4]}{servers}x{run}")
+    host = stage.Host(f"{engine[:4]}{servers}x{run}")
     folder = Path("/run") / host.name
     folder.mkdir()
     conf = folder / "keepalived.conf"
@@ -138,7 +108,7 @@ def one(engine: str, servers: int, times: dict[str, list[float]], run: int) -> N
     final = ServiceKey(2, 6, f"10.{last // 250}.{last % 250}.1", 80)
 
     def note(what: str, value: float) -> None:
-        times.setdefault(f"{servers:>6} {what:<44} {engine}", []).append(value)
+        times.setdefault((what, servers, engine), []).append(value)
 
     def weights(key: ServiceKey) -> dict[str, int]:
         return {d.address: d.weight for entry in ipvs.dump([key]).values() for d in entry.destinations}
@@ -149,30 +119,25 @@ def one(engine: str, servers: int, times: dict[str, list[float]], run: int) -> N
     filling = time.monotonic()
     until(lambda: len(weights(final)) == 10)
     full = time.monotonic()
-    note("start to full table, ms", (full - begun) * 1000)
-    note("of it programming, ms", (full - filling) * 1000)
+    note("start to full table, new file", (full - begun) * 1000)
+    note("first service to full table, new file", (full - filling) * 1000)
     time.sleep(4)
-    note("memory of the largest process, MB", memory(program.pid))
-    for weight in (5, 6, 7):
+    end = time.monotonic() + RELOAD_PATIENCE
+    for weight in itertools.takewhile(lambda _weight: time.monotonic() < end, range(5, 5 + options.reloads)):
         conf.write_text(configuration(servers, weight))
         program.send_signal(signal.SIGHUP)
-        note("one weight by HUP to the kernel, ms", until(lambda weight=weight: weights(first)[place(0)] == weight))
+        note(RELOAD, until(lambda weight=weight: weights(first)[place(0)] == weight))
         time.sleep(2)
-    for _death in range(DEATHS):
+    for _death in range(options.deaths):
         dying.shutdown(socket.SHUT_RDWR)
         dying.close()
-        note("a server's death to its removal, ms", until(lambda: len(weights(final)) == 9, 30))
+        note("a server's death to its removal", until(lambda: len(weights(final)) == 9, 30))
         dying = listen(host, 81)
         until(lambda: len(weights(final)) == 10, 30)
-    if engine == "agent":
-        for what, words in commands(folder).items():
-            start = time.monotonic()
-            host.run(*words)
-            note(f"{what}, ms", (time.monotonic() - start) * 1000)
     start = time.monotonic()
     host.stop(program, limit=60)
-    note("stop, ms", (time.monotonic() - start) * 1000)
-    note("second start to full table, ms", again(host, engine, folder, lambda: len(weights(final)) == 10))
+    note("stop", (time.monotonic() - start) * 1000)
+    note("start to full table, unchanged file", again(host, engine, folder, lambda: len(weights(final)) == 10))
     ipvs.close()
     host.close()
 
@@ -183,40 +148,39 @@ def again(host, engine: str, folder: Path, full) -> float:
     program = host.start(*command(engine, folder), log=f"{folder}/log")
     until(full)
     taken = (time.monotonic() - begun) * 1000
-    time.sleep(4)
+    time.sleep(2)
     host.stop(program, limit=60)
     return taken
 
 
-def measure(runs: int, servers: int) -> None:
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--sizes", type=stage.parse_numbers, default=[1000, 10_000], help="an ordinary and a large one")
+    parser.add_argument("--rounds", type=int, default=1)
+    parser.add_argument("--reloads", type=int, default=5)
+    parser.add_argument("--deaths", type=int, default=2)
+    options = parser.parse_args()
+    stage.in_guest(60 + 500 * options.rounds, "1G")
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr"], check=True)
-    Path("/proc/sys/net/core/somaxconn").write_text("4096")
-    Path(INSTALLED).parent.mkdir()
-    packaged.agent(Path(INSTALLED).parent)
-    times: dict[str, list[float]] = {}
-    for run in range(runs):
-        for size in (servers // 10, servers):
-            for engine in ("agent", "keepalived"):
-                one(engine, size, times, run)
-                print(f"run {run + 1}: {engine} with {size} servers done", flush=True)
-    print(f"medians of {runs} runs (p99 is the largest of {DEATHS * runs} deaths)")
-    for what in sorted(times):
-        values = times[what]
-        print(f"  {what:<64} {statistics.median(values):9.1f}  ({min(values):.1f} to {max(values):.1f})")
-
-
-def main() -> int:
-    """On the machine start a guest, in the guest measure."""
-    runs, servers = (*sys.argv[1:], *("1", "10000")[len(sys.argv) - 1 :])[:2]
-    if "LAB" in os.environ:
-        measure(int(runs), int(servers))
-        return 0
-    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # a guest is much slower when it is spread over processors
-    runner = ROOT / "tests" / "lab" / "uml" / "uml-run"
-    limit = str(60 + 240 * int(runs))
-    words = ["-t", limit, "-m", "1G", "-C", str(ROOT), "--", sys.executable, __file__, runs, servers]
-    return subprocess.call([str(runner), *words])
+    stage.installed()  # not within the first start
+    times: stage.Figures = {}
+    for run, size, engine in itertools.product(range(options.rounds), options.sizes, ENGINES):
+        one(engine, size, options, times, run)
+    medians = {
+        (what, size): [statistics.median(times[what, size, engine]) for engine in ENGINES]
+        for what in dict.fromkeys(key[0] for key in times)
+        for size in options.sizes
+    }
+    rows = [
+        (what, f"{size:,}", f"{ours:,.0f}", f"{theirs:,.0f}", f"{ours / theirs:.2f}")
+        for (what, size), (ours, theirs) in medians.items()
+    ]
+    print(stage.table(("time", "servers", "lvs-agent, ms", "keepalived, ms", "agent / keepalived"), rows))
+    for size, limit in ((options.sizes[0], 1.5), (options.sizes[-1], 1)):
+        what, (ours, theirs) = f"a changed weight with {size:,} servers", medians[RELOAD, size]
+        show(Headline(what, ours, theirs, "ms"))
+        show(Target(what, ours / theirs, limit, "times keepalived's", strict=limit == 1))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

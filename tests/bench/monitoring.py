@@ -25,7 +25,6 @@ stage.inside()
 from monitored_director import KEEPALIVED, Watched  # noqa: E402 - as above
 from netns import wait  # noqa: E402 - after the namespaces are made
 
-TICK = os.sysconf("SC_CLK_TCK")
 PORT = 9650
 
 
@@ -91,8 +90,7 @@ def memory(folders: list[Path]) -> float:
 
 def used(folders: list[Path]) -> float:
     """Seconds of processor time of these processes until now."""
-    fields = [(each / "stat").read_text().rpartition(")")[2].split() for each in folders]
-    return sum(int(each[11]) + int(each[12]) for each in fields) / TICK
+    return sum(time.clock_gettime(~int(each.name) << 3 | 2) for each in folders)  # as clock_getcpuclockid(3)
 
 
 def measure(each: Watched, kind: Kind, options: argparse.Namespace) -> list[str]:
@@ -130,7 +128,7 @@ def main() -> None:
     together = Kind(
         "\n".join(kind.lines for kind in KINDS.values()), lambda one: [kind.ask(one) for kind in KINDS.values()]
     )
-    print("| switched on | processes | memory, MB | processor time of a quiet minute, s | of one question, ms |")
+    print("| switched on | processes | memory, MB | processor time of a quiet minute, s | of one request, ms |")
     print("| --- | --- | --- | --- | --- |")
     for name, kind in {**KINDS, "all": together}.items():
         print(f"| {name} | " + " | ".join(measure(each, kind, options)) + " |", flush=True)

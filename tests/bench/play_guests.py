@@ -24,7 +24,7 @@ from cluster import Cluster  # noqa: E402
 from pages import changes  # noqa: E402
 
 
-def play(cluster: Cluster, checkout: Path, weight: int) -> str:
+def play(cluster: Cluster, checkout: Path, weight: int) -> tuple[str, ...]:
     """One run: its time, the controller's processor time, and the hosts that changed."""
     playbook = "playbooks/site.yml"
     if checkout.name == "stock":
@@ -45,20 +45,22 @@ def play(cluster: Cluster, checkout: Path, weight: int) -> str:
         raise SystemExit(done.stdout[-3000:] + done.stderr[-2000:])
     changed = sum(count > 0 for count in changes(done.stdout).values())
     used = sum(os.times()[2:4]) - before
-    return f"{time.monotonic() - began:6.1f} s; controller's processor {used:5.1f} s; {changed} hosts changed"
+    return f"{time.monotonic() - began:.1f}", f"{used:.1f}", str(changed)
 
 
 def main() -> None:
     """Each checkout in turn."""
+    print("| playbook | play | duration, s | controller's processor time, s | changed hosts |\n" + "| --- " * 5 + "|")
     for checkout in [Path(word) for word in sys.argv[1:]] or [ROOT]:
         with tempfile.TemporaryDirectory() as folder:
             cluster = Cluster.up(Path(folder, "lab"))
             try:
                 for name in ("r1", "r2"):
                     cluster.ssh(name, "systemctl start web")
-                print(checkout, flush=True)
-                for what, weight in (("first", 1), ("unchanged", 1), ("a weight", 2)):
-                    print(f"  {what:10}{play(cluster, checkout.resolve(), weight)}", flush=True)
+                label = "site.yml" if checkout.resolve() == ROOT else str(checkout)
+                for what, weight in (("first", 1), ("unchanged", 1), ("a changed weight", 2)):
+                    cells = (label, what, *play(cluster, checkout.resolve(), weight))
+                    print(f"| {' | '.join(cells)} |", flush=True)
             finally:
                 cluster.down()
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the VRRP benchmarks share: namespaces of their own, directors of either engine, and a witness on the segment.
+"""What the benchmarks share: namespaces or a guest of their own, directors of either engine, and a witness on the segment.
 
 The witness is a process at real-time priority with a packet socket: adverts, announcements and echo replies with the
 kernel's time stamps, so that its own lateness is in no figure.
@@ -50,6 +50,23 @@ def inside() -> None:
         command[0],
         [*command, "--propagation", "private", "sh", "-c", PRIVATE, "sh", sys.executable, *sys.argv],
     )
+
+
+def in_guest(limit: float, memory: str = "512M", kernel: str = "") -> None:
+    """Run this program again in a guest with ip_vs, unless it is there already. kernel: a folder of .cache/kernels."""
+    if "LAB" in os.environ:
+        return
+    print(machine(), flush=True)
+    packaged.build()
+    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})  # a guest is much slower when it is spread over processors
+    command = [str(ROOT / "tests" / "lab" / "uml" / "uml-run"), "-t", str(int(limit)), "-m", memory]
+    command += ["-k", str(ROOT / ".cache" / "kernels" / kernel)] if kernel else []
+    os.execv(command[0], [*command, "--", sys.executable, *sys.argv])
+
+
+def parse_numbers(text: str) -> list[int]:
+    """The value of an option such as `--sizes 100,1000`."""
+    return [int(each) for each in text.split(",")]
 
 
 def machine() -> str:
@@ -121,18 +138,20 @@ class Director:
         self.folder.mkdir()
         self.program: subprocess.Popen[bytes] | None = None
 
-    def start(self, engine: str, text: str) -> None:
-        """Run an engine with this file."""
+    def start(self, engine: str, text: str, *, checks: bool = False, prefix: tuple[str, ...] = ()) -> None:
+        """Run an engine with this file. checks: also its virtual servers. prefix: a command that runs it."""
+        only = [] if checks else ["-P"]
         conf = self.folder / "keepalived.conf"
         conf.write_text(text)
         if engine == "lvs-agent":
-            command = [installed(), "run", "-n", "-l", "-P", "-f", str(conf)]
+            command = [installed(), "run", "-n", "-l", *only, "-f", str(conf)]
             command += ["--socket", str(self.folder / "control.sock")]
         else:
             pids = ["-p", str(self.folder / "pid"), "-r", str(self.folder / "vrrp.pid")]
-            command = ["keepalived", "-n", "-l", "-P", "-f", str(conf), *pids]
+            pids += ["-c", str(self.folder / "checkers.pid")]
+            command = ["keepalived", "-n", "-l", *only, "-f", str(conf), *pids]
         (self.folder / "log").write_text("")
-        self.program = self.host.start(*command, log=str(self.folder / "log"))
+        self.program = self.host.start(*prefix, *command, log=str(self.folder / "log"))
 
     def stop(self, signum: int = signal.SIGTERM) -> None:
         """End it: gracefully, or everything of it at once; what it may have left is taken away by `clean`."""
@@ -145,7 +164,7 @@ class Director:
     def ended(self) -> None:
         """Wait for its end."""
         if self.program is not None:
-            self.program.wait(10)
+            self.program.wait(60)
             self.host.programs.remove(self.program)
             self.program = None
 
@@ -159,17 +178,23 @@ class Director:
         if left:
             self.host.batch(*(f"addr del {each} dev eth0" for each in left))
 
-    def cpu(self) -> float:
-        """Seconds of processor that everything of its session has used."""
-        if self.program is None:
-            return 0.0
-        total = 0
-        for entry in Path("/proc").glob("[0-9]*"):
+    def list_processes(self) -> dict[Path, list[str]]:
+        """The processes of its session: their folders in /proc, and the fields of `stat` after the name."""
+        found = {}
+        for entry in Path("/proc").glob("[0-9]*") if self.program else ():
             with suppress(OSError, ValueError, IndexError):
                 fields = (entry / "stat").read_text().rpartition(")")[2].split()
                 if int(fields[3]) == self.program.pid:
-                    total += int(fields[11]) + int(fields[12])
-        return total / os.sysconf("SC_CLK_TCK")
+                    found[entry] = fields
+        return found
+
+    def cpu(self) -> float:
+        """Seconds of processor that everything of its session has used."""
+        total = 0.0
+        for folder in self.list_processes():
+            with suppress(OSError):
+                total += time.clock_gettime(~int(folder.name) << 3 | 2)  # as clock_getcpuclockid(3): ticks are coarse
+        return total
 
     def log(self) -> str:
         """The end of what it said."""
@@ -190,7 +215,7 @@ class Seen:
 
 
 class Witness:
-    """Sees everything on the segment; pings an address every `every` seconds while told to."""
+    """Sees everything on a device, or on all with the name ''; pings an address every `every` seconds while told to."""
 
     def __init__(self, host: Host, device: str = "eth0") -> None:
         self._pipe, theirs = multiprocessing.Pipe()
@@ -223,7 +248,8 @@ def _witness(pipe: multiprocessing.connection.Connection, host: Host, device: st
     link.setsockopt(socket.SOL_SOCKET, _RCVBUFFORCE, 64 << 20)
     link.setsockopt(socket.SOL_SOCKET, _TIMESTAMPNS, 1)
     link.setsockopt(263, _IGNORE_OUTGOING, 1)  # SOL_PACKET
-    link.bind((device, 0))
+    if device:
+        link.bind((device, 0))
     echo.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)  # the packet socket sees the replies
     seen: list[tuple[float, str, str, int, int]] = []
     target, every, due, sequence = "", 0.0, 0.0, 0
@@ -282,6 +308,19 @@ def _echo(sequence: int) -> bytes:
     total = 0x0800 + 0x1234 + sequence
     total = (total & 0xFFFF) + (total >> 16)
     return struct.pack("!BBHHH", 8, 0, ~total & 0xFFFF, 0x1234, sequence)
+
+
+def keep_busy(count: int) -> list[multiprocessing.Process]:
+    """Start so many processes that compute until they are terminated, or the benchmark ends."""
+
+    def compute() -> None:
+        while True:
+            pass
+
+    processes = [multiprocessing.Process(target=compute, daemon=True) for _each in range(count)]
+    for process in processes:
+        process.start()
+    return processes
 
 
 def real_time(priority: int) -> None:

@@ -20,6 +20,7 @@ import sys
 import time
 
 import stage
+from report.figures import Headline, show
 from stage import ENGINES, VIP, Director, Seen, Timing, Witness
 
 ROWS = {"v2-1": Timing(2, 1.0), "v3-0.1": Timing(3, 0.1), "v3-0.01": Timing(3, 0.01)}
@@ -56,7 +57,7 @@ class Pair:
 
     def settle(self) -> None:
         """Until the stronger alone has advertised for a while; one that does not come back is started again."""
-        quiet = 3 * self.timing.advert_int + 0.3
+        quiet = min(3 * self.timing.advert_int, self.timing.advert_int + 0.3) + 0.3
         self.witness.take()
         for _attempt in range(3):
             for _turn in range(int(12 / quiet)):
@@ -124,6 +125,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--only", choices=list(ROWS), help="one row of timers")
+    parser.add_argument("--times", type=int, default=3, help="of each event in a round; with advert_int 1, one")
     options = parser.parse_args()
     stage.inside()
     print(stage.machine(), flush=True)
@@ -137,7 +139,7 @@ def main() -> int:
             for engine in ENGINES if number % 2 else ENGINES[::-1]:
                 pair.stuck = 0
                 pair.up(engine, timing)
-                for event in EVENTS * (1 if timing.advert_int >= 1 else 3):
+                for event in EVENTS * (1 if timing.advert_int >= 1 else options.times):
                     figures.setdefault((row, event, engine), []).append(pair.fail(event))
                 pair.down()
                 stuck[engine] += pair.stuck
@@ -151,10 +153,16 @@ def main() -> int:
                     values = [each[column] * 1000 for each in figures[row, event, engine]]
                     cells.append(f"{statistics.median(values):.2f} / {max(values):.2f}")
             lines.append((*cells, str(len(figures[row, event, ENGINES[0]]))))
-    head = ("timers", "event", "theory, ms", "blackout lvs-agent", "blackout keepalived")
+    head = ("VRRP version, `advert_int`", "event", "VRRP's timers alone", "interruption: lvs-agent", "keepalived")
     print("median / maximum, ms")
-    print(stage.table((*head, "after the timer lvs-agent", "after the timer keepalived", "runs"), lines))
-    print(f"had to be started again because the master did not come back: {stuck}")
+    print(stage.table((*head, "after the timer: lvs-agent", "keepalived", "runs"), lines))
+    if any(stuck.values()):
+        restarts = [(engine, str(count)) for engine, count in stuck.items()]
+        print("\n" + stage.table(("engine", "started again, because it was not master within 12 s"), restarts))
+    row, timing = next(iter(rows.items()))
+    delays = [statistics.median(each[1] for each in figures[row, "link down", engine]) for engine in ENGINES]
+    what = f"failover from the last advert, advert_int {timing.advert_int:g}"
+    show(Headline(what, *(timing.down(WEAK) + delay for delay in delays), "s"))
     return 0
 
 

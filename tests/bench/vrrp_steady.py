@@ -13,13 +13,13 @@ lvs-agent takes by itself, and with vrrp_rlimit_rttime 5000000: with its own def
 from __future__ import annotations
 
 import argparse
-import multiprocessing
 import os
 import sys
 import time
 from dataclasses import dataclass, field
 
 import stage
+from report.figures import Headline, Target, show
 from stage import Director, Seen, Timing, Witness
 
 TIMING = Timing(3, 0.1)
@@ -37,11 +37,6 @@ class Sum:
     adverts: int = 0
     longest: float = 0.0
     cpu: dict[str, float] = field(default_factory=lambda: {"master": 0.0, "backup": 0.0})
-
-
-def busy() -> None:
-    while True:
-        pass
 
 
 def add(total: Sum, seen: list[Seen], strong: str, weak: str, last: dict[int, float], spoke: dict[int, float]) -> None:
@@ -100,8 +95,7 @@ def main() -> int:
     print(stage.machine(), flush=True)
     witness = Witness(stage.segment())
     pair = [Director("strong", 1, "br0"), Director("weak", 2, "br0")]
-    for _process in range(options.load * (os.cpu_count() or 1)):
-        multiprocessing.Process(target=busy, daemon=True).start()
+    stage.keep_busy(options.load * (os.cpu_count() or 1))
     totals = {engine: Sum() for engine in engines}
     for number in range(options.turns):
         for engine in engines if number % 2 else engines[::-1]:
@@ -115,7 +109,14 @@ def main() -> int:
         rows.append((*row, *share))
     print(f"{options.instances} virtual routers, {TIMING}, {options.load} busy processes a core")
     head = ("engine", "minutes", "false failovers", "longest silence, ms", "adverts per interval")
-    print(stage.table((*head, "CPU of the master", "CPU of the backup"), rows))
+    print(stage.table((*head, "processor: master", "processor: backup"), rows))
+    if {"lvs-agent", "keepalived rt"} <= set(totals):
+        ours, theirs = (
+            100 * totals[name].cpu["backup"] / totals[name].seconds for name in ("lvs-agent", "keepalived rt")
+        )
+        what = f"processor time of a backup with {options.instances} virtual routers"
+        show(Headline(what, ours, theirs, "%"))
+        show(Target(what, ours / theirs, 2, "times keepalived's"))
     return 0
 
 

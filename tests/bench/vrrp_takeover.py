@@ -23,13 +23,14 @@ import time
 from pathlib import Path
 
 import stage
+from report.figures import Headline, show
 from stage import VRID, Director, Timing, Witness
 
 TIMING = Timing(3, 0.1)
 PRIORITY, REPEAT = 100, 5
-FLOOR = "C, the floor"
+FLOOR = "C program"
 ENGINES = ("lvs-agent", "keepalived", FLOOR)
-MEASURES = ("advert", "first announcement", "all announced", "burst over")
+MEASURES = ("advert", "first announcement", "all announced", "last of five repetitions")
 RULER = "10.9.0.251"
 
 
@@ -205,7 +206,10 @@ def main() -> int:
             ours, theirs = (statistics.median(each[column] for each in figures[vips, e]) for e in ENGINES[:2])
             lines.append((str(vips), measure, *cells, f"{ours / theirs:.2f}", str(len(figures[vips, ENGINES[0]]))))
     print("ms after the timer is due, median / maximum")
-    print(stage.table(("addresses", "until", *ENGINES, "ours / keepalived", "takeovers"), lines))
+    print(stage.table(("addresses", "until", *ENGINES, "agent / keepalived", "takeovers"), lines))
+    column = MEASURES.index("all announced")
+    medians = (statistics.median(1000 * each[column] for each in figures[sizes[-1], name]) for name in ENGINES[:2])
+    show(Headline(f"announcing {sizes[-1]} addresses at a takeover", *medians, "ms"))
     return 0
 
 

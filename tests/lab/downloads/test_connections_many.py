@@ -4,17 +4,12 @@
 
 from __future__ import annotations
 
-import os
 import socket
 import time
-from pathlib import Path
 
 import pytest
-from failover_pair import VIP, Lab, Steps, established, take_turns
+from failover_pair import VIP, Lab, Steps, add_idle_connections, established, processor_time, take_turns
 from netns import wait
-
-from lvs_agent.ipvs import sync
-from lvs_agent.ipvs.table import Forward
 
 pytestmark = pytest.mark.uml(limit=1500, mem="1024M")
 
@@ -55,39 +50,13 @@ def test_the_newest_connections_survive_a_preemption(lab):
                 assert all(one.recv(1) for _byte in range(16))
 
 
-def add_idle_connections(lab, director) -> None:
-    """Send them to the director's sync daemon, as another director would, until it has all."""
-    flags, wanted = sync.F_NOOUTPUT | Forward.DR, established(director) + IDLE
-    records = (
-        sync.Record(6, f"10.64.0.{n % 250}", 2000 + n // 250, VIP, 80, f"10.0.0.{11 + n % 2}", 80, flags, 1, 0, 900)
-        for n in range(IDLE)
-    )
-    datagrams = list(sync.datagrams(7, records, 1400))
-
-    def send() -> bool:
-        with lab.client, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as out:
-            out.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton("10.0.0.9"))
-            for datagram in datagrams:
-                out.sendto(datagram, ("224.0.0.81", 8848))
-                time.sleep(0.001)  # the pace that its buffer takes
-        return established(director) >= wanted
-
-    assert wait(send, 120) is not None
-
-
-def processor_time(director) -> float:
-    """The seconds that the peers process has used."""
-    words = Path(f"/proc/{director.status()['processes']['peers']['pid']}/stat").read_text().rpartition(")")[2].split()
-    return (int(words[11]) + int(words[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
     with lab.pair("DR", "agent") as (_d1, d2):
         steps = Steps(lab, HELD, RATE)
         assert wait(lambda: established(d2) >= HELD, 30, 0.5) is not None
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
-        add_idle_connections(lab, d2)
+        add_idle_connections(lab.client, d2, range(IDLE))
         used, start = processor_time(d2), time.monotonic()
         steps.begin()
         d1 = lab.boot("d1")

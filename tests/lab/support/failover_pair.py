@@ -10,6 +10,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import statistics
 import subprocess
 import sys
@@ -21,6 +22,8 @@ from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
 
 from lvs_agent.control import unix
+from lvs_agent.ipvs import sync
+from lvs_agent.ipvs.table import Forward
 
 VIP, GATE = "10.0.0.100", "10.1.0.100"
 FLUSH = 2.5
@@ -28,7 +31,6 @@ FLUSH = 2.5
 HELD_PROGRAM = str(Path(__file__).parent / "held_connections.py")
 LINK = """    @lvs_agent peer 10.0.0.{peer}
     @lvs_agent peer_key 0123456789abcdef0123456789abcdef
-    @lvs_agent peer_wait 600
 """
 CONF = """global_defs {{
     lvs_sync_daemon eth0 VI_1 id 7
@@ -42,7 +44,7 @@ vrrp_instance VI_1 {{
     virtual_router_id 51
     priority {priority}
     version 3
-    advert_int 0.3
+    advert_int {advert_int}
     track_file {{
         bonus
     }}
@@ -86,18 +88,19 @@ class Director(Host):
         self.folder.mkdir()
         Path(self.file).unlink(missing_ok=True)
 
-    def up(self, method: str, engine: str) -> None:
+    def up(self, method: str, engine: str, advert_int: float, peer_wait: int | None) -> None:
         subnet = "10.1.0" if method == "NAT" else "10.0.0"
         link = LINK.format(peer=3 - self.last) if engine == "agent" else ""
+        link += f"    @lvs_agent peer_wait {peer_wait}\n" if link and peer_wait else ""
         services = "".join(SERVICE.format(port=port, method=method, subnet=subnet) for port in (80, 8080))
-        head = CONF.format(link=link, priority=self.priority, folder=self.folder)
+        head = CONF.format(link=link, priority=self.priority, folder=self.folder, advert_int=advert_int)
         (self.folder / "conf").write_text(head + services)
         words = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent", "run", "-n", "-l", "-D")
         words += ("--socket", f"{self.folder}/control.sock")
         if engine == "keepalived":
             pids = [f"{self.folder}/{name}.pid" for name in ("pid", "vrrp", "checkers")]
             words = ("keepalived", "-n", "-l", "-D", "-p", pids[0], "-r", pids[1], "-c", pids[2])
-        self.start(*words, "-f", f"{self.folder}/conf", log=self.file)
+        self.program = self.start(*words, "-f", f"{self.folder}/conf", log=self.file)
 
     def cut(self) -> None:
         """Cut the power, so that no last advert is sent."""
@@ -119,9 +122,10 @@ class Director(Host):
 
 
 class Lab:
-    def __init__(self) -> None:
+    def __init__(self, advert_int: float = 0.3, table_bits: int = 15, peer_wait: int | None = 600) -> None:
+        self.advert_int, self.peer_wait = advert_int, peer_wait
         # both directors share one hash table of connections, and each packet searches it
-        subprocess.run(["modprobe", "ip_vs", "conn_tab_bits=15"], check=True)
+        subprocess.run(["modprobe", "ip_vs", f"conn_tab_bits={table_bits}"], check=True)
         subprocess.run(["modprobe", "-a", "ip_vs_rr", "ipip"], check=True)
         for name in ("br0", "br1"):
             bridge(name)
@@ -141,7 +145,7 @@ class Lab:
     def boot(self, name: str) -> Director:
         last, priority = {"d1": (1, 150), "d2": (2, 100)}[name]
         self.directors[name] = director = Director(name, last, priority)
-        director.up(self.method, self.engine)
+        director.up(self.method, self.engine, self.advert_int, self.peer_wait)
         return director
 
     def cut(self, name: str) -> None:
@@ -188,6 +192,41 @@ def established(director) -> int:
     """The connections to the port of the downloads, as the schedulers count them."""
     rows = director.run("ipvsadm", "-Ln", "-t", f"{VIP}:80").splitlines()[3:]
     return sum(int(row.split()[4]) for row in rows)
+
+
+def add_idle_connections(client: Host, director: Host, numbers: range) -> None:
+    """Send them to the director's sync daemon, as another director would, until it has all."""
+    flags, wanted = sync.F_NOOUTPUT | Forward.DR, established(director) + len(numbers)
+    records = (
+        sync.Record(6, f"10.64.0.{n % 250}", 2000 + n // 250, VIP, 80, f"10.0.0.{11 + n % 2}", 80, flags, 1, 0, 900)
+        for n in numbers
+    )
+    datagrams = list(sync.datagrams(7, records, 1400))
+
+    def send() -> bool:
+        with client:
+            out = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        with out:
+            out.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton("10.0.0.9"))
+            for number, datagram in enumerate(datagrams, 1):
+                out.sendto(datagram, ("224.0.0.81", 8848))
+                if number % 16 == 0 or number == len(datagrams):
+                    assert wait(lambda: not has_queued_datagrams(director), 10, 0.001) is not None
+        return established(director) >= wanted
+
+    assert wait(send, 120) is not None
+
+
+def has_queued_datagrams(director: Host) -> bool:
+    """Whether a UDP socket there has something to read."""
+    rows = director.read("/proc/thread-self/net/udp").splitlines()[1:]
+    return any(int(row.split()[4].partition(":")[2], 16) for row in rows)
+
+
+def processor_time(director: Director) -> float:
+    """The seconds that the peers process has used."""
+    words = Path(f"/proc/{director.status()['processes']['peers']['pid']}/stat").read_text().rpartition(")")[2].split()
+    return (int(words[11]) + int(words[12])) / os.sysconf("SC_CLK_TCK")
 
 
 class Steps:

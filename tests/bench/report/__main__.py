@@ -1,0 +1,104 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measure each section that has no result yet, and write docs/benchmarks.md with its chart.
+
+    make bench [BENCH="OPTION... SECTION..."]
+
+Results and logs stay in .cache/bench, so that an interrupted run continues. A result counts while the machine, the
+product's files and the section's command are the same. If a section has failed or the machine was busy, the page goes to
+build/bench instead and the exit status is 1; the next run repeats these sections.
+"""
+
+from __future__ import annotations
+
+import argparse
+import signal
+import sys
+from typing import TYPE_CHECKING
+
+from . import chart, page, runs
+from .figures import Headline, Target
+from .sections import SECTIONS, Section
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+PATIENCE = 4
+"""A section is ended after so many times its usual duration."""
+
+
+def parse_options(words: list[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser("bench.report", None, __doc__, formatter_class=argparse.RawTextHelpFormatter)
+    names = [section.name for section in SECTIONS]
+    parser.add_argument(
+        "sections", nargs="*", help="measure only these, even if they have a result:\n" + " ".join(names)
+    )
+    parser.add_argument("--fresh", action="store_true", help="discard all kept results first")
+    parser.add_argument("--quick", action="store_true", help="tiny sizes, to see that it works; never writes to docs")
+    parser.add_argument("--write", action="store_true", help="measure nothing; write the page as it is, gaps named")
+    options = parser.parse_args(words)
+    if unknown := [name for name in options.sections if name not in names]:
+        parser.error(f"no section {', '.join(unknown)}; there are: {', '.join(names)}")
+    if options.write and (options.fresh or options.sections):
+        parser.error("--write measures nothing: leave out --fresh and the sections")
+    return options
+
+
+def measure(section: Section, command: str, setting: runs.Setting, folder: Path) -> runs.Result | None:
+    log, kept = (folder / f"{section.name}.{suffix}" for suffix in ("log", "json"))
+    print(f"{section.name}: {command} ... ", end="", flush=True)
+    kept.unlink(missing_ok=True)
+    try:
+        result = runs.run(setting, command, PATIENCE * section.seconds + 60, log)
+    except runs.SectionError as error:
+        print(f"FAILED, {error}; see {log}", flush=True)
+        return None
+    runs.save(result, kept)
+    busy = "" if result.is_quiet else f"; BUSY: other programs use {result.other_load:.1f} cores"
+    print(f"{result.seconds:.0f} s{busy}", flush=True)
+    return result
+
+
+def write_page(results: page.Results, folder: Path) -> None:
+    (folder / page.CHART).parent.mkdir(parents=True, exist_ok=True)
+    (folder / page.CHART).write_text(chart.draw([one for _name, one in page.collect(Headline, results)]))
+    (folder / "benchmarks.md").write_text(page.write((runs.BENCH / "page.md").read_text(), results))
+    for _name, target in page.collect(Target, results):
+        if not target.is_met:
+            print(f"missed: {target.what}: {target.value:.3g}, target {target.limit:g} {target.unit}")
+    print(f"written: {folder / 'benchmarks.md'}")
+
+
+def main(words: list[str], root: Path = runs.ROOT) -> int:
+    options, setting = parse_options(words), runs.read_setting()
+    folder = root / ".cache" / "bench" / ("quick" if options.quick else "full")
+    folder.mkdir(parents=True, exist_ok=True)
+    for path in list(folder.glob("*.json")) if options.fresh else ():
+        path.unlink()
+    commands = {one.name: f"{one.command} {one.quick if options.quick else ''}".strip() for one in SECTIONS}
+    results = {name: runs.load(folder / f"{name}.json", setting, command) for name, command in commands.items()}
+
+    def list_lacking() -> list[str]:
+        return [name for name, result in results.items() if not (result and (result.is_quiet or options.quick))]
+
+    names = [] if options.write else options.sections or list_lacking()
+    due = [section for section in SECTIONS if section.name in names]
+    duration = "" if options.quick else f", about {sum(section.seconds for section in due) / 60:.0f} minutes"
+    print(f"{setting.machine}: {len(due)} of {len(SECTIONS)} sections to measure{duration}", flush=True)
+    for section in due:
+        results[section.name] = measure(section, commands[section.name], setting, folder)
+    lacking = list_lacking()
+    is_published = not options.quick and (not lacking or (options.write and any(results.values())))
+    write_page(results, root / "docs" if is_published else root / "build" / "bench")
+    if lacking:
+        print(f"without a result{'' if options.quick else ' from a quiet machine'}: {' '.join(lacking)}")
+    return int(any(name in lacking for name in names) or not any(results.values()))
+
+
+if __name__ == "__main__":
+    for number in (signal.SIGTERM, signal.SIGHUP):  # the running section is to end too
+        signal.signal(number, signal.default_int_handler)
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except KeyboardInterrupt:
+        sys.exit("\ninterrupted; the next run continues here")

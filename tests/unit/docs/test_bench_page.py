@@ -1,0 +1,162 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`make bench` with programs that measure nothing: what it keeps, repeats and writes."""
+
+from __future__ import annotations
+
+import re
+import sys
+from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
+from xml.etree import ElementTree as ET
+
+import pytest
+
+from .links import headings
+
+ROOT = Path(__file__).parents[3]
+sys.path.append(str(ROOT / "tests"))
+from bench.report import __main__ as report  # noqa: E402
+from bench.report import chart, figures, page, runs  # noqa: E402
+from bench.report.figures import Headline, Target  # noqa: E402
+from bench.report.sections import MAX_MINUTES, SECTIONS, Section  # noqa: E402
+
+TEXT = ROOT / "tests" / "bench" / "page.md"
+SMALL_TEXT = """# Benchmarks
+<!-- headlines -->
+<!-- targets -->
+<!-- machine -->
+## The first
+[a page](../../docs/howto/sizing.md)
+<!-- one -->
+## The second
+<!-- two -->
+"""
+PROGRAM = f"""import pathlib, sys
+sys.path.insert(0, {str(runs.BENCH)!r})
+from report.figures import Headline, Target, show
+folder, name = pathlib.Path(__file__).parent, sys.argv[1]
+with open(folder / "ran", "a") as file:
+    print(name, file=file)
+print("round 1 done\\n| engine | ms |\\n| --- | --- |\\n| " + name + " | 3 |")
+show(Headline(name + " pause", 3, 600, "ms"))
+show(Target(name + " ratio", float(sys.argv[-1]), 1.5, "times"))
+sys.exit((folder / (name + ".fails")).exists())
+"""
+
+
+@pytest.fixture
+def bench(tmp_path, monkeypatch):
+    """`run` returns the exit status and the sections that ran."""
+
+    def run(*words: str) -> tuple:
+        (tmp_path / "ran").write_text("")
+        return report.main(list(words), tmp_path), (tmp_path / "ran").read_text().split()
+
+    state = SimpleNamespace(run=run, load=0.0, setting=runs.Setting("a machine", "Linux", "1"))
+    state.page = tmp_path / "docs" / "benchmarks.md"
+    (tmp_path / "page.md").write_text(SMALL_TEXT)
+    (tmp_path / "program.py").write_text(PROGRAM)
+    sections = (Section("one", 60, "program.py one 1.5", "9"), Section("two", 60, "program.py two 1.5004", "9"))
+    monkeypatch.setattr(report, "SECTIONS", sections)
+    monkeypatch.setattr(runs, "BENCH", tmp_path)
+    monkeypatch.setattr(runs, "read_setting", lambda: state.setting)
+    monkeypatch.setattr(runs, "measure_load", lambda: state.load)
+    return state
+
+
+def test_the_page_has_tables_headlines_and_misses(bench):
+    assert bench.run() == (0, ["one", "two"])
+    text = bench.page.read_text()
+    for part in (
+        "`program.py two 1.5004`:\n\n| engine | ms |\n| --- | --- |\n| two | 3 |\n",
+        "| [one pause](#the-first) | 3 ms | 600 ms | 0.005 |",
+        "Met: 1 of 2.",
+        "| [one ratio](#the-first) | at most 1.5 times | 1.5 times | met |",
+        "| [two ratio](#the-second) | at most 1.5 times | 1.5004 times | **missed** |",
+        "| machine | a machine |",
+        "[a page](howto/sizing.md)",
+    ):
+        assert part in text
+    assert "round 1" not in text
+    assert "two pause" in (bench.page.parent / page.CHART).read_text()
+
+
+def test_after_a_failure_only_that_section_is_repeated(bench, tmp_path):
+    (tmp_path / "one.fails").touch()
+    assert bench.run() == (1, ["one", "two"])
+    assert not bench.page.exists()
+    (tmp_path / "one.fails").unlink()
+    assert bench.run() == (0, ["one"])
+    assert bench.page.exists()
+
+
+def test_figures_of_a_busy_machine_are_written_only_on_request(bench):
+    bench.load = 1.5
+    assert bench.run("two") == (1, ["two"])
+    assert not bench.page.exists()
+    assert bench.run("--write") == (0, [])
+    for part in ("other programs used 1.5 cores", "not quiet in 1 of 1", "not listed: [one](#the-first)"):
+        assert part in bench.page.read_text()
+    bench.load = 0.0
+    assert bench.run() == (0, ["one", "two"])
+
+
+def test_quick_figures_are_never_published_or_mixed_in(bench):
+    assert bench.run("--quick") == (0, ["one", "two"])
+    bench.run("--quick", "--write")
+    assert bench.run("--write") == (1, [])
+    assert not bench.page.exists()
+
+
+@pytest.mark.parametrize(
+    ("change", "words", "again"),
+    [
+        ({}, [], []),
+        ({}, ["two"], ["two"]),
+        ({}, ["--fresh"], ["one", "two"]),
+        ({"machine": "another"}, [], ["one", "two"]),
+        ({"sources": "2"}, [], ["one", "two"]),
+    ],
+)
+def test_what_is_measured_again(bench, change, words, again):
+    bench.run()
+    bench.setting = replace(bench.setting, **change)
+    assert bench.run(*words) == (0, again)
+
+
+def test_a_program_that_hangs_is_ended(bench, tmp_path):
+    (tmp_path / "hangs.py").write_text("import time; time.sleep(600)")
+    with pytest.raises(runs.SectionError, match="no end"):
+        runs.run(bench.setting, "hangs.py", 0.1, tmp_path / "log")
+
+
+@pytest.mark.parametrize(("value", "strict", "is_met"), [(0, False, True), (0, True, False), (1, False, False)])
+def test_a_target_at_its_limit(value, strict, is_met):
+    assert Target("lost", value, 0, strict=strict).is_met is is_met
+
+
+@pytest.mark.parametrize(("value", "text"), [(0, "0"), (0.00001234, "0.0000123"), (99.96, "100"), (8044.4, "8,044")])
+def test_numbers(value, text):
+    assert figures.format_number(value) == text
+
+
+def test_bars_point_to_their_side_and_stay_in_the_picture():
+    headlines = [Headline("<a & b>", ours, theirs, "s") for ours, theirs in ((0, 1), (1, 10), (10, 1), (1, 0))]
+    _ground, *bars = ET.fromstring(chart.draw(headlines)).findall("{*}rect")
+    ends = [(float(bar.get("x")) - chart.MIDDLE, float(bar.get("width"))) for bar in bars]
+    assert [(left / chart.DECADE, width / chart.DECADE) for left, width in ends] == [(-2, 2), (-1, 1), (0, 1), (0, 2)]
+
+
+def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
+    names = [*(section.name for section in SECTIONS), "headlines", "targets", "machine", "contents"]
+    assert sorted(page.PLACE.findall(TEXT.read_text())) == sorted(names)
+    assert all((runs.BENCH / section.command.split()[0]).exists() for section in SECTIONS)
+    assert sum(section.seconds for section in SECTIONS) <= 60 * MAX_MINUTES
+
+
+def test_links_to_the_page_outlast_the_next_run():
+    pages = [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md")]
+    linked = {anchor for path in pages for anchor in re.findall(r"benchmarks\.md#([\w-]+)", path.read_text())}
+    assert linked - headings(TEXT) == set(), "give the section its text in tests/bench/page.md"
