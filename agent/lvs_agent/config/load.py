@@ -91,17 +91,43 @@ class Config:
         return [finding.render(colour=False) for finding in conf.fold(self.findings) if finding.level == level]
 
 
+class Supported:
+    """The virtual servers in which the last reading found nothing unsupported. A reload keeps the objects of unchanged
+    ones (conf/cache.py), and need not search them again.
+    """
+
+    def __init__(self) -> None:
+        self._rest: model.Document | None = None
+        self._blocks: dict[int, model.VirtualServer] = {}
+
+    def search(self, document: model.Document, path: str) -> list[conf.Finding]:
+        """The same as `_search`, which gets only the other virtual servers."""
+        rest = replace(document, virtual_servers=())
+        known = self._blocks if rest == self._rest else {}
+        others = tuple(block for block in document.virtual_servers if id(block) not in known)
+        findings = _search(replace(document, virtual_servers=others), path)
+        if not findings or findings == _search(rest, path):
+            self._rest, self._blocks = rest, {id(block): block for block in document.virtual_servers}
+        return findings
+
+
 def load(
-    path: str, config_id: str | None = None, cache: Cache | None = None, planner: Planner = planning.plans
+    path: str,
+    config_id: str | None = None,
+    cache: Cache | None = None,
+    planner: Planner = planning.plans,
+    supported: Supported | None = None,
 ) -> Config:
-    """Read, check and plan one file with its includes. Raises Unreadable. cache: reuses unchanged parts."""
+    """Read, check and plan one file with its includes. Raises Unreadable. cache, supported: reuse unchanged parts."""
     try:
-        return _load(path, config_id, cache, planner)
+        return _load(path, config_id, cache, planner, supported)
     except MemoryError:
         raise Unreadable(f"{path}: there is not enough memory to read it (ulimit -v, MemoryMax of the unit)") from None
 
 
-def _load(path: str, config_id: str | None, cache: Cache | None, planner: Planner) -> Config:
+def _load(
+    path: str, config_id: str | None, cache: Cache | None, planner: Planner, supported: Supported | None
+) -> Config:
     try:
         text = files_io.read_text(path)
         inputs: dict[str, str] = {}
@@ -112,9 +138,8 @@ def _load(path: str, config_id: str | None, cache: Cache | None, planner: Planne
         raise Unreadable(f"{path}: {error.strerror}") from error
     findings, document = list(reading.findings), reading.served
     if not _has_errors(findings):
-        findings += _locate_findings(unsupported(document, path), text, path, config_id) + check_key_file(
-            document, path, text
-        )
+        findings += _locate_findings(unsupported(document, path, supported), text, path, config_id)
+        findings += check_key_file(document, path, text)
         findings = [_check_regex(_check_scheduler(finding)) for finding in findings]
     if not _has_errors(findings):
         try:
@@ -140,21 +165,27 @@ def _record_input(inputs: dict[str, str], kind: str, path: str, content: str | S
         inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
 
 
-def unsupported(document: model.Document, path: str) -> list[conf.Finding]:
+def unsupported(document: model.Document, path: str, supported: Supported | None = None) -> list[conf.Finding]:
     """Findings for settings of a valid document that this agent does not support."""
     findings: list[conf.Finding] = []
     if any(getattr(document, word) for word in VRRP_PARTS):
         from ..plan import vrrp_limits  # noqa: PLC0415 - it imports half of the agent
 
         findings += vrrp_limits.unsupported(document, path)
+    findings += _search(document, path) if supported is None else supported.search(document, path)
+    help_text = "correct it or leave it out"
+    neglected = planning.ignored(document)
+    return findings + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
+
+
+def _search(document: model.Document, path: str) -> list[conf.Finding]:
+    """The part of `unsupported` that passes every real server. No virtual server's findings depend on another."""
+    findings: list[conf.Finding] = []
     if document.virtual_servers or document.track_files:
         from ..plan import checks as plan_checks  # noqa: PLC0415 - not needed for virtual routers only
 
         findings += plan_checks.unsupported(document, path)
-    findings += ignored.ignored(document, path)
-    help_text = "correct it or leave it out"
-    neglected = planning.ignored(document)
-    return findings + [conf.Finding(conf.WARNING, "unsupported", text, help_text, path, 1, 0, "") for text in neglected]
+    return findings + ignored.ignored(document, path)
 
 
 def _locate_findings(findings: list[conf.Finding], text: str, path: str, config_id: str | None) -> list[conf.Finding]:

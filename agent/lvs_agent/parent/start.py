@@ -20,7 +20,7 @@ from .. import __version__
 from ..checker_process import notices as checker_notices
 from ..config import prepared_table, prepared_table_io
 from ..config import trial_plans as planning
-from ..config.load import Config, Unreadable, load
+from ..config.load import Config, Supported, Unreadable, load
 from ..ipc import handover_file
 from ..monitoring import traffic, traffic_io
 from ..paths import find_weights_journal
@@ -60,11 +60,11 @@ def serve(options: SimpleNamespace) -> int:
         path = getattr(options, name)
         if path:
             setattr(options, name, os.path.abspath(path))
-    cache, planner = Cache(), _Planner()
+    cache, planner, supported = Cache(), _Planner(), Supported()
     show = _dump if options.dump_conf else _dump_nothing
     gc.disable()  # until the parent serves: objects made now are kept, and collecting would double the time
     try:
-        config = load(options.file, options.config_id, cache, planner)
+        config = load(options.file, options.config_id, cache, planner, supported)
     except Unreadable as error:
         log.error("%s", error)
         return UNREADABLE
@@ -101,7 +101,7 @@ def serve(options: SimpleNamespace) -> int:
 
     def reread() -> Config:
         try:
-            config = load(options.file, options.config_id, cache, planner)
+            config = load(options.file, options.config_id, cache, planner, supported)
             show(config)
             return config
         except Unreadable as error:

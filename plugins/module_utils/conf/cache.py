@@ -41,7 +41,7 @@ _CROSSES_PIECES = re.compile(
 )
 _NAMES_LINE = re.compile(r"\blines? \d")
 _LARGE_BLOCK_SIZE = 1 << 15
-_COMBINE_MASK = 15
+_PIECE_BLOCKS, _PIECE_SIZE = 16, 2048  # on average, at most: a change parses and plans its whole piece again
 _MAX_TEXT_SIZE = 32 << 20
 
 
@@ -271,7 +271,8 @@ def _split_pieces(text: str, indent: str) -> Iterator[tuple[int, str, bool]]:
             continue
         together.append(part)
         size += length
-        if size > _LARGE_BLOCK_SIZE or not zlib.crc32(part.encode("utf-8", "replace")) & _COMBINE_MASK:
+        by_size, by_count = divmod(zlib.crc32(part.encode("utf-8", "replace")), _PIECE_BLOCKS)
+        if size > _LARGE_BLOCK_SIZE or not by_count or by_size % _PIECE_SIZE < length:
             piece = f"{end}\n".join(together) + end
             yield lines, piece, False
             lines += piece.count("\n") + 1
