@@ -40,3 +40,16 @@ def test_the_corrected_play_serves_also_without_pipelining(site):
     site.change(ansible_pipelining=False)
     site.wait_for_holder("d1")
     site.revision()
+
+
+def test_ctrl_c_while_both_change_and_a_rerun(site):
+    site.change(director_state="absent")
+    play = site.start(director_state="present", ansible_pipelining=True)
+    for name in site.directors:
+        site.wait_for_state(name, "watching")
+    play.interrupt()
+    assert "d2 and d1" in play.output, play.output
+    assert "PLAY RECAP" not in play.output, play.output
+    assert "the cluster serves" in site.change(director_state="present", ansible_pipelining=True)
+    site.wait_for_holder("d1")
+    site.revision()
