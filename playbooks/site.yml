@@ -51,6 +51,8 @@
 
 - name: Begin the change
   ansible.builtin.import_playbook: plays/begin.yml
+  vars:
+    real_server_unchanged: "{{ health_probed.unchanged | default({}) }}"
 
 - name: Send a new version of the agent
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'receivers') }}"

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import probe_io
-from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils import old_python, real_server_options, steps
 
 
 class ActionModule(ActionBase):
@@ -21,14 +21,24 @@ class ActionModule(ActionBase):
         args = {"host": (task_vars or {})["inventory_hostname"], **self._task.args}
         if args.get("report"):
             return {**result, "changed": False, "report": args["report"], "engine": args.get("engine", "agent")}
+        wanted = args.pop("real_server", None)
         if _is_no_director(args):
-            name, options = "lvs.cluster.real_server_probe", {"expected": args["expected"]}
-            answer = self._execute_module(module_name=name, module_args=options, task_vars=task_vars)
-            result.update(old_python.explained(answer), engine=args.get("engine", "agent"))
+            result.update(self._examine_server(args, wanted, task_vars or {}), engine=args.get("engine", "agent"))
         else:
             result.update(steps.run_reading(self, probe_io, args, task_vars))
         result.pop("invocation", None)
         return result
+
+    def _examine_server(self, args: dict[str, Any], wanted: object, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Examine a host that is no director. wanted: the options of real_server, if they are to be compared."""
+        settings = None
+        if isinstance(wanted, dict) and not wanted.get("derive") and wanted.get("load_agent") is None:
+            settings = real_server_options.add_defaults(real_server_options.complete(wanted, task_vars))
+        options = {"expected": args["expected"], "real_server": settings}
+        answer = self._execute_module("lvs.cluster.real_server_probe", options, task_vars=task_vars)
+        if "unchanged" in answer:
+            answer["unchanged"] = {"options": settings, "result": answer["unchanged"]}
+        return old_python.explained(answer)
 
 
 def _is_no_director(args: dict[str, Any]) -> bool:

@@ -50,6 +50,9 @@ options:
   report:
     description: An earlier RV(report) of this host that still holds. It is returned, and the host is not asked.
     type: dict
+  real_server:
+    description: Options of M(lvs.cluster.real_server). A host that is no director also says whether they change it.
+    type: dict
   version:
     description: The version of the agent in this collection. A director that has it is not sent the module's code.
     type: str
@@ -85,6 +88,10 @@ report:
   description: The state of the host, for M(lvs.cluster.cluster_verdict). Its keys are internal.
   type: dict
   returned: success
+unchanged:
+  description: The result that M(lvs.cluster.real_server) would have with O(real_server). Its keys are internal.
+  type: dict
+  returned: if that module would neither change anything, nor warn, nor fail
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -150,6 +150,11 @@ options:
       - A host that is in no description is restored.
     type: bool
     default: false
+  unchanged:
+    description:
+      - For the playbook C(site). The return value RV(lvs.cluster.cluster_probe#module:unchanged). If that was found
+        for the same options, the host is not asked again.
+    type: dict
   route:
     description:
       - How the answers of NAT services get back to the director.
@@ -323,153 +328,34 @@ joined:
   sample: [default]
 """
 
-import re
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.host import real_server, tunnels
-from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError, has_systemd
+from ansible_collections.lvs.cluster.plugins.module_utils.host import real_server_request as request
+from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record, runner, settle_all
-from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import OWNER
-from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server_firewall import HostRules
-from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Desired, Kind, Record, with_owners
-from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, combine
-from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Desired
 
 
-def cluster_settings(module: AnsibleModule, rules: HostRules, cluster: dict[str, Any]) -> Desired:
-    """The settings for the services of one cluster."""
-    name, services, director = cluster["name"], cluster["services"], cluster.get("director")
-    if not re.match(r"[A-Za-z0-9][A-Za-z0-9_-]*\Z", name):
-        module.fail_json(msg=f"name: {name!r} has other signs than letters, digits, '-' and '_'")
-    try:
-        desired = {**real_server.live(services, module.params["route"]), **(real_server.DIRECTOR if director else {})}
-    except real_server.AddressError as error:
-        module.fail_json(msg=f"virtual_ipaddress: {error}")
-    if module.params["service_manager"] == "systemd":
-        desired.update(at_boot(name, desired, has_systemd()))
-    return {**desired, **rules.of_cluster(name, cluster)}
-
-
-def settings_by_owner(module: AnsibleModule, record: Record, rules: HostRules) -> dict[str, Desired | None]:
-    """The settings for each cluster. None for a cluster that the host leaves, such as one that is missing in
-    `clusters`."""
-    options = module.params
-    if options["clusters"] is not None:
-        by_owner: dict[str, Desired | None] = {OWNER + name: None for name in real_server.owners(record)}
-        clusters = options["clusters"] if options["state"] == "present" else ()
-        by_owner.update({OWNER + one["name"]: cluster_settings(module, rules, one) for one in clusters})
-        desired_sets = [desired for desired in by_owner.values() if desired]
-        real_server.one_way(desired_sets, options["route"])
-        real_server.check_together([service for one in clusters for service in one["services"]], desired_sets)
-        return by_owner
-    if options["state"] == "absent":
-        return {OWNER + options["name"]: None}
-    if not options["virtual_ipaddress"]:
-        module.fail_json(msg="virtual_ipaddress: a real server that is present needs at least one address")
-    service = {"lvs_method": options["lvs_method"], "virtual_ipaddress": options["virtual_ipaddress"]}
-    return {OWNER + options["name"]: cluster_settings(module, rules, {"name": options["name"], "services": [service]})}
-
-
-def with_old_settings(owner: str, old: Desired | None, desired: Desired | None) -> Desired | None:
-    """The new settings of a cluster together with its old ones."""
-    return combine(owner[len(OWNER) :], old, desired) if old and desired else desired or old
-
-
-def load_agent_settings(
-    module: AnsibleModule, record: Record, rules: HostRules, by_owner: dict[str, Desired | None]
-) -> Desired | None:
-    """The settings for the load agent. None without that option, or if the host is no longer a real server."""
-    others = {OWNER + name for name in real_server.owners(record)} - set(by_owner)
-    if module.params["load_agent"] is None or not (others or any(desired is not None for desired in by_owner.values())):
-        return None
-    if module.params["service_manager"] != "systemd":
-        module.fail_json(msg="load_agent: it is a service of systemd: leave it out, or set service_manager: systemd")
+def describe_load_agent(options: dict[str, Any]) -> Desired:
+    """The files and the unit of the load agent. Raises ValueError."""
     from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import deploy_io  # noqa: PLC0415 - seldom used
 
-    try:
-        options = module.params["load_agent"]
-        return {**deploy_io.desired_settings(options), **rules.of_load_agent(options["port"], options["allow"])}
-    except ValueError as error:
-        module.fail_json(msg=f"load_agent: {error}")
-        raise
+    return deploy_io.desired_settings(options)
 
 
 def main() -> None:
-    service = {
-        "lvs_method": {"type": "str", "choices": list(real_server.METHODS), "default": "DR"},
-        "virtual_ipaddress": {"type": "list", "elements": "str", "default": []},
-        "address": {"type": "str"},
-        "port": {"type": "int"},
-        "protocol": {"type": "str", "choices": ["tcp", "udp", "sctp"], "default": "tcp"},
-        "gateway": {"type": "str"},
-        "tunnel_type": {"type": "str", "choices": list(tunnels.TYPES)},
-        "tunnel_port": {"type": "int"},
-        "tunnel_checksum": {"type": "str", "choices": list(tunnels.CHECKSUMS)},
-    }
-    port = {
-        "address": {"type": "str", "required": True},
-        "arrives_at": {"type": "str", "required": True},
-        "protocol": {"type": "str", "choices": ["tcp", "udp", "sctp"], "default": "tcp"},
-        "port": {"type": "str", "required": True},
-        "clients": {"type": "bool", "default": True},
-    }
-    cluster = {
-        "name": {"type": "str", "default": "default"},
-        "director": {"type": "bool", "default": False},
-        "directors": {"type": "list", "elements": "str"},
-        "open_ports": {"type": "list", "elements": "dict", "options": port},
-        "services": {"type": "list", "elements": "dict", "required": True, "options": service},
-    }
-    module = AnsibleModule(  # type: ignore[no-untyped-call]
-        argument_spec={
-            "name": {"type": "str", "default": "default"},
-            "virtual_ipaddress": {"type": "list", "elements": "str", "default": []},
-            "lvs_method": {"type": "str", "choices": ["DR", "TUN"], "default": "DR"},
-            "clusters": {"type": "list", "elements": "dict", "options": cluster},
-            # The action plugin converts this to `clusters`. It is only declared here.
-            "derive": {"type": "bool", "default": False},
-            "route": {"type": "str", "choices": list(real_server.ROUTES), "default": "policy"},
-            "firewall": {"type": "str", "choices": ["auto", "nftables", "firewalld", "ufw", "none"], "default": "auto"},
-            "tunnel_mtu": {"type": "int"},
-            "phase": {"type": "str", "choices": ["all", "add", "remove"], "default": "all"},
-            "load_agent": {"type": "dict", "options": load_agent.OPTIONS},
-            "service_manager": {"type": "str", "choices": ["systemd", "none"], "default": "systemd"},
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-        },
-        supports_check_mode=True,
-    )
+    module = AnsibleModule(argument_spec=request.OPTIONS, supports_check_mode=True)  # type: ignore[no-untyped-call]
     record = read_record(module)
-    options = module.params
-    if options["tunnel_mtu"] is not None and not 576 <= options["tunnel_mtu"] <= 65535:
-        module.fail_json(msg=f"tunnel_mtu: {options['tunnel_mtu']} is not between 576 and 65535")
-    units = options["service_manager"] == "systemd"
-    rules = HostRules(runner(module), options["firewall"], units=units, mtu=options["tunnel_mtu"])
     try:
-        by_owner = settings_by_owner(module, record, rules)
-        combined = {
-            owner: with_old_settings(owner, record.owners.get(owner), desired) for owner, desired in by_owner.items()
-        }
-        by_owner[load_agent.OWNER] = combined[load_agent.OWNER] = load_agent_settings(module, record, rules, by_owner)
+        wanted = request.describe(runner(module), record, module.params, describe_load_agent)
     except (HostError, ValueError) as error:
         module.fail_json(msg=str(error))
-    for warning in dict.fromkeys(rules.warnings):
+    for warning in wanted.warnings:
         module.warn(warning)
-    phase = module.params["phase"]
-    stages = (
-        [combined]
-        if phase == "add"
-        else [combined, by_owner]
-        if phase == "remove" and module.check_mode
-        else [by_owner]
-    )
-    addresses = sorted({s.name for desired in stages[-1].values() for s in desired or () if s.kind is Kind.ADDRESS})
-    needed = {s for desired in with_owners(record, by_owner).owners.values() for s in desired}
-    stays = {s for desired in combined.values() for s in desired or ()} - needed if phase == "add" else set()
-    extra = {} if module.params["clusters"] is None else {"clusters": module.params["clusters"]}
-    extra["kept"] = [f"{one.kind.name.lower()} {one.name}" for one in sorted(stays)]
-    extra["joined"] = sorted(set(real_server.owners(with_owners(record, by_owner))) - set(real_server.owners(record)))
-    settle_all(module, record, stages, virtual_ipaddress=addresses, **extra)
+    settle_all(module, record, wanted.stages if module.check_mode else wanted.stages[-1:], **wanted.results)
 
 
 if __name__ == "__main__":

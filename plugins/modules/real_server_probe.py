@@ -9,7 +9,7 @@ module: real_server_probe
 short_description: Examine a host that is no director (playbook step)
 version_added: 0.1.0
 description:
-  - What M(lvs.cluster.cluster_probe) runs on a host that is no director, because it is a third of the size. Use that
+  - What M(lvs.cluster.cluster_probe) runs on a host that is no director, because it is smaller. Use that
     module instead. It changes nothing.
 author:
   - lvs.cluster authors (@lvs-cluster)
@@ -27,6 +27,9 @@ options:
     description: The return value RV(lvs.cluster.cluster_check#module:expected).
     type: dict
     required: true
+  real_server:
+    description: All options of M(lvs.cluster.real_server), with their defaults and without a load agent.
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -41,19 +44,49 @@ report:
   description: The state of the host, for M(lvs.cluster.cluster_verdict). Its keys are internal.
   type: dict
   returned: success
+unchanged:
+  description: The result that M(lvs.cluster.real_server) would have with O(real_server). Its keys are internal.
+  type: dict
+  returned: if that module would neither change anything, nor warn, nor fail
 """
+
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io, server_io
+from ansible_collections.lvs.cluster.plugins.module_utils.host import (
+    linux_io,
+    real_server_request,
+    settings,
+    sysctl_order,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.host.module import differs, runner
+
+
+def find_unchanged(run: linux_io.Run, options: dict[str, Any]) -> dict[str, object] | None:
+    """The result of real_server with these options. None if it has to run: to change, to warn or to fail."""
+    try:
+        record = linux_io.read_record()
+        wanted = real_server_request.describe(run, record, options, None)
+        stage = wanted.stages[-1]
+        if wanted.warnings or wanted.results["joined"] or differs(run, record, stage):
+            return None
+        desired = settings.merge_owners(settings.with_owners(record, stage).owners)
+        return None if sysctl_order.warnings(desired, linux_io.sysctl_files()) else wanted.results
+    except (linux_io.HostError, settings.RecordError, settings.ConflictError, ValueError):
+        return None
 
 
 def main() -> None:
-    options = {"expected": {"type": "dict", "required": True}}
+    options = {"expected": {"type": "dict", "required": True}, "real_server": {"type": "dict"}}
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)  # type: ignore[no-untyped-call]
     try:
-        module.exit_json(changed=False, report=server_io.examine_server(module.params["expected"]))
+        report = server_io.examine_server(module.params["expected"])
     except host_io.ProbeError as error:
         module.fail_json(msg=str(error))
+    wanted = module.params["real_server"]
+    unchanged = find_unchanged(runner(module), wanted) if wanted and report["root"] else None
+    module.exit_json(changed=False, report=report, **({"unchanged": unchanged} if unchanged else {}))
 
 
 if __name__ == "__main__":

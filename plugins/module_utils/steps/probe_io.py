@@ -22,6 +22,7 @@ OPTIONS: Values = {
     "ports": {"type": "list", "elements": "int", "default": []},
     "modules": {"type": "list", "elements": "str"},
     "report": {"type": "dict"},  # the action plugin returns it
+    "real_server": {"type": "dict"},  # for real_server_probe
     "version": {"type": "str", "default": ""},
     "wait": {"type": "bool", "default": False},
     "path": {"type": "path", "default": CONFIG_FILE},

@@ -14,4 +14,5 @@
     load_agent: "{{ real_server_load_agent_settings if real_server_load_agent | bool else omit }}"
     service_manager: "{{ real_server_service_manager }}"
     state: "{{ real_server_state }}"
+    unchanged: "{{ real_server_unchanged | default(omit, true) }}"
   register: real_server_settled

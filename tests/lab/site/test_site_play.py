@@ -140,12 +140,12 @@ def test_the_first_play_makes_a_cluster_that_serves(cluster, before):
 
 
 def test_the_second_play_changes_nothing(cluster):
-    """An unchanged play sends two modules to each real server, and none to a director, which has their code."""
+    """An unchanged play sends one module to each real server, and none to a director, which has their code."""
     play = Play(cluster, "-vvv", persistence_timeout=0)
     assert play.good, play.output
     assert play.changes == NOTHING, play.output
     modules = re.findall(r"Using module file \S+/(\w+)\.py", play.output)
-    assert Counter(modules) == {"real_server_probe": 2, "real_server": 2}
+    assert Counter(modules) == {"real_server_probe": 2}
     assert f"{VIP}: held by d1; backup: d2" in play.output, "the verdict uses the reports of the preflight"
 
 
