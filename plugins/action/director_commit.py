@@ -43,10 +43,11 @@ class ActionModule(KeepalivedConfig):
         self._warnings: list[str] = []
         args = {key: value for key, value in self._task.args.items() if not key.startswith("_")}
         change = args["change"] = dict(args.get("change") or {})
+        earlier = inventory.plain(change.pop("preview", None))
         state = args.get("state", "present")
         try:
             if state == "present":
-                answer = self._install(args)
+                answer = self._install(args, earlier)
             elif state == "previous":
                 answer = self._commit(without_texts(args), None)
             else:
@@ -63,8 +64,8 @@ class ActionModule(KeepalivedConfig):
             result["token"] = change["token"]
         return result
 
-    def _install(self, args: Values) -> Values:
-        """Check the description, and add to the options what follows from it."""
+    def _install(self, args: Values, earlier: Values | None) -> Values:
+        """Check the description, and add to the options what follows from it. earlier: a preview of director_look."""
         rendered, engine = self._described(args, self._variables), str(args.get("engine", "agent"))
         if rendered.text is None:
             return {"failed": True, "msg": "\n".join([*rendered.errors, *rendered.notes])}
@@ -84,7 +85,8 @@ class ActionModule(KeepalivedConfig):
                 return {"failed": True, "msg": str(error)}
             args.update(host={**args["host"], "scripts": scripts}, _needs=known["needs"])
             args["change"]["revision"] = args["change"].get("revision") or self._name_revision(rendered.text)
-        return {"findings": [*rendered.notes, *known["findings"]], **self._commit(args, rendered.text)}
+        answer = self._commit_as_previewed(args, rendered.text, earlier) or self._commit(args, rendered.text)
+        return {"findings": [*rendered.notes, *known["findings"]], **answer}
 
     def _name_revision(self, text: str) -> str:
         """The id that the playbook `site` would give the revision. '' if the inventory describes another one."""
@@ -97,10 +99,25 @@ class ActionModule(KeepalivedConfig):
         except (AnsibleError, OSError):  # the variables of another director cannot be read in this play
             return ""
 
-    def _commit(self, args: Values, text: str | None) -> Values:
+    def _commit_as_previewed(self, args: Values, text: str, preview: Values | None) -> Values | None:
+        """Make the change by a preview from before the turns. None if it does not hold; then nothing was done."""
+        if not preview or preview["_wanted_digest"] != args["_digest"] or self._task.check_mode:
+            return None
+        if self._task.diff and not preview["_has_table"]:
+            return None
+        warnings = list(self._warnings)
+        self._warnings += [one for one in preview.pop("warnings") if one not in warnings]
+        change = {**args["change"], "fingerprint": preview["_fingerprint"]}
+        answer = self._commit({**args, "change": change}, text, preview)
+        if answer.get("_is_outdated"):
+            self._warnings = warnings
+            return None
+        return answer
+
+    def _commit(self, args: Values, text: str | None, preview: Values | None = None) -> Values:
         """Show and make the change. text: the new file, or None for a revision that the director has stored."""
         shows_table = bool(self._task.diff or self._task.check_mode)
-        preview = self._step("look", {**args, "_table": shows_table})
+        preview = preview or self._step("look", {**args, "_table": shows_table})
         if preview.get("failed") or not preview.get("changed"):
             return {**preview, "engine": preview.get("_engine")}
         path = str(args.get("path") or PATH)
@@ -150,7 +167,7 @@ class ActionModule(KeepalivedConfig):
             sent = {"data": octets(text).hex(), "scripts": args["host"]["scripts"] if args.get("host") else []}
             args["host"] = {**args["host"], "scripts": []} if args.get("host") else None
         answer = self._step("apply", args, sent)
-        if answer.get("failed") or "_expected" not in args or args["change"].get("hold"):
+        if answer.get("failed") or answer.get("_is_outdated") or "_expected" not in args or args["change"].get("hold"):
             return answer
         confirmed = self._confirm(args["_token"])
         return confirmed if confirmed.get("failed") else answer

@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PAT
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
-from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_io
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import look_ahead_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -52,7 +52,7 @@ class ActionModule(KeepalivedConfig):
         except (AnsibleError, OSError) as error:
             result.update(failed=True, msg=f"scripts: {error}")
             return result
-        result.update(steps.run_reading(self, look_io, args, task_vars))
+        result.update(steps.run_reading(self, look_ahead_io, args, task_vars, {"_table": bool(self._task.diff)}))
         result.pop("invocation", None)
         if "differs" not in result:
             return result

@@ -45,12 +45,14 @@ def run_installed(
     return parse_output(output["stdout"], output["stderr"])
 
 
-def run_reading(action: ActionBase, step: Any, args: Values, variables: Values | None) -> Values:
+def run_reading(
+    action: ActionBase, step: Any, args: Values, variables: Values | None, extra: Mapping[str, object] | None = None
+) -> Values:
     """The result of a step that changes nothing, and so can run again as a module if the installed one has failed.
 
-    Damaged files of the agent must not stop the play that repairs them.
+    Damaged files of the agent must not stop the play that repairs them. extra: only for the installed step.
     """
-    answer = run_installed(action, step, args.get("version"), args)
+    answer = run_installed(action, step, args.get("version"), args, extra)
     if answer is None or answer.get("failed"):
         return old_python.explained(action._execute_module(module_args=args, task_vars=variables))  # noqa: SLF001
     return answer

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_io, layout
-from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io, look_io, probe_io
+from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io, look_ahead_io, look_io, probe_io
 from ansible_collections.lvs.cluster.plugins.module_utils.steps.task import STARTED
 from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
@@ -96,7 +96,7 @@ def test_a_step_that_has_started_is_not_run_again(installed):
     assert "KeyError: 'why'" in result["msg"]
 
 
-@pytest.mark.parametrize("step", [commit_io, look_io, probe_io])
+@pytest.mark.parametrize("step", [commit_io, look_ahead_io, look_io, probe_io])
 def test_each_step_is_imported_without_ansible(installed, step):
     code = f"import sys; sys.path.insert(0, sys.argv[1]); import {step.__name__}"
     done = subprocess.run([sys.executable, "-ISBc", code, installed], capture_output=True, text=True, check=False)

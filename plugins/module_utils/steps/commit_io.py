@@ -93,9 +93,13 @@ def mask(data: bytes | None) -> str:
 
 def look_step(task: Task) -> Values:
     """Return what the change would do, so that the action plugin can show it and decide how to watch it."""
-    options = task.options
     end_pending(task)
-    director = DirectorState(install_io.run_tool, options["path"])
+    return preview_change(task, DirectorState(install_io.run_tool, task.options["path"]))
+
+
+def preview_change(task: Task, director: DirectorState) -> Values:
+    """What the change would do to a director without a pending change."""
+    options = task.options
     if options["state"] == "previous":
         wanted = request_io.find_previous(options, director)
         digest = request_io.digest_of(wanted)
@@ -108,35 +112,49 @@ def look_step(task: Task) -> Values:
         texts = {path: records_io.text(path) or "" for path in service_options.FILES}
         for other in filter(None, [service_options.other_file(texts, options["path"])]):
             task.warn(other)
-    change = request_io.make_change(options, director, wanted, digest)
+    preview = summarize(options, request_io.make_change(options, director, wanted, digest), director, digest)
+    shows_table = preview["orders"] and options["_table"]
+    return {
+        **preview,
+        "_fingerprint": fingerprint(preview),
+        "_wanted": mask(wanted.data),
+        "_table": observer.saved_table() if shows_table else "",
+        "_weights": observer.read_weights() if shows_table and wanted.engine == "agent" else [],
+        "_connections": observer.connections(),
+    }
+
+
+def summarize(options: Values, change: director_io.Change, director: DirectorState, digest: str) -> Values:
+    """The part of a preview by which the action plugin decides what to send and how to watch."""
+    wanted = change.wanted
     files, diffs = install_io.list_differing(wanted.files), request_io.list_diffs(change)
-    orders = install_io.plan_commands(change.wanted, director, files, restart=options["restart"])
-    is_recorded = not install_io.list_differing(change.wanted.own_files) and bool(history_io.read_history())
+    orders = install_io.plan_commands(wanted, director, files, restart=options["restart"])
+    is_recorded = not install_io.list_differing(wanted.own_files) and bool(history_io.read_history())
     is_running = director.engine == "agent"  # if not, its files may be damaged
     differs = bool(orders or files or diffs or change.hold or install_io.plan_settings(wanted)[1])
     return {
         "changed": differs or not is_recorded,
         "orders": [" ".join(order) for order in orders],
-        "revision": change.wanted.id,
+        "revision": wanted.id,
         "_before": mask(director.before),
-        "_wanted": mask(wanted.data),
         "_wanted_digest": digest,
         "_engine": wanted.engine,
         "_differ": director.differs(digest),
         "_diffs": diffs,
         "_anew": any(order[0] in ("start", "restart") for order in orders),
         "_wants_archive": bool(options["_version"]) and (options["_version"] != package.installed() or not is_running),
-        "_table": observer.saved_table() if orders and options["_table"] else "",
-        "_weights": observer.read_weights() if orders and options["_table"] and wanted.engine == "agent" else [],
-        "_connections": observer.connections(),
     }
 
 
-def read_change(task: Task) -> director_io.Change:
+def fingerprint(summary: Values) -> str:
+    """A digest of a result of `summarize`."""
+    return file_io.digest(json.dumps(summary, sort_keys=True).encode())
+
+
+def read_change(task: Task, director: DirectorState) -> director_io.Change:
     """The change that the action plugin has sent, or the one to a stored revision."""
     options = task.options
     sent = json.loads(file_io.consume(options["_source"])) if options["_source"] else options.get("_sent")
-    director = DirectorState(install_io.run_tool, options["path"])
     if sent is None:
         wanted = request_io.find_previous(options, director)
     else:
@@ -150,8 +168,16 @@ def read_change(task: Task) -> director_io.Change:
 
 
 def apply_step(task: Task) -> Values:
-    """Start the guard, which makes the change, and wait for its result."""
-    options, change = task.options, read_change(task)
+    """Start the guard, which makes the change, and wait for its result.
+
+    If the request was planned from an earlier preview that no longer holds, the result is only `_is_outdated`.
+    """
+    options = task.options
+    director = DirectorState(install_io.run_tool, options["path"])
+    change, planned = read_change(task, director), options["change"].get("fingerprint")
+    present = planned and fingerprint(summarize(options, change, director, options["_digest"]))
+    if planned and (planned != present or state_io.is_pending()):
+        return {"_is_outdated": True}
     answer: Values = {"changed": True, "revision": change.wanted.id}
     if options["state"] == "previous":
         undo.log_revert("another director rejected it" if change.discard else "a rollback was requested")

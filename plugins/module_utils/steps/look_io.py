@@ -111,11 +111,16 @@ def read_standing(present: DirectorState | None, own: set[str]) -> Standing | No
 
 def run(task: Task) -> Values:
     """The result of the module."""
+    return examine(task)[0]
+
+
+def examine(task: Task) -> tuple[Values, DirectorState | None]:
+    """The result of the module, and the state of the director if it could be read."""
     task.options["scripts"] = scripts.join_contents(task.options["scripts"], task.options["_contents"])
     try:
         record = linux_io.read_record()
     except (linux_io.HostError, RecordError) as error:
-        return {"failed": True, "msg": str(error)}
+        return {"failed": True, "msg": str(error)}, None
     try:
         systemd = task.options["service_manager"] == "systemd"
         present = DirectorState(run_tool, task.options["path"], systemd=systemd)
@@ -153,4 +158,4 @@ def run(task: Task) -> Values:
         "lacks_version": lacks_version,
         "revision": task.options["revision"],
         "leaves": task.options["state"] == "absent",
-    }
+    }, present

@@ -117,7 +117,8 @@ class Plan:
         has_version = bool(
             self._read_state(host).get("lacks_version") and variables.get("lvs_unpacked", {}).get("version")
         )
-        return {**self._format_step(host, step), "revision": revision, "real_servers": own, "has_version": has_version}
+        details = {"real_servers": own, "has_version": has_version, "preview": self._read_state(host).get("preview")}
+        return {**self._format_step(host, step), "revision": revision, **details}
 
     def unsettled(self) -> list[str]:
         """The hosts of the plays that follow the turns and the reverts."""

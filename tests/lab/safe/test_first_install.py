@@ -1,8 +1,15 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A first install, in which the directors change at the same time. `make safe`. The tests follow one another."""
+"""What directors do at the same time: a first install, and the preview of a change.
+
+`make safe`. The tests follow one another."""
 
 from __future__ import annotations
+
+import re
+import signal
+from collections import Counter
+from threading import Thread
 
 import pytest
 from cluster import Cluster
@@ -51,5 +58,34 @@ def test_ctrl_c_while_both_change_and_a_rerun(site):
     assert "d2 and d1" in play.output, play.output
     assert "PLAY RECAP" not in play.output, play.output
     assert "the cluster serves" in site.change(director_state="present", ansible_pipelining=True)
+    site.wait_for_holder("d1")
+    site.revision()
+
+
+def count_commands(output):
+    """How often each director was asked for a preview or a change."""
+    return Counter(re.findall(r"^<(d\d)\S*> SSH: EXEC .*/step commit", output, re.MULTILINE))
+
+
+def test_a_turn_uses_the_preview_from_before_the_turns(site):
+    play = site.start("site", "-vvv", weight=2)
+    assert play.good, play.output
+    assert count_commands(play.output) == {"d1": 1, "d2": 1}
+    assert play.output.count("the kernel's IPVS table:") == 2
+    site.revision()
+
+
+def test_a_director_that_has_changed_since_its_preview_is_examined_again(site):
+    play = site.start("site", "-vvv", weight=3)
+    output = Thread(target=lambda: play.output)  # a full pipe would stop the play
+    output.start()
+    site.wait_for_state("d2", "watching")
+    play.process.send_signal(signal.SIGSTOP)
+    site.cluster.ssh("d1", "systemctl stop lvs-agent")
+    play.process.send_signal(signal.SIGCONT)
+    output.join()
+    assert play.good, play.output
+    assert count_commands(play.output) == {"d1": 3, "d2": 1}
+    assert "systemctl start lvs-agent" in play.output
     site.wait_for_holder("d1")
     site.revision()
