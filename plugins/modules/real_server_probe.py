@@ -67,9 +67,11 @@ def find_unchanged(run: linux_io.Run, options: dict[str, Any]) -> dict[str, obje
     """The result of real_server with these options. None if it has to run: to change, to warn or to fail."""
     try:
         record = linux_io.read_record()
+        if not record.owners:  # the host is new
+            return None
         wanted = real_server_request.describe(run, record, options, None)
         stage = wanted.stages[-1]
-        if wanted.warnings or wanted.results["joined"] or differs(run, record, stage):
+        if wanted.warnings or differs(run, record, stage):
             return None
         desired = settings.merge_owners(settings.with_owners(record, stage).owners)
         return None if sysctl_order.warnings(desired, linux_io.sysctl_files()) else wanted.results

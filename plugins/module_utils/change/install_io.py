@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Callable
 from ..director_files import file_io, original_state, scripts
 from ..engine import commands, layout, systemd_io
 from ..engine import install_io as package
-from ..host import firewalls, linux_io, settings
+from ..host import firewalls, ipvs_table, linux_io, settings
 from ..host.module import list_removed_units, needs_reload
 from ..paths import SEARCH_PATH
-from .observer import DirectorState, run
+from .observer import IP_VS, DirectorState, read_text, run
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File
@@ -114,6 +114,7 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
     if revision.keepalived is None:
         original_state.remember_service(original_state.Service.of(director.units["keepalived"]))
     starts = any(order[0] in ("start", "restart") for order in orders)
+    had_services = bool(ipvs_table.servers_by_service(read_text(IP_VS)))
     if starts:
         run(["systemctl", "reset-failed", *commands.ENGINES.values()])
     systemd_io.carry_out(run_tool, orders)
@@ -121,7 +122,7 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
         unit = systemd_io.read_units(run_tool)["keepalived"]
         systemd_io.carry_out(run_tool, commands.restored(unit, *revision.keepalived))
         original_state.forget(original_state.KEEPALIVED)
-    if starts:
+    if starts and (director.engine or had_services):  # otherwise there is no earlier table to compare with
         time.sleep(START_DELAY)
 
 
