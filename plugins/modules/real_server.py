@@ -331,9 +331,9 @@ joined:
 from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.host import real_server_request as request
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record, runner, settle_all
+from ansible_collections.lvs.cluster.plugins.module_utils.real_server import request
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Desired

@@ -50,33 +50,10 @@ unchanged:
   returned: if that module would neither change anything, nor warn, nor fail
 """
 
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io, server_io
-from ansible_collections.lvs.cluster.plugins.module_utils.host import (
-    linux_io,
-    real_server_request,
-    settings,
-    sysctl_order,
-)
-from ansible_collections.lvs.cluster.plugins.module_utils.host.module import differs, runner
-
-
-def find_unchanged(run: linux_io.Run, options: dict[str, Any]) -> dict[str, object] | None:
-    """The result of real_server with these options. None if it has to run: to change, to warn or to fail."""
-    try:
-        record = linux_io.read_record()
-        if not record.owners:  # the host is new
-            return None
-        wanted = real_server_request.describe(run, record, options, None)
-        stage = wanted.stages[-1]
-        if wanted.warnings or differs(run, record, stage):
-            return None
-        desired = settings.merge_owners(settings.with_owners(record, stage).owners)
-        return None if sysctl_order.warnings(desired, linux_io.sysctl_files()) else wanted.results
-    except (linux_io.HostError, settings.RecordError, settings.ConflictError, ValueError):
-        return None
+from ansible_collections.lvs.cluster.plugins.module_utils.host.module import runner
+from ansible_collections.lvs.cluster.plugins.module_utils.real_server.unchanged_io import find_unchanged
 
 
 def main() -> None:

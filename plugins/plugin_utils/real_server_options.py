@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server_request import OPTIONS
+from ansible_collections.lvs.cluster.plugins.module_utils.real_server.request import OPTIONS
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, inventory
 
 

@@ -9,16 +9,16 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
+from ..host import real_server, tunnels
+from ..host.linux_io import Run, has_systemd
+from ..host.real_server import OWNER
+from ..host.real_server_firewall import HostRules
+from ..host.settings import Desired, Kind, Record, with_owners
+from ..host.units import at_boot, combine
 from ..load_agent import service as load_agent
-from . import real_server, tunnels
-from .linux_io import Run, has_systemd
-from .real_server import OWNER
-from .real_server_firewall import HostRules
-from .settings import Desired, Kind, Record, with_owners
-from .units import at_boot, combine
 
 if TYPE_CHECKING:
-    from .module import DesiredByOwner
+    from ..host.module import DesiredByOwner
 
 Options = Mapping[str, Any]
 DescribeLoadAgent = Callable[[dict[str, Any]], Desired]
