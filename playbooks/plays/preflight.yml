@@ -15,7 +15,8 @@
       name: "{{ real_server_name | default('default') }}"
       virtual_ipaddress: "{{ real_server_virtual_ipaddress | default([]) }}"
       lvs_method: "{{ real_server_lvs_method | default('DR') }}"
-      clusters: "{{ none if real_server_virtual_ipaddress | default([]) else site_check.real_servers[inventory_hostname] | default([]) }}"
+      clusters: >-
+        {{ none if real_server_virtual_ipaddress | default([]) else site_check.real_servers[inventory_hostname] | default([]) }}
       route: "{{ real_server_route | default('policy') }}"
       firewall: "{{ real_server_firewall | default('auto') }}"
       tunnel_mtu: "{{ real_server_tunnel_mtu | default(none) }}"

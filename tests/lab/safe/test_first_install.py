@@ -12,6 +12,7 @@ from collections import Counter
 from threading import Thread
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.layout import TOP
 from cluster import Cluster
 from director_plays import serve
 from netns import SLOWER
@@ -28,6 +29,19 @@ def site(tmp_path_factory):
         serve(cluster, name)
     yield Site(cluster, globals={"script_user": "checker"})
     cluster.down()
+
+
+def test_if_one_director_has_no_room_for_the_agent_none_keeps_the_change(site):
+    site.run("useradd checker")
+    site.cluster.ssh("d1", f"mkdir -p {TOP} && mount -t tmpfs -o size=1m full {TOP}")
+    play = site.start()
+    is_good = play.good
+    left = site.cluster.ssh("d1", f"ls -A {TOP}; umount {TOP}").stdout
+    assert not is_good, play.output
+    assert re.search(r"d1.*No space left on device", play.output.rpartition("TASK [")[2]), play.output
+    assert "Traceback" not in play.output, play.output
+    assert "d2: no engine (reverted)" in play.output, play.output
+    assert (left, site.holders(), site.prepared()) == ("", [], [])
 
 
 @pytest.mark.parametrize("accepter", ["d1", "d2"])
