@@ -103,6 +103,11 @@ SORRY = {"name": "sorry", "in": True}
         (make_status(service(server(), server(weight=None, backup=True))), "good", "up, waits"),
         (make_status(service(DOWN, server(backup=True), backup_pool={"in": True})), "doubt", "backup servers serve"),
         (make_status(service(server(weight=0), server(backup=True), backup_pool={"in": True})), "doubt", "up, waits"),
+        (
+            make_status(reported=[Problem("snat-missing", "critical", "web", "x")]),
+            "bad",
+            "1 up, with a critical problem",
+        ),
         (make_status(reported=[Problem("new", "warning", "", "something new")]), "doubt", "something new"),
     ],
 )

@@ -42,14 +42,17 @@ class Service(NamedTuple):
     servers: list[Server]
 
 
-def read(checker: Mapping[str, Any]) -> list[Service]:
-    """All services, faults first."""
+def read(checker: Mapping[str, Any], critical: Collection[str]) -> list[Service]:
+    """All services, faults first. critical: the subjects of the critical problems."""
     drained = {row["server"] for row in checker["drains"]}
     services = []
     for service in checker["services"]:
         servers = [_read_server(service, server, drained) for server in service["servers"]]
         servers.sort(key=lambda server: RANKS[server.state.kind])
-        services.append(Service(service, _judge_service(service, servers, checker["kernel"]), servers))
+        state = _judge_service(service, servers, checker["kernel"])
+        if state.kind != BAD and service["name"] in critical:
+            state = State(f"{state.word}, with a critical problem", BAD)
+        services.append(Service(service, state, servers))
     return sorted(services, key=lambda service: RANKS[service.state.kind])
 
 

@@ -22,7 +22,8 @@ class View:
 
     def __init__(self, status: Mapping[str, Any]) -> None:
         self.status = status
-        self._services = services.read(status["checker"]) if status.get("checker") else []
+        self._critical = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
+        self._services = services.read(status["checker"], self._critical) if status.get("checker") else []
         self._findings = sorted(self._list_findings(), key=lambda finding: RANKS[finding.kind])
         kind = self._findings[0].kind if self._findings else GOOD
         self.verdict = State({BAD: "Critical", DOUBT: "Needs attention", GOOD: "No problems"}[kind], kind)
@@ -44,16 +45,15 @@ class View:
         status = self.status
         for problem in status["problems"]:
             yield State(problem["text"], BAD if problem["severity"] == CRITICAL else DOUBT)
-        named = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
         warned = {problem["subject"] for problem in status["problems"] if problem["code"] == "backup-pool-serves"}
         for name, process in status["processes"].items():
-            if not process.get("ready") and name not in named:
+            if not process.get("ready") and name not in self._critical:
                 yield State(f"the {name} process is starting", DOUBT)
         if not status["processes"] and not status["problems"]:
             yield State("the agent is stopping", BAD)
         for service in self._services:
             name = service.status["name"]
-            if service.state.kind == BAD and name not in named:
+            if service.state.kind == BAD and name not in self._critical:
                 yield State(f"{name}: {service.state.word}", BAD)
             elif service.state.kind == DOUBT and name not in warned:
                 faults = Counter(each.state.word for each in service.servers if each.state.kind in (BAD, DOUBT))
