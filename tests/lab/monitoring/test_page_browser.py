@@ -24,7 +24,7 @@ from browser import Browser
 from netns import Host, KeepOpen, Poller, becomes, bridge, plug, wait
 from page_director import PageDirector, fetch, fetch_status
 
-pytestmark = pytest.mark.uml(limit=400, mem="1500M")
+pytestmark = pytest.mark.uml(limit=600, mem="1500M")
 D1, D2, VIP, OPERATOR = "192.0.2.1", "192.0.2.2", "192.0.2.80", "192.0.2.9"
 SERVERS = ("192.0.2.11", "192.0.2.12", "192.0.2.13")
 SECRETS = ("vrrpPw77", "peerKey" + "k3" * 14, "ftpSecret99", "urlToken55", "scriptArg44")
@@ -76,9 +76,8 @@ protocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\nretry 1\ndelay_before_
 def lab() -> Iterator[SimpleNamespace]:
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr", "dummy"], check=True)
     bridge("lan")
-    subprocess.run(
-        ["ip", "link", "set", "lan", "address", "02:00:00:00:00:09"], check=True
-    )  # else it follows its ports
+    # Otherwise the bridge's address follows its ports.
+    subprocess.run(["ip", "link", "set", "lan", "address", "02:00:00:00:00:09"], check=True)
     client, real, d1, d2 = Host("client"), Host("real"), PageDirector("d1"), PageDirector("d2")
     plug(client, "eth0", "lan", "192.0.2.8/24")
     for address in (OPERATOR, "192.0.2.99"):  # the browser and the probes run in the guest's own namespace
@@ -87,15 +86,16 @@ def lab() -> Iterator[SimpleNamespace]:
     real.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
     real.batch(f"addr add {VIP}/32 dev lo")
     webs = {each: real.web(each) for each in (VIP, *SERVERS)}
-    folder = Path("/run/browser")
-    folder.mkdir()
-    browser = Browser(folder)
     for director, address, other, priority in ((d1, D1, D2, 200), (d2, D2, D1, 100)):
         plug(director, "eth0", "lan", f"{address}/24")
         director.batch("link add uplink type dummy", "link set uplink up")
         write_file(director, other, priority)
         director.up()
-        assert wait(lambda: fetch(D1, "/master/WEB").status == 200, 30), director.log()
+        assert wait(lambda: fetch(D1, "/master/WEB").status == 200, 30, 0.5), director.log()
+    assert wait(lambda: fetch(D2, "/master/WEB").text == "BACKUP\n", 30, 0.5), d2.log()
+    folder = Path("/run/browser")
+    folder.mkdir()
+    browser = Browser(folder)  # last, because its start takes the guest's only processor
     yield SimpleNamespace(client=client, real=real, d1=d1, d2=d2, webs=webs, browser=browser)
     browser.close()
     for host in (d1, d2, real, client):
@@ -103,7 +103,7 @@ def lab() -> Iterator[SimpleNamespace]:
 
 
 def shows(browser: Browser, selector: str, *texts: str) -> None:
-    found = wait(lambda: all(text in browser.read(selector) for text in texts), 20, 0.3)
+    found = wait(lambda: all(text in browser.read(selector) for text in texts), 30, 1)
     assert found is not None, browser.read("body")
 
 
@@ -134,8 +134,8 @@ def test_a_server_fails_under_traffic(lab) -> None:
     shows(browser, "#directors", "answers", D2)
     shows(browser, "#vrrp", "uplink")
     clients = [*(KeepOpen(lab.client, VIP, every=2) for _one in range(8)), Poller(lab.client, VIP, every=0.1)]
-    becomes(lambda: sum(map(int, browser.read("td[data-label=Active]").split())) >= 8, True, 20)
-    becomes(lambda: "0" in browser.read("td[data-label='Conn/s']").split(), False, 20)
+    assert wait(lambda: sum(map(int, browser.read("td[data-label=Active]").split())) >= 8, 20, 1) is not None
+    assert wait(lambda: "0" not in browser.read("td[data-label='Conn/s']").split(), 20, 1) is not None
     photograph(browser, "healthy")
     lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
     shows(browser, "#verdict", "Needs attention", "1 server down", "2 of 3 servers up")

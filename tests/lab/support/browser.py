@@ -26,6 +26,7 @@ OPTIONS = (
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-extensions",
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess",
     "--hide-scrollbars",
     "--remote-debugging-pipe",
 )
@@ -36,7 +37,7 @@ class Browser:
     """Runs in the caller's network namespace. `complaints` has the console's messages, exceptions and dialogs."""
 
     def __init__(self, folder: Path) -> None:
-        command = ("sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", "chromium", *OPTIONS)
+        command = ("sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", "nice", "chromium", *OPTIONS)
         with open(folder / "browser.log", "wb") as log:
             self._program = subprocess.Popen(
                 (*command, f"--user-data-dir={folder}/profile", "about:blank"),
