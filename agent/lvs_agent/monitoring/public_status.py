@@ -75,6 +75,14 @@ def make_mask(secrets: Iterable[str]) -> Callable[[str], str]:
     return mask
 
 
+def mask_tracked(status: dict[str, Any], secrets: Iterable[str]) -> None:
+    """Mask in place the only results that metrics quote: those of what the instances track."""
+    mask = make_mask(secrets)
+    for instance in (status.get("vrrp") or {}).get("instances", {}).values():
+        for each in instance["tracked"]:
+            each.update(last=mask(each["last"]), output=mask(each["output"]))
+
+
 def make_public(status: dict[str, Any], events: Iterable[Entry], secrets: Iterable[str]) -> None:
     """Change a status in place, and add the key `events`."""
     mask, derived = make_mask(secrets), set(problems.collect(status))

@@ -120,8 +120,9 @@ class Routes:
             self._page.add(request, reply)
 
     def _read_metrics(self, status: Any) -> Answers:
-        from . import exporter_metrics, metrics  # noqa: PLC0415 - see above
+        from . import exporter_metrics, metrics, public_status  # noqa: PLC0415 - see above
 
+        public_status.mask_tracked(status, self._find_secrets())
         cluster = self._add_traffic(self._document, status)
         body = octets(metrics.render(status, cluster) + exporter_metrics.render(self._document, status, cluster))
         return lambda _request: Response(200, body, METRICS_TYPE)
@@ -132,10 +133,8 @@ class Routes:
 
         read_at = self._loop.now()
         status.update(time=round(time.time(), 3), host=os.uname().nodename)
-        if not self._has_secrets:  # the earlier ones stay: a check may have run with them since the reload
-            self._secrets, self._has_secrets = self._secrets | public_status.find_secrets(self._document), True
         status["cluster"] = self._add_traffic(self._document, status)
-        public_status.make_public(status, self._list_events(), self._secrets)
+        public_status.make_public(status, self._list_events(), self._find_secrets())
         page = cache(lambda: view.View(status))
         as_json = cache(lambda: json.dumps(status, separators=(",", ":")).encode())
 
@@ -148,6 +147,13 @@ class Routes:
         self._kept = answer
         self._loop.wake(self, read_at + reuse, self._forget)
         return answer
+
+    def _find_secrets(self) -> frozenset[str]:
+        from . import public_status  # noqa: PLC0415 - see above
+
+        if not self._has_secrets:  # the earlier ones stay: a check may have run with them since the reload
+            self._secrets, self._has_secrets = self._secrets | public_status.find_secrets(self._document), True
+        return self._secrets
 
     def _forget(self, _now: float) -> None:
         self._kept = None

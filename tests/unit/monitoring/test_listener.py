@@ -190,3 +190,18 @@ def test_a_bug_in_one_answer_does_not_block_the_next(served) -> None:
     assert served.get("/") == 500
     served.status = STATUS
     assert served.get("/") == 200
+
+
+def test_metrics_quote_no_secret(served) -> None:
+    login = "authentication {\nauth_type PASS\nauth_pass hunter2\n}"
+    text = f"vrrp_instance WEB {{\ninterface eth0\nvirtual_router_id 5\n{login}\n}}\n"
+    served.routes.configure(conf.read(text, "a.conf").document, has_page=False)
+    numbers = dict.fromkeys(("since", "standby", "priority", "effective_priority"), 0)
+    tracked = dict.fromkeys(("failing", "weight", "reverse", "priority_change", "fault", "unchecked"), 0)
+    tracked |= {"kind": "check", "name": "c", "state": "down", "last": "/?key=hunter3: 500", "output": "not hunter2"}
+    instance = {**numbers, "state": "MASTER", "tracked": [tracked], "counters": {}, "discards": {}}
+    vrrp = {"instances": {"a": instance}, "mastership": {}, "lateness_seconds": 0, "stalls": 0}
+    served.status = {**STATUS, "vrrp": vrrp}
+    answer = served.read(served.send(b"GET /metrics HTTP/1.1\r\n\r\n"))
+    assert b'last="/?********: 500",output="not ********"' in answer
+    assert b"hunter" not in answer

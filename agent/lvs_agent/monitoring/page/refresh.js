@@ -32,7 +32,7 @@ function showAge() {
   const text = reason && `${reason}. The present state is unknown; this page is from ${at}.`;
   if (byId("stale").textContent !== text) byId("stale").textContent = text;
   document.body.classList.toggle("stale", Boolean(reason));
-  document.title = reason ? `? ${document.querySelector("h1").firstChild.data}: ${reason}` : title;
+  document.title = reason ? `? ${document.querySelector("h1").firstChild.data.trim()}: ${reason}` : title;
   byId("updated").textContent = `as of ${at}`;
 }
 
