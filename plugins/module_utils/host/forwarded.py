@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from . import nft_rules, watcher
-from .openings import Opening, family_of, nft_match
+from .openings import Opening, family_of, nft_match, ufw_address
 from .settings import Desired, Kind, Setting
 
 TABLE = "lvs_untracked"
@@ -64,7 +64,7 @@ def keep_tracking_entries() -> Desired:
 def ufw_answers(servers: Iterable[Endpoint]) -> Desired:
     """Rules that forward the answers of NAT servers, also of connections that began on another director."""
     rules = (
-        f"route from {one.address} port {one.port.replace('-', ':')} proto {one.protocol}"
+        f"route from {ufw_address(one.address)} port {one.port.replace('-', ':')} proto {one.protocol}"
         for one in servers
         if one.port and one.protocol in ("tcp", "udp")
     )

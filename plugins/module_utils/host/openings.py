@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
@@ -58,15 +59,29 @@ def ufw(openings: Iterable[Opening]) -> Desired:
     ufw cannot name IP in IP, so such a rule accepts all protocols between its two addresses. SCTP gets no rule.
     """
     desired: dict[Setting, str] = {}
-    for one in openings:
+    for one, source in ((each, text) for each in openings for text in _ufw_sources(each.source)):
         words = [f"in on {one.interface}"] if one.only_there else []
-        words += [f"from {one.source}"] if one.source else []
-        words += [f"to {one.destination or 'any'}"] if one.destination or one.port else []
+        words += [f"from {source}"] if source else []
+        words += [f"to {ufw_address(one.destination)}"] if one.destination else ["to any"] if one.port else []
         words += [f"port {one.port.replace('-', ':')}"] if one.port else []
         words += [f"proto {one.protocol}"] if one.protocol in _UFW_PROTOCOLS else []
         if one.protocol != "sctp":
             desired[Setting(Kind.UFW_RULE, " ".join(words))] = "present"
     return desired
+
+
+def ufw_address(text: str) -> str:
+    """An address or network as ufw lists it. In another spelling a rule would not be found again."""
+    network = ipaddress.ip_network(text, strict=False)
+    return str(network.network_address if network.num_addresses == 1 else network)
+
+
+def _ufw_sources(source: str) -> list[str]:
+    """ufw lists a rule for all addresses of one family like one for both families, so that network is halved."""
+    if not source:
+        return [""]
+    network = ipaddress.ip_network(source, strict=False)
+    return [ufw_address(source)] if network.prefixlen else [str(half) for half in network.subnets()]
 
 
 def nft_match(one: Opening) -> str:

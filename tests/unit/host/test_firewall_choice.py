@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, forwarded, nft_rules, selinux
+from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, forwarded, nft_rules, openings, selinux
 from ansible_collections.lvs.cluster.plugins.module_utils.host.firewall_choice import choose
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting, Step
 
@@ -76,6 +76,26 @@ def test_a_macvlan_gets_the_zone_of_its_interface():
 def test_ufw_accepts_adverts_on_the_macvlan(version, protocol):
     want = choose(host(("ufw --version", f"ufw {version}\n")), VMAC, "ufw").desired
     assert names(want, Kind.UFW_RULE) == [f"in on {link} from 192.0.2.2{protocol}" for link in ("eth0", "vrrp.51")]
+
+
+@pytest.mark.parametrize(
+    ("written", "listed"),
+    [("192.0.2.50/32", ["192.0.2.50"]), ("192.0.2.50/24", ["192.0.2.0/24"]), ("2001:DB8:0::1/128", ["2001:db8::1"]),
+     ("0.0.0.0/0", ["0.0.0.0/1", "128.0.0.0/1"]), ("::/0", ["8000::/1", "::/1"])],
+)  # fmt: skip
+def test_a_rule_has_its_addresses_as_ufw_lists_them(written, listed):
+    """Else every play would add the rule again, and `absent` would leave it."""
+    want = openings.ufw([openings.Opening(openings.family_of(written), "tcp", "80", written)])
+    assert names(want, Kind.UFW_RULE) == [f"from {one} to any port 80 proto tcp" for one in listed]
+
+
+def test_a_service_has_its_addresses_as_ufw_lists_them():
+    needs = {"open_ports": [{**DR, "address": "2001:DB8::80"}], "nat_servers": [{**DR, "address": "2001:db8:0::11"}]}
+    want = choose(host(), needs, "ufw").desired
+    assert names(want, Kind.UFW_RULE) == [
+        "route from 2001:db8::11 port 80 proto tcp",
+        "to 2001:db8::80 port 80 proto tcp",
+    ]
 
 
 def test_a_rule_that_firewalld_has_only_permanently_is_restored_to_that():
