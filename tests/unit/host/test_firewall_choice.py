@@ -98,6 +98,16 @@ def test_a_service_has_its_addresses_as_ufw_lists_them():
     ]
 
 
+@pytest.mark.parametrize(
+    ("backend", "kind", "rule"),
+    [("ufw", Kind.UFW_RULE, "from 192.0.2.2 to any port 3784 proto udp"),
+     ("firewalld", Kind.RICH_RULE, 'rule family="ipv4" source address="192.0.2.2" port port="3784" protocol="udp" accept')],
+)  # fmt: skip
+def test_bfd_is_accepted_from_the_neighbour(backend, kind, rule):
+    needs = {"neighbors": [{"address": "192.0.2.2", "protocol": "udp", "port": "3784"}]}
+    assert names(choose(host(), needs, backend).desired, kind) == [rule]
+
+
 def test_a_rule_that_firewalld_has_only_permanently_is_restored_to_that():
     rule = Setting(Kind.RICH_RULE, "rule accept")
     run = host(("firewall-cmd --permanent --list-all", "public\n  rich rules: \n\trule accept\n"))

@@ -128,3 +128,9 @@ def test_a_director_tracks_nat_and_its_gateway_but_not_a_mark():
     assert needs["nat"] == [{"address": "10.9.0.81", "protocol": "tcp", "port": "80"}]
     assert needs["nat_servers"] == [{"address": "10.9.1.11", "protocol": "tcp", "port": "8080"}]
     assert needs["routers"][0]["devices"] == ["vrrp.51"]
+
+
+def test_a_director_accepts_its_bfd_neighbours():
+    known = inventory(TWO_NETWORKS, [NAT], router={"track_bfd": ["gate"]})
+    known.variables("d1")["lvs_cluster"]["bfd_instances"] = [{"name": "gate", "neighbor_ip": "10.9.0.254"}]
+    assert firewall(known)["neighbors"] == [{"address": "10.9.0.254", "protocol": "udp", "port": "3784"}]
