@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from .ipc.channel import Channel
+    from .status_types import Segment
 
 log = logging.getLogger("lvs-agent")
 
@@ -134,7 +135,7 @@ class Watcher:
         self.findings = certain
         self._schedule(RECHECK_DELAY if self._doubtful else period)
 
-    def status(self) -> dict[str, object]:
+    def status(self) -> Segment:
         """JSON-able; `age` of the last check in seconds."""
         age = round(self.loop.now() - self.last, 3) if self.check_count else None
         return {"findings": self.findings, "looks": self.check_count, "age": age, "failed": self.failed}

@@ -8,7 +8,10 @@ They are typed dictionaries, because the status travels as JSON and its keys are
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, TypedDict
+from typing import TYPE_CHECKING, TypedDict
+
+if TYPE_CHECKING:
+    from .problem import Severity
 
 NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
@@ -26,6 +29,34 @@ class Config(TypedDict):
     warnings: int
     reloads: dict[str, int]
     last_refusal: list[str]
+
+
+class LastRun(TypedDict, total=False):
+    """The last result of a tracked script or check. `running`: a script runs at this moment."""
+
+    last: str
+    output: str
+    running: bool
+
+
+class Tracked(LastRun):
+    """A tracked object, and what it does to the virtual router that tracks it."""
+
+    kind: str
+    name: str
+    state: str
+    failing: bool
+    weight: int
+    reverse: bool
+    priority_change: int
+    fault: bool
+    unchecked: bool
+
+
+class Tracker(LastRun):
+    """A tracked object by itself."""
+
+    verdict: str
 
 
 class Instance(TypedDict):
@@ -55,7 +86,7 @@ class Instance(TypedDict):
     protocol_error: str
     counters: dict[str, int]
     discards: dict[str, int]
-    tracked: list[dict[str, object]]
+    tracked: list[Tracked]
 
 
 class Group(TypedDict):
@@ -72,19 +103,25 @@ class Request(TypedDict):
     seconds_left: float
 
 
-class Vrrp(TypedDict):
-    """The part of the VRRP process."""
+class VrrpRouters(TypedDict):
+    """What the virtual routers report."""
 
     instances: dict[str, Instance]
     groups: dict[str, Group]
     mastership: dict[str, Request]
     returning: Mapping[str, Mapping[str, float]]
-    tracking: Mapping[str, Mapping[str, object]]
+    tracking: Mapping[str, Tracker]
     notify_fifo: object
     lateness_seconds: float
     stalls: int
     packets_for_others: int
     reloads: int
+
+
+class Vrrp(VrrpRouters, total=False):
+    """The part of the VRRP process. `fallback`: by shared address that runs as a plain virtual router, the reason."""
+
+    fallback: Mapping[str, str]
 
 
 class _Check(TypedDict):
@@ -134,6 +171,7 @@ class Server(_Server, total=False):
     load: Load
     runtime_weight: int
     backup: bool
+    traffic: dict[str, int]
 
 
 SorryServer = TypedDict("SorryServer", {"name": str, "in": bool})
@@ -152,9 +190,12 @@ class _Pool(TypedDict):
 
 
 class Pool(_Pool, total=False):
-    """A virtual server without its real servers. `backup_pool`: only if some of these have `backup`."""
+    """A virtual server without its real servers. `backup_pool`: only if some of these have `backup`. `traffic`, here
+    and in a Server: the kernel's counters, which the HTTP listener adds.
+    """
 
     backup_pool: BackupPool
+    traffic: dict[str, int]
 
 
 class Service(Pool):
@@ -293,6 +334,21 @@ class Peers(TypedDict):
     shares: dict[str, Share]
 
 
+class Segment(TypedDict):
+    """The part of the segment process. `findings` have the fields of segment.findings.Finding."""
+
+    findings: list[dict[str, str]]
+    looks: int
+    age: float | None
+    failed: str
+
+
+class Bfd(TypedDict):
+    """The part of the BFD process: the state of each session."""
+
+    sessions: dict[str, str]
+
+
 class Own(TypedDict):
     """The part of the parent."""
 
@@ -304,11 +360,38 @@ class Own(TypedDict):
     watchers: Mapping[str, Mapping[str, str]]
 
 
+class ProblemRow(TypedDict):
+    """problem.Problem."""
+
+    code: str
+    severity: Severity
+    subject: str
+    text: str
+
+
 class Status(Own, total=False):
     """The whole status. A child's part is missing if the file does not need it, and None if it did not answer."""
 
-    problems: list[dict[str, str]]
+    problems: list[ProblemRow]
     vrrp: Vrrp | None
     checker: Checker | None
     peers: Peers | None
-    segment: Mapping[str, Any] | None
+    segment: Segment | None
+    bfd: Bfd | None
+
+
+class Event(TypedDict):
+    """control.recent.Entry."""
+
+    time: float
+    event: str
+    text: str
+
+
+class PublicStatus(Status, total=False):
+    """The status of /status.json and the status page. `time`: when it was read, counted from the epoch."""
+
+    time: float
+    host: str
+    cluster: str
+    events: list[Event]

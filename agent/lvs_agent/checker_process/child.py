@@ -21,7 +21,6 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import (
     TYPE_CHECKING,
-    Any,
     Callable,
 )
 
@@ -69,6 +68,7 @@ if TYPE_CHECKING:
 
     from ..checks import scheduler
     from ..checks.outcome import AgentAnswer, Outcome
+    from ..control.requests import DrainWords
     from ..ipc.channel import Channel
     from ..ipc.events import StateEvent
     from ..ipvs.table import Entry, Table
@@ -490,7 +490,7 @@ class Checker:
         except OSError:
             return 0
 
-    def drain(self, words: tuple[Any, ...]) -> dict[str, object]:
+    def drain(self, words: DrainWords) -> dict[str, object]:
         """Handle a request to drain or undrain; the answer lists all drains with their remaining connections."""
         answer = self.drains.handle_request(words, self.plan.services, self.states)
         if self.table.ipvs is None or self.table.access_error:

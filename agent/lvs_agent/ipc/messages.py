@@ -25,7 +25,7 @@ class Message:
 
 
 class Fact(Message):
-    """A message whose last value the parent keeps, and gives to each child that hears it before that child starts."""
+    """A message whose last value the parent keeps, and gives to each child that subscribes before that child starts."""
 
 
 Send = Callable[[Message], None]

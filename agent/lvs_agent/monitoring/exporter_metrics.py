@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -14,6 +14,8 @@ from .metrics import escaped
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..status_types import Status
 
 COUNTED = {
     "advertisements_received_total": ("advert_rcvd", "Advertisements received."),
@@ -34,7 +36,7 @@ COUNTED = {
 Samples = list[tuple[dict[str, str], int]]
 
 
-def render(document: model.Document, status: Mapping[str, Any], cluster: str = "") -> str:
+def render(document: model.Document, status: Status, cluster: str = "") -> str:
     """Metrics in the text format, to append to the agent's own. cluster: a label for every sample."""
     lines = []
     first = f'cluster="{escaped(cluster)}",' if cluster else ""
@@ -47,7 +49,7 @@ def render(document: model.Document, status: Mapping[str, Any], cluster: str = "
     return "".join(f"{line}\n" for line in lines)
 
 
-def _families(document: model.Document, status: Mapping[str, Any]) -> dict[str, tuple[str, str, Samples]]:
+def _families(document: model.Document, status: Status) -> dict[str, tuple[str, str, Samples]]:
     families: dict[str, tuple[str, str, Samples]] = {"up": ("gauge", "keepalived, here lvs-agent, runs.", [({}, 1)])}
     running = vrrp.instances(document, status)
     for name, excluded in (("vrrp_state", False), ("vrrp_excluded_state", True)):

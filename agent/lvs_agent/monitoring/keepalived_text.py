@@ -7,9 +7,8 @@ A virtual router with use_vmac or use_ipvlan is shown on its own interface, not 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ..plan import address as plan_address
 from ..plan import devices
@@ -18,6 +17,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..link.state import Address
+    from ..status_types import Server
 
 
 class Shown(NamedTuple):
@@ -57,10 +57,9 @@ def script_path(script: model.Script | None) -> str | None:
     return script.argv[0] if script is not None and script.argv else None
 
 
-def weight(now: Mapping[str, Any]) -> int:
+def weight(now: Server) -> int:
     """A real server's weight. A failed one is without it in the kernel, which keepalived does not show."""
-    current: int = now["weight"] if now["alive"] and now["weight"] is not None else now["configured_weight"]
-    return current
+    return now["weight"] if now["alive"] and now["weight"] is not None else now["configured_weight"]
 
 
 def last_address(m: model.GroupMember) -> bytes | None:

@@ -4,24 +4,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ..text import printable
 
+if TYPE_CHECKING:
+    from ..status_types import Group, Instance, Status
 
-def judge(status: Mapping[str, Any], name: str) -> tuple[bool, str]:
+
+def judge(status: Status, name: str) -> tuple[bool, str]:
     """Whether this director is the master of an instance or sync group, and a line that says so or why not."""
     vrrp = status.get("vrrp")
     if not vrrp:
         return False, "the VRRP process does not answer" if "vrrp" in status["processes"] else "VRRP does not run"
-    one = vrrp["instances"].get(name) or vrrp["groups"].get(name)
+    one: Instance | Group | None = vrrp["instances"].get(name) or vrrp["groups"].get(name)
     if one is None:
         return False, f"no vrrp_instance or vrrp_sync_group is named {printable(name)}"
     if one["state"] != "MASTER":
         return False, one["state"]
     # A refused route does not count: no other director would answer 200 instead, and the address is served.
-    members = (vrrp["instances"][member] for member in one.get("members", (name,)))
+    names = [name] if name in vrrp["instances"] else vrrp["groups"][name]["members"]
+    members = (vrrp["instances"][member] for member in names)
     refusals = [f"the kernel refuses {address} on " for each in members for address in each["virtual_ipaddress"]]
     for problem in status["problems"]:
         if problem["code"] == "vrrp-kernel-differs" and any(refusal in problem["text"] for refusal in refusals):

@@ -11,10 +11,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from operator import itemgetter
-from typing import Any, Callable
+from typing import TYPE_CHECKING, Callable, Literal, Union
 
 from ..problem import SEVERITIES
 from ..text import printable
+from .status_parts import read_announced, read_instances, read_services
+
+if TYPE_CHECKING:
+    from ..status_types import Check, Server, Service, Status, Tracked
 
 FINDINGS = (
     "answers-for-vip",
@@ -26,9 +30,10 @@ FINDINGS = (
     "vrid-clash",
 )
 STATES = ("INIT", "BACKUP", "MASTER", "FAULT")
-Status = Mapping[str, Any]
 Sample = tuple[tuple[str, ...], float]
 """The values of the labels, in the order of the declaration, and the sample's value."""
+_Labelled = Iterator[tuple[tuple[str, ...], Union["Service", "Server"]]]
+"""Virtual or real servers with the values of their labels."""
 
 
 @dataclass(frozen=True)
@@ -47,16 +52,6 @@ class Family:
         return f"lvs_agent_{self.name}"
 
 
-def _instances(status: Status) -> Mapping[str, Any]:
-    instances: Mapping[str, Any] = (status.get("vrrp") or {}).get("instances") or {}
-    return instances
-
-
-def _services(status: Status) -> list[Any]:
-    services: list[Any] = (status.get("checker") or {}).get("services") or []
-    return services
-
-
 def _one(read: Callable[[Status], float | None]) -> Callable[[Status], Iterator[Sample]]:
     """A reader for a family with one sample; None gives no sample."""
 
@@ -68,19 +63,23 @@ def _one(read: Callable[[Status], float | None]) -> Callable[[Status], Iterator[
     return samples
 
 
-def _instance(key: str) -> Callable[[Status], Iterator[Sample]]:
-    return lambda status: (((name,), float(each[key])) for name, each in _instances(status).items())
+def _instance(
+    key: Literal["since", "standby", "priority", "effective_priority"],
+) -> Callable[[Status], Iterator[Sample]]:
+    return lambda status: (((name,), float(each[key])) for name, each in read_instances(status).items())
 
 
-def _counted(key: str) -> Callable[[Status], Iterator[Sample]]:
+def _counted(key: Literal["counters", "discards"]) -> Callable[[Status], Iterator[Sample]]:
     return lambda status: (
-        ((name, what), float(count)) for name, each in _instances(status).items() for what, count in each[key].items()
+        ((name, what), float(count))
+        for name, each in read_instances(status).items()
+        for what, count in each[key].items()
     )
 
 
-def _tracked(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]:
+def _tracked(read: Callable[[Tracked], float]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
-        for name, instance in _instances(status).items():
+        for name, instance in read_instances(status).items():
             yield from {
                 (name, one["kind"], one["name"]): float(read(one)) for one in instance.get("tracked", ())
             }.items()
@@ -89,18 +88,18 @@ def _tracked(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample
 
 
 def _tracked_results(status: Status) -> Iterator[Sample]:
-    keys = ("kind", "name", "state", "last", "output")
-    for name, instance in _instances(status).items():
-        yield from {(name, *(one[key] for key in keys)): 1.0 for one in instance.get("tracked", ())}.items()
+    labels = itemgetter("kind", "name", "state", "last", "output")
+    for name, instance in read_instances(status).items():
+        yield from {(name, *labels(one)): 1.0 for one in instance.get("tracked", ())}.items()
 
 
-def _child(read: Callable[[Any], float]) -> Callable[[Status], Iterator[Sample]]:
+def _child(read: Callable[[Mapping[str, float | None]], float]) -> Callable[[Status], Iterator[Sample]]:
     return lambda status: (((name,), read(each)) for name, each in status["processes"].items())
 
 
-def _servers(read: Callable[[Any], float | None]) -> Callable[[Status], Iterator[Sample]]:
+def _servers(read: Callable[[Server], float | None]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
-        for service in _services(status):
+        for service in read_services(status):
             for server in service["servers"]:
                 value = read(server)
                 if value is not None:
@@ -109,9 +108,9 @@ def _servers(read: Callable[[Any], float | None]) -> Callable[[Status], Iterator
     return samples
 
 
-def _checks(read: Callable[[Any], float | None]) -> Callable[[Status], Iterator[Sample]]:
+def _checks(read: Callable[[Check], float | None]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
-        for service in _services(status):
+        for service in read_services(status):
             for server in service["servers"]:
                 for number, check in enumerate(server["checks"]):
                     value = read(check)
@@ -121,9 +120,7 @@ def _checks(read: Callable[[Any], float | None]) -> Callable[[Status], Iterator[
     return samples
 
 
-def _traffic(
-    of: Callable[[Status], Iterator[tuple[tuple[str, ...], Any]]], *keys: str
-) -> Callable[[Status], Iterator[Sample]]:
+def _traffic(of: Callable[[Status], _Labelled], *keys: str) -> Callable[[Status], Iterator[Sample]]:
     """A reader for IPVS counters. Of two keys the first is for direction `in`, the second for `out`."""
     ways = (("in",), ("out",)) if len(keys) > 1 else ((),)
 
@@ -137,15 +134,15 @@ def _traffic(
     return samples
 
 
-def _of_services(status: Status) -> Iterator[tuple[tuple[str, ...], Any]]:
-    return (((each["name"],), each) for each in _services(status))
+def _of_services(status: Status) -> _Labelled:
+    return (((each["name"],), each) for each in read_services(status))
 
 
-def _of_servers(status: Status) -> Iterator[tuple[tuple[str, ...], Any]]:
-    return (((each["name"], server["name"]), server) for each in _services(status) for server in each["servers"])
+def _of_servers(status: Status) -> _Labelled:
+    return (((each["name"], server["name"]), server) for each in read_services(status) for server in each["servers"])
 
 
-def _totals(what: str, whose: str, labels: tuple[str, ...], of: Any) -> Iterator[Family]:
+def _totals(what: str, whose: str, labels: tuple[str, ...], of: Callable[[Status], _Labelled]) -> Iterator[Family]:
     """Counters since the kernel's entry was created; use rate() for values per second."""
     way = (*labels, "direction")
     yield Family(f"{what}_connections_total", "counter", f"Connections to {whose}.", labels, _traffic(of, "conns"))
@@ -153,36 +150,62 @@ def _totals(what: str, whose: str, labels: tuple[str, ...], of: Any) -> Iterator
     yield Family(f"{what}_bytes_total", "counter", f"Bytes of {whose}.", way, _traffic(of, "inbytes", "outbytes"))
 
 
-def _rates(what: str, labels: tuple[str, ...], of: Any) -> Iterator[Family]:
+def _rates(what: str, labels: tuple[str, ...], of: Callable[[Status], _Labelled]) -> Iterator[Family]:
     way, text = (*labels, "direction"), "a second, as the kernel estimates it"
     yield Family(f"{what}_connections_per_second", "gauge", f"Connections {text}.", labels, _traffic(of, "cps"))
     yield Family(f"{what}_packets_per_second", "gauge", f"Packets {text}.", way, _traffic(of, "inpps", "outpps"))
     yield Family(f"{what}_bytes_per_second", "gauge", f"Bytes {text}.", way, _traffic(of, "inbps", "outbps"))
 
 
-def _checker(key: str) -> Callable[[Status], float | None]:
-    return lambda status: (status.get("checker") or {}).get("counters", {}).get(key)
+def _checker(key: Literal["checks", "changes", "refused", "repaired", "lateness"]) -> Callable[[Status], float | None]:
+    def read(status: Status) -> float | None:
+        checker = status.get("checker")
+        return checker["counters"].get(key) if checker and "counters" in checker else None
+
+    return read
+
+
+def _vrrp(key: Literal["lateness_seconds", "stalls"]) -> Callable[[Status], float | None]:
+    def read(status: Status) -> float | None:
+        vrrp = status.get("vrrp")
+        return vrrp.get(key) if vrrp else None
+
+    return read
+
+
+def _missing_share(status: Status) -> float | None:
+    peers = status.get("peers")
+    return peers.get("missing_share") if peers else None
+
+
+def _bgp_sessions(status: Status) -> Iterator[Sample]:
+    announced = read_announced(status)
+    for router, state in (announced.get("routers", {}) if announced else {}).items():
+        yield (router,), float(state == "Established")
 
 
 def _states(status: Status) -> Iterator[Sample]:
-    for name, each in _instances(status).items():
+    for name, each in read_instances(status).items():
         for state in STATES:
             yield (name, state), float(each["state"] == state)
 
 
 def _mastership_requests(status: Status) -> Iterator[Sample]:
-    for name, request in ((status.get("vrrp") or {}).get("mastership") or {}).items():
+    vrrp = status.get("vrrp")
+    for name, request in ((vrrp.get("mastership") if vrrp else None) or {}).items():
         yield (name, request["asked"]), float(request["seconds_left"])
 
 
 def _drained(status: Status) -> Iterator[Sample]:
-    rows = (status.get("checker") or {}).get("drains") or []
+    checker = status.get("checker")
+    rows = (checker.get("drains") if checker else None) or []
     for server, by in dict.fromkeys((row["server"], "file" if "maintenance" in row else "request") for row in rows):
         yield (server, by), 1.0
 
 
 def _announced(status: Status) -> Iterator[Sample]:
-    addresses = ((status.get("checker") or {}).get("announced") or {}).get("addresses") or {}
+    announced = read_announced(status)
+    addresses = (announced.get("addresses") if announced else None) or {}
     for address, word in addresses.items():
         yield (address,), {"announced": 1.0, "last resort": 0.5}.get(word, 0.0)
 
@@ -197,12 +220,14 @@ def _finding_samples(status: Status) -> Iterator[Sample]:
 
 
 def _directors(status: Status) -> Iterator[Sample]:
-    for name, each in ((status.get("peers") or {}).get("directors") or {}).items():
+    peers = status.get("peers")
+    for name, each in ((peers.get("directors") if peers else None) or {}).items():
         yield (name,), float(each["answers"])
 
 
 def _shares(status: Status) -> Iterator[Sample]:
-    for address, each in ((status.get("peers") or {}).get("shares") or {}).items():
+    peers = status.get("peers")
+    for address, each in ((peers.get("shares") if peers else None) or {}).items():
         yield (address,), float(each["share"])
 
 
@@ -260,7 +285,7 @@ FAMILIES: tuple[Family, ...] = (
         "counter",
         "Deaths of the child process.",
         ("child",),
-        _child(lambda c: float(c["deaths"])),
+        _child(lambda c: float(c["deaths"] or 0)),
     ),
     Family(
         "vrrp_state", "gauge", "1 for the state that it is in, 0 for the others.", ("vrrp_instance", "state"), _states
@@ -323,21 +348,21 @@ FAMILIES: tuple[Family, ...] = (
         "gauge",
         "The longest that the VRRP process was late since its start.",
         (),
-        _one(lambda s: (s.get("vrrp") or {}).get("lateness_seconds")),
+        _one(_vrrp("lateness_seconds")),
     ),
     Family(
         "vrrp_stalls_total",
         "counter",
         "How often the VRRP process was more than 0.5 s late.",
         (),
-        _one(lambda s: (s.get("vrrp") or {}).get("stalls")),
+        _one(_vrrp("stalls")),
     ),
     Family(
         "quorum_up",
         "gauge",
         "1 while the virtual server has its quorum.",
         ("virtual_server",),
-        lambda s: (((each["name"],), float(each["quorum_up"])) for each in _services(s)),
+        lambda s: (((each["name"],), float(each["quorum_up"])) for each in read_services(s)),
     ),
     Family(
         "sorry_server_in",
@@ -345,7 +370,7 @@ FAMILIES: tuple[Family, ...] = (
         "1 while the sorry server serves.",
         ("virtual_server",),
         lambda s: (
-            ((each["name"],), float(each["sorry_server"]["in"])) for each in _services(s) if each["sorry_server"]
+            ((each["name"],), float(each["sorry_server"]["in"])) for each in read_services(s) if each["sorry_server"]
         ),
     ),
     Family(
@@ -354,7 +379,7 @@ FAMILIES: tuple[Family, ...] = (
         "1 while the backup servers serve in place of the primary ones.",
         ("virtual_server",),
         lambda s: (
-            ((each["name"],), float(each["backup_pool"]["in"])) for each in _services(s) if "backup_pool" in each
+            ((each["name"],), float(each["backup_pool"]["in"])) for each in read_services(s) if "backup_pool" in each
         ),
     ),
     Family(
@@ -426,10 +451,7 @@ FAMILIES: tuple[Family, ...] = (
         "gauge",
         "1 while BIRD has a BGP session with the router.",
         ("router",),
-        lambda s: (
-            ((router,), float(state == "Established"))
-            for router, state in ((s.get("checker") or {}).get("announced") or {}).get("routers", {}).items()
-        ),
+        _bgp_sessions,
     ),
     Family("segment_findings", "gauge", "What segment_watch finds wrong now, by kind.", ("code",), _finding_samples),
     Family("director_answers", "gauge", "1 while it answers over the link between agents.", ("director",), _directors),
@@ -438,7 +460,7 @@ FAMILIES: tuple[Family, ...] = (
         "gauge",
         "The part of the serving director's connections that this one lacks, by a sample.",
         (),
-        _one(lambda s: (s.get("peers") or {}).get("missing_share")),
+        _one(_missing_share),
     ),
     Family(
         "client_share",

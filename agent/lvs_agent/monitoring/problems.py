@@ -8,17 +8,18 @@ of the status. The second also serves for the status of an earlier agent, which 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING
 
 from ..problem import CRITICAL, SEVERITIES, WARNING, Problem
 from . import status_tracking
+from .status_parts import read_instances
 
 if TYPE_CHECKING:
-    from ..status_types import Checker, Peers, Service
+    from ..status_types import Service, Status
 
 
-def collect(status: Mapping[str, Any], reported: Iterable[Problem] = ()) -> list[Problem]:
+def collect(status: Status, reported: Iterable[Problem] = ()) -> list[Problem]:
     """The problems that the processes have reported and those that follow from the status, the critical ones first."""
     problems: list[Problem] = []
     for source in (_of_parent, _of_vrrp, _of_link, _of_segment, _of_checker):
@@ -30,14 +31,14 @@ def collect(status: Mapping[str, Any], reported: Iterable[Problem] = ()) -> list
     return sorted(dict.fromkeys([*problems, *reported]), key=lambda problem: SEVERITIES.index(problem.severity))
 
 
-def read(status: Mapping[str, Any]) -> list[Problem]:
+def read(status: Status) -> list[Problem]:
     """The problems in the status of this or an earlier agent."""
     if "problems" not in status:
         return collect(status)
     return [Problem(row["code"], row["severity"], row["subject"], row["text"]) for row in status["problems"]]
 
 
-def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
+def _of_parent(status: Status) -> Iterator[Problem]:
     refusal = status["config"]["last_refusal"]
     if refusal:
         text = f"the last reload was refused, the previous configuration still runs: {refusal[0].splitlines()[0]}"
@@ -54,21 +55,22 @@ def _of_parent(status: Mapping[str, Any]) -> Iterator[Problem]:
             yield Problem("monitoring-down", WARNING, name, f"{name} at {watcher['where']}: {watcher['trouble']}")
 
 
-def _of_vrrp(status: Mapping[str, Any]) -> Iterator[Problem]:
-    for name, instance in ((status.get("vrrp") or {}).get("instances") or {}).items():
+def _of_vrrp(status: Status) -> Iterator[Problem]:
+    for name, instance in read_instances(status).items():
         if instance.get("faults") and not instance.get("standby"):
             text = f"{name} is in FAULT: {status_tracking.describe_faults(instance)}"
             yield Problem("vrrp-fault", CRITICAL, name, text)
         yield from status_tracking.list_problems(name, instance)
 
 
-def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
-    for name, reason in ((status.get("vrrp") or {}).get("fallback") or {}).items():
+def _of_link(status: Status) -> Iterator[Problem]:
+    vrrp = status.get("vrrp")
+    for name, reason in ((vrrp.get("fallback") if vrrp else None) or {}).items():
         yield Problem("share-fallback", WARNING, name, f"{name}: {reason}")
-    peers: Peers | None = status.get("peers")
+    peers = status.get("peers")
     if not peers:
         return
-    held = (status.get("vrrp") or {}).get("returning") or {}
+    held = vrrp.get("returning") if vrrp else None
     if held and peers.get("waits_for"):
         left = max(each["seconds_left"] for each in held.values())
         text = f"{', '.join(held)}: holds back, for {left:.0f} s at most; it waits for {', '.join(peers['waits_for'])}"
@@ -100,16 +102,18 @@ def _of_link(status: Mapping[str, Any]) -> Iterator[Problem]:
             yield Problem("share-failed", CRITICAL, address, f"{address}: {share['trouble']}")
 
 
-def _of_segment(status: Mapping[str, Any]) -> Iterator[Problem]:
-    segment = status.get("segment") or {}
+def _of_segment(status: Status) -> Iterator[Problem]:
+    segment = status.get("segment")
+    if not segment:
+        return
     for row in segment.get("findings", ()):
         yield Problem("segment", CRITICAL, row.get("code", ""), f"segment: {row['what']}; fix: {row['mend']}")
     if segment.get("failed"):
         yield Problem("segment-watch-failed", WARNING, "", f"the segment check failed: {segment['failed']}")
 
 
-def _of_checker(status: Mapping[str, Any]) -> Iterator[Problem]:
-    checker: Checker | None = status.get("checker")
+def _of_checker(status: Status) -> Iterator[Problem]:
+    checker = status.get("checker")
     if not checker:
         return
     if checker["kernel"] != "ok":

@@ -11,16 +11,18 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import Declared, keywords
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 
 from . import problems
+from .status_parts import read_instances, read_services, read_trackers
 
 if TYPE_CHECKING:
     from ..control.recent import Entry
+    from ..status_types import LastRun, PublicStatus, Status
 
 _QUERY = re.compile(r"\?\S*[^\s:]")
 _PLACE_AND_CODE = re.compile(r".*?: (?:error|warning)\[[a-z0-9-]+\]")
@@ -75,32 +77,35 @@ def make_mask(secrets: Iterable[str]) -> Callable[[str], str]:
     return mask
 
 
-def mask_tracked(status: dict[str, Any], secrets: Iterable[str]) -> None:
+def mask_tracked(status: Status, secrets: Iterable[str]) -> None:
     """Mask in place the only results that metrics quote: those of what the instances track."""
     mask = make_mask(secrets)
-    for instance in (status.get("vrrp") or {}).get("instances", {}).values():
+    for instance in read_instances(status).values():
         for each in instance["tracked"]:
-            each.update(last=mask(each["last"]), output=mask(each["output"]))
+            each["last"], each["output"] = mask(each["last"]), mask(each["output"])
 
 
-def make_public(status: dict[str, Any], events: Iterable[Entry], secrets: Iterable[str]) -> None:
+def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable[str]) -> None:
     """Change a status in place, and add the key `events`."""
     mask, derived = make_mask(secrets), set(problems.collect(status))
     reported = [each for each in problems.read(status) if each not in derived]
     places = (_PLACE_AND_CODE.match(finding) for finding in status["config"]["last_refusal"])
     status["config"]["last_refusal"] = [place[0] if place else "the file cannot be read" for place in places]
-    vrrp = status.get("vrrp") or {}
-    tracked = [each for instance in vrrp.get("instances", {}).values() for each in instance["tracked"]]
-    for each in (*tracked, *vrrp.get("tracking", {}).values()):
+    results: list[LastRun] = [each for instance in read_instances(status).values() for each in instance["tracked"]]
+    results += read_trackers(status).values()
+    for each in results:
         each.pop("output", None)
         if "last" in each:
             each["last"] = mask(each["last"])
-    for service in (status.get("checker") or {}).get("services", ()):
+    for service in read_services(status):
         for check in (check for server in service["servers"] for check in server["checks"] if "text" in check):
             check["text"] = mask(check["text"])
-    status["problems"] = [each._asdict() for each in problems.collect(status, reported)]
+    status["problems"] = [
+        {"code": each.code, "severity": each.severity, "subject": each.subject, "text": each.text}
+        for each in problems.collect(status, reported)
+    ]
     status["events"] = [
-        {**each._asdict(), "text": mask(each.text) if each.event == "check" else each.text}
+        {"time": each.time, "event": each.event, "text": mask(each.text) if each.event == "check" else each.text}
         for each in events
         if each.event != "check" or each.time >= status["config"]["loaded_at"]  # an earlier file had other secrets
     ]

@@ -13,7 +13,7 @@ import logging
 import os
 import time
 from functools import cache
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ..text import octets
 from . import mastership_probe
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
     from ..control.recent import Entry
     from ..loop import Loop
+    from ..status_types import PublicStatus, Status
 
 log = logging.getLogger("lvs-agent")
 
@@ -39,7 +40,11 @@ class _Query:
     """One kind of query of the status, and the requests that wait for it."""
 
     def __init__(
-        self, loop: Loop, ask: Callable[[Callable[[str], None]], None], read: Callable[[Any], Answers], pause: float = 0
+        self,
+        loop: Loop,
+        ask: Callable[[Callable[[str], None]], None],
+        read: Callable[[PublicStatus], Answers],
+        pause: float = 0,
     ) -> None:
         """read: makes of a status the function that answers. pause: the least seconds between two queries."""
         self._loop, self._ask, self._read, self._pause = loop, ask, read, pause
@@ -87,7 +92,7 @@ class Routes:
         self,
         loop: Loop,
         status: Callable[..., None],
-        add_traffic: Callable[[model.Document, Any], str],
+        add_traffic: Callable[[model.Document, Status], str],
         list_events: Callable[[], list[Entry]],
         document: model.Document,
     ) -> None:
@@ -119,7 +124,7 @@ class Routes:
         else:
             self._page.add(request, reply)
 
-    def _read_metrics(self, status: Any) -> Answers:
+    def _read_metrics(self, status: Status) -> Answers:
         from . import exporter_metrics, metrics, public_status  # noqa: PLC0415 - see above
 
         public_status.mask_tracked(status, self._find_secrets())
@@ -127,12 +132,12 @@ class Routes:
         body = octets(metrics.render(status, cluster) + exporter_metrics.render(self._document, status, cluster))
         return lambda _request: Response(200, body, METRICS_TYPE)
 
-    def _read_page(self, status: Any) -> Answers:
+    def _read_page(self, status: PublicStatus) -> Answers:
         from . import public_status  # noqa: PLC0415 - see above
         from .page import frame_io, view  # noqa: PLC0415 - see above
 
         read_at = self._loop.now()
-        status.update(time=round(time.time(), 3), host=os.uname().nodename)
+        status["time"], status["host"] = round(time.time(), 3), os.uname().nodename
         status["cluster"] = self._add_traffic(self._document, status)
         public_status.make_public(status, self._list_events(), self._find_secrets())
         page = cache(lambda: view.View(status))
@@ -159,7 +164,7 @@ class Routes:
         self._kept = None
 
 
-def _read_probe(status: Any) -> Answers:
+def _read_probe(status: Status) -> Answers:
     def answer(request: Request) -> Response:
         is_master, line = mastership_probe.judge(status, request.path[len(PROBE_PREFIX) :])
         return say(200 if is_master else 503, line)

@@ -5,18 +5,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ..problem import WARNING, Problem
 from ..status_types import LEFT_OUT, NOT_STARTED_TEXT
 from ..text import printable
 
-Instances = Mapping[str, Mapping[str, Any]]
-"""The JSON of the virtual routers by name."""
+if TYPE_CHECKING:
+    from ..status_types import Instance, Tracked
+
 _DOUBTFUL = ("not known yet", LEFT_OUT)
 
 
-def list_rows(instances: Instances) -> list[list[object]]:
+def list_rows(instances: Mapping[str, Instance]) -> list[list[object]]:
     """A table row for each tracked object of each instance; a cell is a text, or a text and its colour."""
     return [
         [
@@ -32,13 +33,13 @@ def list_rows(instances: Instances) -> list[list[object]]:
     ]
 
 
-def describe_faults(instance: Mapping[str, Any]) -> str:
+def describe_faults(instance: Instance) -> str:
     """The faults of an instance, each with the last result of the tracked object that causes it."""
     results = {f"{each['kind']} {each['name']}": _describe_last(each) for each in instance.get("tracked", ())}
     return ", ".join(f"{fault} ({results[fault]})" if results.get(fault) else fault for fault in instance["faults"])
 
 
-def list_problems(name: str, instance: Mapping[str, Any]) -> Iterator[Problem]:
+def list_problems(name: str, instance: Instance) -> Iterator[Problem]:
     """What a FAULT does not tell: failures that only lower the priority, and objects that cannot be checked."""
     for each in instance.get("tracked", ()):
         start, last = f"{name} tracks {each['kind']} {printable(each['name'])}, which", _describe_last(each)
@@ -56,6 +57,6 @@ def list_problems(name: str, instance: Mapping[str, Any]) -> Iterator[Problem]:
             yield Problem("tracked-unchecked", WARNING, name, text)
 
 
-def _describe_last(tracked: Mapping[str, Any]) -> str:
+def _describe_last(tracked: Tracked) -> str:
     """The last result and the output, as one line."""
     return printable(": ".join(filter(None, (tracked["last"], tracked.get("output")))))

@@ -5,14 +5,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ..ipvs.stats import Counters
+from .status_parts import read_services
 
 if TYPE_CHECKING:
     from ..ipvs.stats import DestinationStats, ServiceStats
     from ..ipvs.table import ServiceKey
     from ..plan.checks import Service
+    from ..status_types import Status
 
 
 class Counted(NamedTuple):
@@ -58,9 +60,9 @@ def of_server(table: Counted, service: Service, server: str) -> tuple[Counters, 
     )
 
 
-def add(status: Any, services: Mapping[str, Service], table: Counted) -> None:
+def add(status: Status, services: Mapping[str, Service], table: Counted) -> None:
     """Add `traffic` to each virtual and real server in a status: ipvs.stats' counters, and a server's connections."""
-    for reported in (status.get("checker") or {}).get("services") or ():
+    for reported in read_services(status):
         service = services.get(reported["name"])
         if service is None:
             continue

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from ..config.load import Config
     from ..loop import Loop
     from ..plan.checks import Service
+    from ..status_types import Status
     from .child import ChildKind
 
 WatchSuccessors = Callable[["Loop", Any, Callable[[Sequence[str]], None]], Callable[[], None]]
@@ -30,11 +31,11 @@ class Callbacks:
     sweep: Callable[[model.Document, model.Document | None, Mapping[str, str]], None]
     """Removes what a document set whose VRRP child has ended, except what another document, if given, sets too. Without
     another one it also restores the sysctls that the child reported."""
-    places: Callable[[model.Document], list[Any]]
+    places: Callable[[model.Document], Sequence[object]]
     """A document's services and servers in the kernel's table."""
     services: Callable[[], Mapping[str, Service]] = dict
     """The latest plans of the virtual servers, by their names in the status."""
-    add_traffic: Callable[[model.Document, Any], str] = lambda _document, _status: ""
+    add_traffic: Callable[[model.Document, Status], str] = lambda _document, _status: ""
     """Adds the IPVS counters to a status; returns the name of the document's cluster."""
     socket_group: Callable[[model.Document], str | None] = lambda _document: None
     """The group that may use the control socket besides root."""

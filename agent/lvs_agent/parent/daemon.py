@@ -18,7 +18,7 @@ import os
 import signal
 import sys
 import time
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from .. import __version__
 from ..config.revision_io import read_revision
@@ -378,7 +378,7 @@ class Parent:
 
     # -- control socket --------------------------------------------------------
 
-    def answer(self, request: dict[str, Any], answer: Answer) -> None:
+    def answer(self, request: dict[str, object], answer: Answer) -> None:
         """Answer one request on the control socket."""
         command = request["command"]
         if command == "status":
@@ -399,7 +399,7 @@ class Parent:
             commands = ", ".join(sorted(["ping", "places", "reload", "restart", "status", *requests.CHILDREN]))
             answer({"ok": False, "error": f"no command {command!r}; there are: {commands}"})
 
-    def _relay_to_child(self, command: str, request: dict[str, Any], answer: Answer) -> None:
+    def _relay_to_child(self, command: str, request: dict[str, object], answer: Answer) -> None:
         """Pass a request on to the child that answers it."""
         name, read = requests.CHILDREN[command]
         try:

@@ -11,7 +11,7 @@ import signal
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
 
     from ..loop import Loop
     from ..plan import checks as plan_checks
+    from ..status_types import Status
 
 log = logging.getLogger("lvs-agent")
 
@@ -152,7 +153,7 @@ def _callbacks(daemon_options: Options, planner: _Planner) -> Callbacks:
     def services() -> Mapping[str, plan_checks.Service]:
         return planner.last.services if planner.last is not None else {}
 
-    def add(document: model.Document, status: Any) -> str:
+    def add(document: model.Document, status: Status) -> str:
         if status.get("checker"):
             traffic.add(status, services(), statistics.read_counters(document.net_namespace_ipvs))
         return effective.global_defs(document).cluster or ""

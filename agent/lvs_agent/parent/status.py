@@ -8,7 +8,7 @@ import json
 import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
 from .. import __file__ as package
 from .. import __version__
@@ -122,7 +122,8 @@ class Statuses:
                 pending.parts[name] = None
                 pending.status["processes"].setdefault(name, {"pid": None, "deaths": 0})["silent"] = True
             parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
-            all_problems = problems.collect({**pending.status, **parts}, pending.problems)
+            whole: Any = {**pending.status, **parts}
+            all_problems = problems.collect(whole, pending.problems)
             pending.on_status(
                 join_parts({**pending.status, "problems": [each._asdict() for each in all_problems]}, pending.parts)
             )

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
+from typing import TYPE_CHECKING, NamedTuple, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -82,7 +82,7 @@ class Snapshot:
         ]
 
     @property
-    def tracking(self) -> Mapping[str, Any]:
+    def tracking(self) -> Mapping[str, status_types.Tracker]:
         """The status of tracked objects, by kind and name."""
         vrrp = self.status.get("vrrp")
         return (vrrp.get("tracking") if vrrp else None) or {}

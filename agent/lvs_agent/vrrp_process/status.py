@@ -11,12 +11,12 @@ from ..vrrp.router import State
 from .interface import text
 
 if TYPE_CHECKING:
-    from ..status_types import Instance, Vrrp
+    from ..status_types import Instance, Tracked, VrrpRouters
     from .instance import VirtualRouter
     from .routers import Routers
 
 
-def report(routers: Routers) -> Vrrp:
+def report(routers: Routers) -> VrrpRouters:
     """The status of all virtual routers; durations are in seconds."""
     now, every, tracking = routers.loop.now(), routers.routers, routers.tracking
     return {
@@ -57,7 +57,7 @@ def _is_standby(routers: Routers, name: str, now: float) -> bool:
     return bool(causes) and causes <= {f"check {each}" for each in routers.tracking.standbys}
 
 
-def instance(one: VirtualRouter, tracked: list[dict[str, object]], now: float, *, standby: bool = False) -> Instance:
+def instance(one: VirtualRouter, tracked: list[Tracked], now: float, *, standby: bool = False) -> Instance:
     """JSON-able; `since` in seconds since the epoch, durations in seconds."""
     router, settings = one.router, one.plan.settings
     return {

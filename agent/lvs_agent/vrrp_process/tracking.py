@@ -21,6 +21,7 @@ from ..vrrp import track
 from .watching import Files, Processes
 
 if TYPE_CHECKING:
+    from .. import status_types
     from ..ipc.messages import TrackedChecks
     from ..loop import Loop
     from ..plan.tracking import LeftOut, Tracks, TrackScript
@@ -156,14 +157,14 @@ class Tracking:
         """The results of running scripts are lost; their verdicts stay until the next run."""
         self._running.clear()
 
-    def status(self) -> dict[str, dict[str, object]]:
+    def status(self) -> dict[str, status_types.Tracker]:
         """JSON-able: the verdict of each tracked object."""
         return {
             f"{kind} {name}": {"verdict": _verdict_text(kind, verdict), **self._last(kind, name)}
             for (kind, name), verdict in sorted(self.verdicts.items())
         }
 
-    def describe(self, each: track.Tracked) -> dict[str, object]:
+    def describe(self, each: track.Tracked) -> status_types.Tracked:
         """JSON-able: one tracked object, and what it does to the router that tracks it."""
         verdict = self.verdicts.get((each.kind, each.name))
         change = track.priority_change(each, verdict)
@@ -181,23 +182,33 @@ class Tracking:
             "unchecked": self._is_unchecked(each),
         }
 
-    def describe_left_out(self, instance: str) -> list[dict[str, object]]:
+    def describe_left_out(self, instance: str) -> list[status_types.Tracked]:
         """JSON-able, as `describe`: the scripts that an instance would track if they could be run."""
-        effect = {"state": LEFT_OUT, "failing": False, "priority_change": 0, "fault": False, "unchecked": True}
-        return [{**self.describe(each), **effect, "last": reason} for each, reason in self._left_out.get(instance, ())]
+        return [
+            {
+                **self.describe(each),
+                "state": LEFT_OUT,
+                "failing": False,
+                "priority_change": 0,
+                "fault": False,
+                "unchecked": True,
+                "last": reason,
+            }
+            for each, reason in self._left_out.get(instance, ())
+        ]
 
     def _is_unchecked(self, each: track.Tracked) -> bool:
         if each.kind == "script":
             return self._exit_statuses.get(each.name) == NOT_STARTED
         return each.kind == "check" and each.name in self._unchecked
 
-    def _last(self, kind: str, name: str) -> dict[str, object]:
+    def _last(self, kind: str, name: str) -> status_types.LastRun:
         if kind == "check":
             return {"last": self._check_texts.get(name, "")}
         if kind != "script":
             return {}
         status = self._exit_statuses.get(name)
-        fields: dict[str, object] = {} if status is None else {"last": _how(status)}
+        fields: status_types.LastRun = {} if status is None else {"last": _how(status)}
         return {**fields, "running": True} if name in self._running else fields
 
     def _publish(self, name: str) -> None:

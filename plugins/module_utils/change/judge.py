@@ -94,7 +94,7 @@ class Expected:
         lists["routers"] = tuple(RouterKey(*router) for router in lists["routers"])
         return cls(str(data.get("engine", "")), servers=servers, advert_int=data.get("advert_int", 1.0), **lists)
 
-    def as_json(self) -> dict[str, Any]:
+    def as_json(self) -> dict[str, object]:
         """The JSON document that `of` reads."""
         servers = {name: sorted(each) for name, each in self.servers.items()}
         lists = {name: list(getattr(self, name)) for name in _LISTS}

@@ -16,7 +16,7 @@ import socket
 import subprocess
 import time
 from collections.abc import Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io as configuration
 from ..engine import commands
@@ -29,6 +29,9 @@ from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from . import keepalived_io
 from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View, list_waiting
+
+if TYPE_CHECKING:
+    from ..segment.listener import Log
 
 IP_VS = "/proc/net/ip_vs"
 REQUEST_INTERVAL = 0.4
@@ -83,7 +86,7 @@ class Observer:
             except OSError:
                 continue  # no host can answer on an interface that does not exist
 
-    def _log(self, interface: str) -> Any:
+    def _log(self, interface: str) -> Log:
         def log(kind: str, when: float, **seen: Any) -> None:
             # During a joint change, the holder cannot answer for an IPv6 address for some seconds, and announces it.
             if kind == "arp" and (seen["how"] == "reply" or (self.expected.held and seen["how"] == "announce")):
@@ -306,7 +309,7 @@ def saved_table() -> str | None:
 _FOLDERS = ("/usr/local/sbin", "/usr/sbin", "/sbin")
 
 
-def read_weights() -> list[dict[str, Any]]:
+def read_weights() -> list[dict[str, object]]:
     """The weights that the running agent has from `lvs-agent weight`."""
     return list((ask_agent("weights") or {}).get("weights", ()))
 
@@ -321,7 +324,7 @@ def connections() -> dict[str, tuple[int, int]]:
 class DirectorState:
     """The current state of the director, and the commands that would change it to the new one."""
 
-    def __init__(self, run: Any, path: str, *, systemd: bool = True) -> None:
+    def __init__(self, run: service.Run, path: str, *, systemd: bool = True) -> None:
         self.before = configuration.content(path)
         self.private = self.before is not None and configuration.is_private(path)
         self.units = service.read_units(run) if systemd else {}

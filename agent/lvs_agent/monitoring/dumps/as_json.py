@@ -5,8 +5,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
@@ -16,8 +15,10 @@ from . import vrrp
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ...status_types import Status
 
-def as_json(document: model.Document, status: Mapping[str, Any], cleared: vrrp.Counts) -> str:
+
+def as_json(document: model.Document, status: Status, cleared: vrrp.Counts) -> str:
     """keepalived.json, without passwords. Whole numbers are integers, because exporters expect them."""
     instances = []
     for running in vrrp.instances(document, status):

@@ -8,16 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..keepalived_text import last_address, weight
+from ..status_parts import read_services, read_trackers
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
+    from ... import status_types
     from ...plan.checks import Service
+    from ...status_types import Server, Status
 
 _Value = TypeVar("_Value")
 _ON = {True: "ON", False: "OFF"}
@@ -57,15 +60,17 @@ def parent(document: model.Document, host: str) -> str:
     return _text(general(document, host))
 
 
-def sessions(document: model.Document, status: Mapping[str, Any], host: str) -> str:
+def sessions(document: model.Document, status: Status, host: str) -> str:
     """keepalived_bfd.data."""
     lines = [*general(document, host), "------< BFD Data >------"]
     if document.bfd_instances:
         lines.append("------< BFD Topology >------")
-    tracked = (status.get("vrrp") or {}).get("tracking") or {}
-    own = (status.get("bfd") or {}).get("sessions") or {}
+    tracked = read_trackers(status)
+    bfd = status.get("bfd")
+    own = (bfd.get("sessions") if bfd else None) or {}
     for one in document.bfd_instances:
-        session_state = own.get(one.name) or tracked.get(f"bfd {one.name}", {}).get("verdict") or "down"
+        tracker = tracked.get(f"bfd {one.name}")
+        session_state = own.get(one.name) or (tracker["verdict"] if tracker else "down")
         lines += [
             f" BFD Instance = {one.name}",
             f"   Neighbor IP = {one.neighbor_ip}",
@@ -82,10 +87,10 @@ def sessions(document: model.Document, status: Mapping[str, Any], host: str) -> 
     return _text(lines)
 
 
-def checkers(document: model.Document, status: Mapping[str, Any], services: Mapping[str, Service], host: str) -> str:
+def checkers(document: model.Document, status: Status, services: Mapping[str, Service], host: str) -> str:
     """keepalived_check.data."""
     lines = general(document, host)
-    running = (status.get("checker") or {}).get("services") or ()
+    running = read_services(status)
     if running:
         lines.append("------< LVS Topology >------")
     for group in document.virtual_server_groups if running else ():
@@ -107,7 +112,7 @@ def _member(member: model.GroupMember) -> str:
     return f"   VIP{end}, VPORT = {member.port or 0}"
 
 
-def _virtual(document: model.Document, service: Service, now: Mapping[str, Any]) -> list[str]:
+def _virtual(document: model.Document, service: Service, now: status_types.Service) -> list[str]:
     block = service.block
     place = f"VIP = {block.address}, VPORT = {block.port or 0}"
     if block.group is not None:
@@ -145,9 +150,7 @@ def _virtual(document: model.Document, service: Service, now: Mapping[str, Any])
     return lines
 
 
-def _real(
-    document: model.Document, above: model.VirtualServer, block: model.RealServer, now: Mapping[str, Any]
-) -> list[str]:
+def _real(document: model.Document, above: model.VirtualServer, block: model.RealServer, now: Server) -> list[str]:
     effective_weight = weight(now)
     port = effective.real_server_port(above, block)
     return [

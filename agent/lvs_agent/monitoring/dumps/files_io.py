@@ -8,12 +8,13 @@ import json
 import logging
 import os
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ...atomic_io import replace_file
 from ...text import octets
+from ..status_parts import read_instances
 from . import as_json, checker, vrrp
 from .checker import file_name
 
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ...plan.checks import Service
+    from ...status_types import Status
 
 log = logging.getLogger("lvs-agent")
 
@@ -52,7 +54,7 @@ class Dumps:
 
         self._status(answered)
 
-    def _data(self, document: model.Document, status: Mapping[str, Any]) -> dict[str, str]:
+    def _data(self, document: model.Document, status: Status) -> dict[str, str]:
         """The contents of the files for DATA by path: one for each running part and one for the parent."""
         host, glob = os.uname().nodename, effective.global_defs(document)
         texts = {}
@@ -67,13 +69,13 @@ class Dumps:
         texts[_place(file_name(document, "keepalived_parent.data"))] = checker.parent(document, host)
         return texts
 
-    def _write(self, name: str, status: Mapping[str, Any]) -> None:
+    def _write(self, name: str, status: Status) -> None:
         document = self._document()
         glob = effective.global_defs(document)
         if name == "DATA":
             for path, text in self._data(document, status).items():
                 _replace(path, text)
-        elif not status.get("vrrp") or (name == "JSON" and not status["vrrp"]["instances"]):
+        elif not status.get("vrrp") or (name == "JSON" and not read_instances(status)):
             log.info("no %s dump: no virtual router runs here", name)  # as in keepalived
         elif name == "JSON":
             _replace(glob.json_dump_file or _place("keepalived.json"), as_json.as_json(document, status, self._cleared))

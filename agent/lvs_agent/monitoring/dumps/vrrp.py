@@ -16,18 +16,20 @@ import os
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from .. import keepalived_text
 from ..keepalived_text import script_command
+from ..status_parts import read_instances, read_trackers
 from .checker import general
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ...plan.devices import Own
+    from ...status_types import Instance, Status
 
 _SCOPES = {0: "global", 200: "site", 253: "link", 254: "host", 255: "nowhere"}
 _WORDS = {
@@ -92,7 +94,7 @@ class Running(NamedTuple):
     """A running virtual router: its block, its part of the status, and its own interfaces."""
 
     block: model.VrrpInstance
-    now: Mapping[str, Any]
+    now: Instance
     own: Own
 
     @property
@@ -113,14 +115,14 @@ class Running(NamedTuple):
         return address_lines(self.own, self.block, there=there, excluded=excluded)
 
 
-def wanted_state(one: Mapping[str, Any]) -> str:
+def wanted_state(one: Instance) -> str:
     """The state that an instance would be in, if the other members of its sync group agreed."""
-    return "MASTER" if one.get("wants_master") else str(one["state"])
+    return "MASTER" if one.get("wants_master") else one["state"]
 
 
-def instances(document: model.Document, status: Mapping[str, Any]) -> list[Running]:
+def instances(document: model.Document, status: Status) -> list[Running]:
     """The running virtual routers in the file's order."""
-    running = (status.get("vrrp") or {}).get("instances") or {}
+    running = read_instances(status)
     if not running:
         return []
     from ...plan import devices  # noqa: PLC0415 - as above
@@ -133,12 +135,12 @@ def instances(document: model.Document, status: Mapping[str, Any]) -> list[Runni
     ]
 
 
-def counts(status: Mapping[str, Any]) -> dict[str, dict[str, int]]:
+def counts(status: Status) -> dict[str, dict[str, int]]:
     """The counters of every instance by keepalived's names."""
-    return {name: counted(one) for name, one in ((status.get("vrrp") or {}).get("instances") or {}).items()}
+    return {name: counted(one) for name, one in read_instances(status).items()}
 
 
-def counted(one: Mapping[str, Any]) -> dict[str, int]:
+def counted(one: Instance) -> dict[str, int]:
     """An instance's counters by keepalived's names."""
     counter, discards = one.get("counters") or {}, one.get("discards") or {}
     totals = {
@@ -167,9 +169,9 @@ class Script(NamedTuple):
     runs: bool
 
 
-def scripts(document: model.Document, status: Mapping[str, Any]) -> dict[str, Script]:
+def scripts(document: model.Document, status: Status) -> dict[str, Script]:
     """The tracked scripts by name, in the file's order. As in keepalived, those that nothing tracks are left out."""
-    tracking = (status.get("vrrp") or {}).get("tracking") or {}
+    tracking = read_trackers(status)
     states = {block.name: tracking.get(f"script {block.name}") for block in document.vrrp_scripts}
     return {
         name: Script(now["verdict"] == "up", now.get("running", False))
@@ -178,7 +180,7 @@ def scripts(document: model.Document, status: Mapping[str, Any]) -> dict[str, Sc
     }
 
 
-def stats(document: model.Document, status: Mapping[str, Any], cleared: Counts) -> str:
+def stats(document: model.Document, status: Status, cleared: Counts) -> str:
     """keepalived.stats."""
     lines: list[str] = []
     for block, one, _own in instances(document, status):
@@ -201,13 +203,14 @@ def stats(document: model.Document, status: Mapping[str, Any], cleared: Counts) 
     return "".join(f"{line}\n" for line in lines)
 
 
-def data(document: model.Document, status: Mapping[str, Any]) -> str:
+def data(document: model.Document, status: Status) -> str:
     """keepalived.data: the virtual routers, sync groups and scripts."""
     lines = [*general(document, os.uname().nodename), "------< VRRP Topology >------"]
     groups = {name: group.name for group in document.vrrp_sync_groups for name in group.group or ()}
     for running in instances(document, status):
         lines += _instance(document, running, groups.get(running.block.name))
-    group_states = (status.get("vrrp") or {}).get("groups") or {}
+    vrrp = status.get("vrrp")
+    group_states = vrrp.get("groups") if vrrp else None
     if group_states:
         lines.append("------< VRRP Sync groups >------")
         for name, group in group_states.items():

@@ -4,12 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
 from ...status_types import LEFT_OUT
+from ..status_parts import read_announced
 from ..status_words import duration
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, join, note, section, table, tag
+
+if TYPE_CHECKING:
+    from ...status_types import Announced, Director, Instance, Share, Status, Tracked, Vrrp
 
 Row = tuple[State, Sequence[object]]
 _KINDS = {"MASTER": GOOD, "BACKUP": QUIET, "FAULT": BAD}
@@ -22,7 +26,7 @@ _INSTANCE_COLUMNS = (
 _TRACKED_COLUMNS = (("Tracked", "name"), ("By", "list"), ("Effect", "number"), ("Last result", "text"))
 
 
-def render(status: Mapping[str, Any]) -> Iterator[Html]:
+def render(status: Status) -> Iterator[Html]:
     """The sections that this director has something for."""
     vrrp, peers = status.get("vrrp"), status.get("peers")
     if vrrp and vrrp["instances"]:
@@ -41,7 +45,7 @@ def render(status: Mapping[str, Any]) -> Iterator[Html]:
     if peers and peers["shares"]:
         rows = [_describe_share(*each) for each in peers["shares"].items()]
         yield section("shares", "Shared addresses", _sort_table((("Address", "name"), ("Clients", "text")), rows))
-    announced = (status.get("checker") or {}).get("announced")
+    announced = read_announced(status)
     if announced:
         yield section("announced", "Routes", _sort_table((("Name", "name"), ("Kind", "text")), _list_routes(announced)))
 
@@ -55,7 +59,7 @@ def _sort_table(columns: Sequence[tuple[str, str]], rows: Sequence[Row]) -> Html
     return table(columns, sorted(rows, key=lambda row: RANKS[row[0].kind]), "plain")
 
 
-def _describe_instance(vrrp: Mapping[str, Any], name: str, one: Mapping[str, Any]) -> Row:
+def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
     state = State("FAULT, standby", QUIET) if one["standby"] else State(one["state"], _KINDS.get(one["state"], DOUBT))
     groups = [f", group {group}" for group, each in vrrp["groups"].items() if name in each["members"]]
     place = note(" ", one["interface"], f", vrid {one['virtual_router_id']}", *groups)
@@ -73,14 +77,14 @@ def _describe_instance(vrrp: Mapping[str, Any], name: str, one: Mapping[str, Any
     return state, [join([name, place]), addresses, join([one["effective_priority"], lowered]), join(since)]
 
 
-def _describe_tracked(instance: str, each: Mapping[str, Any]) -> Row:
+def _describe_tracked(instance: str, each: Tracked) -> Row:
     is_unknown = each["state"] in ("not known yet", LEFT_OUT) or each["unchecked"]
     state = State(each["state"], BAD if each["failing"] else DOUBT if is_unknown else GOOD)
     effect = "FAULT" if each["fault"] else f"{each['priority_change']:+d}" if each["priority_change"] else "none"
     return state, [join([each["name"], note(" ", each["kind"])]), instance, effect, each["last"]]
 
 
-def _describe_director(name: str, one: Mapping[str, Any]) -> Row:
+def _describe_director(name: str, one: Director) -> Row:
     if not one["answers"]:
         return State("silent", BAD), [name, one["trouble"]]
     facts = ["a master" if one["master"] else "returning" if one["returning"] else "a backup"]
@@ -91,18 +95,18 @@ def _describe_director(name: str, one: Mapping[str, Any]) -> Row:
     return State("answers", kind), [name, ", ".join(facts)]
 
 
-def _describe_share(address: str, share: Mapping[str, Any]) -> Row:
+def _describe_share(address: str, share: Share) -> Row:
     parts = ", ".join(f"{name} {part:.0%}" for name, part in share["directors"].items())
     word = "stands by" if share["drained"] else f"{share['share']:.0%} here" if share["agreed"] else "moving"
     kind = BAD if share["trouble"] else GOOD if share["share"] and share["agreed"] else DOUBT
     return State(word, kind), [address, share["trouble"] or parts or "no agreement known"]
 
 
-def _list_routes(announced: Mapping[str, Any]) -> list[Row]:
+def _list_routes(announced: Announced) -> list[Row]:
     kinds = {"announced": GOOD, "last resort": DOUBT, "Established": GOOD}
     address = "address; this director is withdrawn, as asked" if announced["withdrawn"] else "address"
     return [
         (State(word, kinds.get(word, BAD)), [name, what])
-        for key, what in (("addresses", address), ("routers", "BGP session"))
-        for name, word in announced[key].items()
+        for states, what in ((announced["addresses"], address), (announced["routers"], "BGP session"))
+        for name, word in states.items()
     ]

@@ -4,13 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Collection, Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
 
 from ...text import octets
 from ..status_words import duration, list_drain_names
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
+
+if TYPE_CHECKING:
+    from ... import status_types
 
 MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""
@@ -29,7 +32,7 @@ _COLUMNS = (
 class Server(NamedTuple):
     """A real server's status, its state, and the text in which the filter searches."""
 
-    status: Mapping[str, Any]
+    status: status_types.Server
     state: State
     words: str
 
@@ -37,12 +40,12 @@ class Server(NamedTuple):
 class Service(NamedTuple):
     """A virtual server's status, its state, and its real servers, faults first."""
 
-    status: Mapping[str, Any]
+    status: status_types.Service
     state: State
     servers: list[Server]
 
 
-def read(checker: Mapping[str, Any], critical: Collection[str]) -> list[Service]:
+def read(checker: status_types.Checker, critical: Collection[str]) -> list[Service]:
     """All services, faults first. critical: the subjects of the critical problems."""
     drained = {row["server"] for row in checker["drains"]}
     services = []
@@ -56,7 +59,7 @@ def read(checker: Mapping[str, Any], critical: Collection[str]) -> list[Service]
     return sorted(services, key=lambda service: RANKS[service.state.kind])
 
 
-def _read_server(service: Mapping[str, Any], server: Mapping[str, Any], drained: Collection[str]) -> Server:
+def _read_server(service: status_types.Service, server: status_types.Server, drained: Collection[str]) -> Server:
     names = list_drain_names(server["name"])
     waits = server.get("backup", False) != _do_backups_serve(service)
     state = _judge_server(server, is_drained=any(name in drained for name in names), waits=waits)
@@ -66,11 +69,11 @@ def _read_server(service: Mapping[str, Any], server: Mapping[str, Any], drained:
     return Server(server, state, " ".join(words).lower())
 
 
-def _do_backups_serve(service: Mapping[str, Any]) -> bool:
+def _do_backups_serve(service: status_types.Service) -> bool:
     return "backup_pool" in service and bool(service["backup_pool"]["in"])
 
 
-def _judge_server(server: Mapping[str, Any], *, is_drained: bool, waits: bool) -> State:
+def _judge_server(server: status_types.Server, *, is_drained: bool, waits: bool) -> State:
     """waits: the other pool serves, of the primary and the backup servers."""
     checks = server["checks"]
     cases = (
@@ -78,7 +81,7 @@ def _judge_server(server: Mapping[str, Any], *, is_drained: bool, waits: bool) -
         (not server["alive"] and is_drained, "down, drained", DOUBT),
         (not server["alive"] and checks and all(check.get("ok") for check in checks), "down, rising", BAD),
         (not server["alive"], "down", BAD),
-        (is_drained or server.get("load", {}).get("drained"), "drained", DOUBT),
+        (is_drained or ("load" in server and server["load"]["drained"]), "drained", DOUBT),
         (any(check.get("ok") is False for check in checks), "failing", DOUBT),
         (not all(check["has_run"] for check in checks), "not checked yet", DOUBT),
         (not server["weight"], "up, waits" if waits else "up, idle", QUIET),
@@ -88,12 +91,12 @@ def _judge_server(server: Mapping[str, Any], *, is_drained: bool, waits: bool) -
     return next((State(word, kind) for holds, word, kind in cases if holds), State("up", GOOD))
 
 
-def _judge_service(service: Mapping[str, Any], servers: Sequence[Server], kernel: str) -> State:
+def _judge_service(service: status_types.Service, servers: Sequence[Server], kernel: str) -> State:
     up = sum(1 for each in servers if each.status["alive"] and not each.status["held"])
     words = f"{up:,} of {len(servers):,} up"
     if kernel != "ok":
         return State("not in the kernel", BAD)
-    if (service["sorry_server"] or {}).get("in"):
+    if service["sorry_server"] and service["sorry_server"]["in"]:
         return State(f"{words}, the sorry server serves", BAD)
     if not up:
         return State(words, BAD)
@@ -108,16 +111,16 @@ def _judge_service(service: Mapping[str, Any], servers: Sequence[Server], kernel
 
 def render(services: Sequence[Service], words: Sequence[str]) -> Iterator[Html]:
     """The services with the servers that have all these words, in lower case."""
-    found = [(service, _select(service.servers, words)) for service in services]
-    found = [(service, servers) for service, servers in found if servers or not words]
-    shown = found[:MAX_SERVICES]
+    matches = [(service, _select(service.servers, words)) for service in services]
+    matches = [(service, servers) for service, servers in matches if servers or not words]
+    shown = matches[:MAX_SERVICES]
     quota = _share_rows([len(servers) for _service, servers in shown])
     for service, servers in shown:
         yield _render_service(service, servers[:quota], servers[quota:])
-    if not found:
+    if not matches:
         yield tag("p", "No server matches the filter.", class_="more")
-    if len(found) > len(shown):
-        left = _tally([service.state for service, _servers in found[len(shown) :]], "more service")
+    if len(matches) > len(shown):
+        left = _tally([service.state for service, _servers in matches[len(shown) :]], "more service")
         yield tag("p", f"{left}. The filter finds them.", class_="more")
 
 
@@ -164,7 +167,7 @@ def _describe_traffic(service: Service) -> str:
     return f"{active:,} active, {rates}"
 
 
-def _list_cells(server: Mapping[str, Any]) -> list[object]:
+def _list_cells(server: status_types.Server) -> list[object]:
     traffic = server.get("traffic")
     numbers = [f"{traffic[key]:,}" if traffic else "" for key in ("active", "inactive", "cps")]
     rates = [_format_rate(traffic[key]) if traffic else "" for key in ("inbps", "outbps")]
@@ -176,12 +179,12 @@ def _list_cells(server: Mapping[str, Any]) -> list[object]:
     return [name, _describe_weight(server), *numbers, *rates, checks]
 
 
-def _describe_weight(server: Mapping[str, Any]) -> Html:
+def _describe_weight(server: status_types.Server) -> Html:
     weight, full = server["weight"], server.get("runtime_weight", server["configured_weight"])
     return join(["\u2013" if weight is None else weight, "" if weight == full else note(f" of {full}")])
 
 
-def _describe_check(check: Mapping[str, Any]) -> Html:
+def _describe_check(check: status_types.Check) -> Html:
     if "text" not in check:
         return tag("div", note(f"{check['check']} has not run yet"))
     result = check["text"] if check["ok"] else tag("strong", check["text"])

@@ -5,13 +5,17 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from ...problem import CRITICAL
+from ..status_parts import read_announced, read_instances
 from ..status_words import duration
 from . import directors, services
 from .markup import BAD, DOUBT, GOOD, RANKS, SIGNS, Html, State, badge, count, join, note, section, tag
+
+if TYPE_CHECKING:
+    from ...status_types import PublicStatus
 
 MAX_PROBLEMS, MAX_WORDS = 20, 8
 """The most problems on the page, and the most words of the filter."""
@@ -20,10 +24,11 @@ MAX_PROBLEMS, MAX_WORDS = 20, 8
 class View:
     """One public status, prepared once for all requests. `verdict` is GOOD only if nothing on the page is wrong."""
 
-    def __init__(self, status: Mapping[str, Any]) -> None:
+    def __init__(self, status: PublicStatus) -> None:
         self.status = status
         self._critical = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
-        self._services = services.read(status["checker"], self._critical) if status.get("checker") else []
+        checker = status.get("checker")
+        self._services = services.read(checker, self._critical) if checker else []
         self._findings = sorted(self._list_findings(), key=lambda finding: RANKS[finding.kind])
         kind = self._findings[0].kind if self._findings else GOOD
         self.verdict = State({BAD: "Critical", DOUBT: "Needs attention", GOOD: "No problems"}[kind], kind)
@@ -32,13 +37,13 @@ class View:
 
     def render(self, query: str) -> tuple[Html, Html]:
         """The parts above and below the filter, which has this text."""
-        found: list[Html] = []
+        sections: list[Html] = []
         if self._services:
             words = query.lower().split()[:MAX_WORDS]
-            found.append(section("services", "Services", *services.render(self._services, words)))
+            sections.append(section("services", "Services", *services.render(self._services, words)))
         elif "checker" in self.status["processes"] and not self.status.get("checker"):
-            found.append(directors.render_unknown("services", "Services", "checker"))
-        return self._top, join([*found, self._events])
+            sections.append(directors.render_unknown("services", "Services", "checker"))
+        return self._top, join([*sections, self._events])
 
     def _list_findings(self) -> Iterator[State]:
         """The agent's problems, and what is no problem to it but must not look like a clean state."""
@@ -59,9 +64,10 @@ class View:
                 faults = Counter(each.state.word for each in service.servers if each.state.kind in (BAD, DOUBT))
                 words = "; ".join(f"{count(number, 'server')} {word}" for word, number in faults.items())
                 yield State(f"{name}: {words or service.state.word}", DOUBT)
-        addresses = ((status.get("checker") or {}).get("announced") or {}).get("addresses", {})
+        announced = read_announced(status)
+        addresses = announced.get("addresses", {}) if announced else {}
         yield from (State(f"{name}: {word}", DOUBT) for name, word in addresses.items() if word != "announced")
-        for name, one in (status.get("vrrp") or {}).get("instances", {}).items():
+        for name, one in read_instances(status).items():
             if one["state"] == "INIT" or (one["state"] == "BACKUP" and not one["master"]):
                 yield State(f"{name} is {one['state']} and has heard no master yet", DOUBT)
 
@@ -76,7 +82,7 @@ class View:
         return tag("section", *parts, id="verdict", class_=self.verdict.kind)
 
     def _summarize(self) -> str:
-        instances = (self.status.get("vrrp") or {}).get("instances", {})
+        instances = read_instances(self.status)
         by_state: dict[str, list[str]] = {}
         for name, one in instances.items():
             by_state.setdefault(one["state"], []).append(name)

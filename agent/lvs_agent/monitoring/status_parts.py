@@ -1,0 +1,35 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the collections in a status. Each is empty if its process does not run or does not answer. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ..status_types import Announced, Instance, Service, Status, Tracker
+
+
+def read_instances(status: Status) -> Mapping[str, Instance]:
+    """The virtual routers by name."""
+    vrrp = status.get("vrrp")
+    return (vrrp.get("instances") if vrrp else None) or {}
+
+
+def read_trackers(status: Status) -> Mapping[str, Tracker]:
+    """The tracked objects by kind and name, such as `script web`."""
+    vrrp = status.get("vrrp")
+    return (vrrp.get("tracking") if vrrp else None) or {}
+
+
+def read_services(status: Status) -> list[Service]:
+    """The virtual servers."""
+    checker = status.get("checker")
+    return (checker.get("services") if checker else None) or []
+
+
+def read_announced(status: Status) -> Announced | None:
+    """The routes for routers, None without announce_table."""
+    checker = status.get("checker")
+    return checker.get("announced") if checker else None
