@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import signal
 import time
+import traceback
 from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, Any, ClassVar
@@ -35,6 +36,7 @@ class Document:
     """Seconds until a child is prepared; it is ready after twice as long."""
     vrrp_instances: tuple = ("VI_1",)
     virtual_servers: tuple = ("VS_1",)
+    global_defs: None = None
 
 
 @dataclass(frozen=True)
@@ -119,8 +121,11 @@ class Agent:
                 self._sweep,
                 lambda document: document.bug,
             )
-            parent = Parent(options, Config(Document(1, **document), sha256=sha256), self._reread, callbacks)
-            os._exit(parent.run())
+            try:
+                os._exit(Parent(options, Config(Document(1, **document), sha256=sha256), self._reread, callbacks).run())
+            except BaseException:  # or this fork would go on to run the remaining tests
+                traceback.print_exc()
+                os._exit(1)
         self.started.append(self)
         if wait:
             self.until(lambda: all(p["ready"] for p in self.status()["processes"].values()))
