@@ -93,7 +93,7 @@ def prepare_host(cluster, name, firewall):
         )
         cluster.ssh(
             name,
-            f"mkdir /srv/ftp /srv/empty; printf {name} >/srv/ftp/README; "
+            f"mkdir /srv/ftp /srv/empty ~nobody; printf {name} >/srv/ftp/README; "
             f"printf %s {plays.quoted(VSFTPD + shown('ports', 'pasv_min_port'))} >/srv/vsftpd.conf; "
             f"systemd-run /srv/vsftpd /srv/vsftpd.conf; systemd-run /usr/local/sbin/web {name} :: 80 {IN_RANGE}; "
             f"systemd-run python3 /srv/{HELD.name} serve 0.0.0.0 82",
