@@ -149,7 +149,7 @@ class Director:
         else:
             pids = ["-p", str(self.folder / "pid"), "-r", str(self.folder / "vrrp.pid")]
             pids += ["-c", str(self.folder / "checkers.pid")]
-            command = ["keepalived", "-n", "-l", *only, "-f", str(conf), *pids]
+            command = ["keepalived", "-n", "-l", "--no-syslog", *only, "-f", str(conf), *pids]
         (self.folder / "log").write_text("")
         self.program = self.host.start(*prefix, *command, log=str(self.folder / "log"))
 
