@@ -168,6 +168,7 @@ class ConnectionReceiver:
                     log.warning("a director sends malformed connections: %s", error)
                     continue
                 lacking.update((transfer.key_of(one), one) for one in records)
+                self.active_at = self._loop.now()
                 yield False
             for number, one in enumerate(listed(self._table)):
                 lacking.pop(transfer.key(one), None)

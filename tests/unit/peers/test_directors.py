@@ -27,6 +27,9 @@ from lvs_agent.peers_process.directors import Directors, Host
 from lvs_agent.peers_process.status import list_problems, report
 from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.peers import plan as plan_peers
+from lvs_agent.plan.process import PEER_WAIT
+from lvs_agent.vrrp.router import Settings, State, create
+from lvs_agent.vrrp_process.returning import Returning
 
 HEAD = "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData\n"
 KEY = b"k" * 32
@@ -198,6 +201,39 @@ def test_a_transfer_that_makes_progress_extends_the_default_wait(pair, monkeypat
     returns.on_returning()
     until(loop, lambda: messages.Returned(switch=True) in told or returns.on_returning())
     assert (messages.ExtendReturn(None) in told) is default_wait
+
+
+@pytest.mark.parametrize("stalls", [False, True], ids=["slow", "stalled"])
+def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkeypatch, caplog, stalls) -> None:
+    """With the VRRP process's side of the wait, in virtual time. Each phase alone takes longer than the wait."""
+    monkeypatch.setattr(transfer_io, "AT_ONCE", 1)
+    monkeypatch.setattr(transfer_io, "_LINES", 40)
+    monkeypatch.setattr(transfer_io.slices, "SLICE", 0)
+    monkeypatch.setattr(transfer_io.slices, "REST", PEER_WAIT * (100 if stalls else 0.1))
+    loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500)
+    begin = now = loop.now()
+    loop.now = lambda: now
+    router = replace(create(Settings("VI_1", 3, 51, 150, 1.0, bytes(4), ())), state=State.BACKUP)
+    vrrp = Returning(
+        loop, {"VI_1": SimpleNamespace(router=router)}, lambda *_event: None, lambda _m: returns.on_returning()
+    )
+    vrrp.wait = PEER_WAIT
+    serves.on_states({"VI_1": "MASTER"})
+    serves.configure(plan)
+    returns.configure(replace(other, extends_wait=True))
+    vrrp.hold("VI_1")
+    while vrrp.status() and messages.Returned(switch=True) not in told and now - begin < 20 * PEER_WAIT:
+        if messages.ExtendReturn(None) in told:
+            told.remove(messages.ExtendReturn(None))
+            vrrp.extend(None)
+        now += 0.25
+        for _turn in range(8):
+            loop.turn(0)
+    assert ("waited long enough" in caplog.text) is stalls
+    if not stalls:
+        assert messages.Returned(switch=True) in told
+        assert now - begin > 4 * PEER_WAIT
+        assert len(set(kernel.lines)) == 500
 
 
 def test_another_revision_is_noticed_and_an_unknown_one_is_not(pair) -> None:
