@@ -22,6 +22,10 @@ import stage
 
 stage.inside()
 
+import unpacked_servers  # noqa: E402 - `stage` puts it on the path
+
+unpacked_servers.mount()
+
 from monitored_director import KEEPALIVED, Watched  # noqa: E402 - as above
 from netns import wait  # noqa: E402 - after the namespaces are made
 

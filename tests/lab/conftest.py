@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -14,7 +15,10 @@ if TYPE_CHECKING:
 sys.path[:0] = [str(Path(__file__).resolve().parent / folder) for folder in ("support", "hosts")]
 
 import run_in_guest  # noqa: E402 - found by the line above
+import unpacked_servers  # noqa: E402 - as above
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    if "LAB" not in os.environ:
+        unpacked_servers.mount()
     config.pluginmanager.register(run_in_guest.plugin(config), "lvs-lab")

@@ -78,10 +78,12 @@ def test_the_demo_from_nothing(root):
     assert services(root) == enabled
 
 
-def test_the_packages_of_the_tests_enable_no_service(root):
+def test_the_tests_install_no_server_and_enable_no_service(root):
     before, enabled = packages(root), services(root)
-    run(root, "tools/setup packages")
-    assert before | {"exim4-base", "keepalived"} <= packages(root)
+    run(root, "tools/setup packages servers")
+    assert before | {"keepalived"} <= packages(root)
+    assert not {"exim4-base", "nginx", "postgresql-15", "haproxy"} & packages(root)
+    assert (root / "var/cache/lvs-lab/servers/tree/usr/sbin/exim4").exists()
     assert services(root) == enabled
     assert not (root / "usr/sbin/policy-rc.d").exists()
 
