@@ -34,7 +34,7 @@ def agent(host, *words):
 
 @pytest.fixture
 def host():
-    subprocess.run(["modprobe", "-a", "ip_vs", "ipip", "ipv6"], check=True)
+    subprocess.run(["modprobe", "-a", "ip_vs", "ipip"], check=True)
     made = Host("director")
     made.batch(*ADDRESSES)
     yield made

@@ -21,7 +21,7 @@ from lvs_agent.cli import ipvs as cli_ipvs
 
 pytestmark = pytest.mark.uml(limit=200)
 
-MODULES = ("modprobe", "-a", "ip_vs", "ipip", "ipv6")
+MODULES = ("modprobe", "-a", "ip_vs", "ipip")
 # Made by ipvsadm's own reading of these lines, which are how it saves a table.
 TABLE = """\
 -A -t 10.1.0.100:80 -s wrr -p 50 -M 255.255.255.0

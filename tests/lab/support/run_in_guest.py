@@ -64,6 +64,8 @@ class Run:
         inner += [str(self.config.rootpath / nodeid) for nodeid in (item.nodeid for item in items)]
         if "COVERAGE_PROCESS_START" in os.environ:  # a guest can write to OUT only
             inner = ["sh", "-c", 'COVERAGE_FILE="$OUT/.coverage" exec "$@"', "sh", *inner]
+        if mark.name == "netns" and KERNEL:  # these tests expect IPv6, which may be a module
+            inner = ["sh", "-c", '[ -d /proc/sys/net/ipv6 ] || modprobe ipv6; exec "$@"', "sh", *inner]
         if mark.name == "uml" or KERNEL:
             memory = str(mark.kwargs.get("mem", MEMORY))
             command = ["setpriv", "--pdeathsig", "TERM", str(HERE / "uml" / "uml-run")]
