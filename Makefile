@@ -100,14 +100,13 @@ firewalls: setup       # NAT, DR and TUN behind real firewalld and ufw; builds a
 	@tools/setup firewalls firewalld2 newkernel
 	@tools/run-tests firewalls
 
-# Left out: what needs IPv6 before ip_vs is loaded, a writable home, or options that these kernels are built without.
+# Left out: no_accept on Debian's User Mode Linux 5.10, which is built without the nftables family inet.
 versions: setup        # nft 0.9.8, BIRD 3, and tests of VRRP and IPVS on Linux 5.10 and the newest of Debian's backports
 	@tools/setup programs oldkernel newkernel
 	@tools/run-tests versions
 	@LVS_LAB_KERNEL=old python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_ipvs_commands.py \
-	  -k 'not says_what_ipvsadm_says and not no_accept_drops'
-	@LVS_LAB_KERNEL=new python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_simulate.py tests/lab/vrrp/test_vrrp_vrf.py \
-	  -k 'not connections_of_real_traffic'
+	  -k 'not no_accept_drops'
+	@LVS_LAB_KERNEL=new python -m pytest -q $(KERNEL_TESTS) tests/lab/ipvs/test_simulate.py tests/lab/vrrp/test_vrrp_vrf.py
 
 chaos: setup           # random faults on real directors in guests, judged by clients and the wire; CHAOS_SEED=1 CHAOS_ROUNDS=5
 	@tools/run-tests chaos
