@@ -8,12 +8,9 @@ newkernel`. The tests follow one another.
 
 from __future__ import annotations
 
-import json
-
 import plays
 import pytest
-from firewalled import FIREWALLD_1, FIREWALLD_2, SETTLED, UFW, start_site
-from netns import becomes
+from firewalled import FIREWALLD_1, FIREWALLD_2, UFW, start_site
 
 pytestmark = pytest.mark.hosts
 
@@ -29,14 +26,6 @@ def site(request, tmp_path_factory):
         yield started
 
 
-def wait_for_bfd(site):
-    def read_states(name):
-        status = json.loads(site.cluster.ssh(name, "lvs-agent status --json", check=False).stdout)
-        return [one["state"] for one in status["vrrp"]["instances"]["V4"]["tracked"] if one["kind"] == "bfd"]
-
-    becomes(lambda: [read_states(name) for name in site.directors], [["up"], ["up"]], SETTLED)
-
-
 def test_every_method_is_served_and_other_ports_stay_closed(site):
     output = site.play().output
     assert "the cluster serves" in output, output
@@ -49,7 +38,7 @@ def test_closed_connections_leave_the_state_established(site):
 
 
 def test_bfd_passes(site):
-    wait_for_bfd(site)
+    site.wait_for_bfd()
 
 
 def test_a_reload_of_the_firewall_keeps_the_rules(site):
@@ -70,7 +59,7 @@ def test_a_reboot_keeps_the_rules(site):
     site.cluster.boot("d1")
     site.wait_for_service("d1")
     site.wait_for_closed_connections("d1")
-    wait_for_bfd(site)
+    site.wait_for_bfd()
     assert [name for name in ("d1", "r1") if not site.is_port_closed(name)] == []
 
 

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import contextlib
+import json
 from typing import NamedTuple
 
 import plays
-from netns import SLOWER, wait
+from netns import SLOWER, becomes, wait
 
 METHODS, SERVERS = ("DR", "NAT", "TUN"), ("r1",)
 SETTLED = 60  # s
@@ -85,6 +86,13 @@ class Site:
             return plays.list_holders(self.cluster, running or self.directors), plays.list_dark(self.cluster, METHODS)
 
         assert wait(lambda: observe() == ([holder], []), SETTLED, 2) is not None, observe()
+
+    def wait_for_bfd(self):
+        def read_states(name):
+            status = json.loads(self.cluster.ssh(name, "lvs-agent status --json", check=False).stdout)
+            return [one["state"] for one in status["vrrp"]["instances"]["V4"]["tracked"] if one["kind"] == "bfd"]
+
+        becomes(lambda: [read_states(name) for name in self.directors], [["up"], ["up"]], SETTLED)
 
     def wait_for_closed_connections(self, holder):
         def list_connections():
