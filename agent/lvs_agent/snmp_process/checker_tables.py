@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
@@ -58,7 +58,7 @@ class Real(NamedTuple):
 
     virtual: Virtual
     block: model.RealServer | None
-    status: Mapping[str, Any]
+    status: status_types.Server
 
     @property
     def method(self) -> model.Forwarding:
@@ -349,7 +349,18 @@ def real_servers(virtual: Virtual) -> list[Real]:
     """The real servers, with the sorry server first."""
     servers = [Real(virtual, virtual.service.real_servers.get(now["name"]), now) for now in virtual.status["servers"]]
     sorry = virtual.status["sorry_server"]
-    return [Real(virtual, None, {**sorry, "checks": ()}), *servers] if sorry else servers
+    if not sorry:
+        return servers
+    status: status_types.Server = {
+        "name": sorry["name"],
+        "alive": sorry["in"],
+        "held": False,
+        "slow_start": False,
+        "configured_weight": 1,
+        "weight": 1 if sorry["in"] else None,
+        "checks": [],
+    }
+    return [Real(virtual, None, status), *servers]
 
 
 def tables(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
