@@ -45,6 +45,7 @@
         change:
           token: "{{ director_looked.token }}"
           release: "{{ hostvars | lvs.cluster.change_plan(groups, 'release', inventory_hostname) }}"
+          wanted: "{{ hostvars | lvs.cluster.change_plan(groups, 'wanted', inventory_hostname) }}"
 
     - name: Look at the director
       ansible.builtin.import_tasks: tasks/look.yml

@@ -234,6 +234,8 @@ class Director:
             "reasons": [self._mask(reason) for reason in reasons],
             "at": time.time(),
             "token": change.token,
+            "revision": change.wanted.id,
+            "is_held": change.hold is not None,
             "hold": change.hold.dump() if change.hold and state == watch.GOOD else None,
             "warnings": self.warnings,
         }

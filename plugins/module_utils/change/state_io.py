@@ -112,28 +112,32 @@ def follow(timeout: float, until: tuple[str, ...]) -> Mapping[str, Any]:
     raise ChangeError(f"the change has no result after {timeout:.0f} s, and will be reverted: {_JOURNAL}")
 
 
-def settle(*, release: bool) -> str:
+def settle(*, release: bool, wanted: str = "") -> str:
     """End a pending change, and return a message about it or ''. Raises ChangeError and undo.UndoError.
 
-    release: finish it if the director is held. Every other change is reverted.
+    release: finish it if the director is held. wanted: the id of a revision to finish if the director is not held;
+    its guard still has to find it good. Every other change is reverted.
     """
-    message = ""
+    was_ordered = False
     ends = time.monotonic() + SETTLE_TIMEOUT
     while is_guarded():
         if time.monotonic() > ends:
             raise ChangeError(f"an earlier change is still pending after {SETTLE_TIMEOUT:.0f} s: {_JOURNAL}")
         state = read_state()
         if state.get("state") != watch.CONFIRMED:  # otherwise the guard is about to end
-            order = CONFIRM if release and state.get("hold") else REVERT
+            is_released = release and bool(state.get("hold"))
+            is_wanted = bool(wanted) and state.get("revision") == wanted and not state.get("is_held")
+            order = CONFIRM if is_released or is_wanted else REVERT
             token = str(state.get("token", "")).encode()
             if token and file_io.content(order) != token:
                 write_private(order, token)
-            message = "" if order == CONFIRM else "an earlier change was not confirmed: it was ended first"
+            was_ordered = not is_released
         time.sleep(0.1)
     if undo.armed():
         undo.take_back()
         return "a change was there that nobody confirmed, its guard was gone: it was taken back first"
-    return message
+    outcome = "finished" if read_state().get("state") == watch.CONFIRMED else "reverted"
+    return f"an earlier change was not confirmed: it was {outcome} first" if was_ordered else ""
 
 
 def format_result(state: Mapping[str, Any]) -> dict[str, object]:

@@ -80,7 +80,7 @@ def end_pending(task: Task) -> list[str]:
         task.warn("a change is there that nobody confirmed: the next run finishes or reverts it first")
         return []
     release = bool(task.options["change"].get("release"))
-    message = state_io.settle(release=release)
+    message = state_io.settle(release=release, wanted=task.options["change"].get("wanted") or "")
     if message:
         task.warn(message)
     return list(state_io.read_state().get("reasons", ())) if release else []

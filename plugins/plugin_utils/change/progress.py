@@ -98,6 +98,14 @@ class Progress:
         standings = {name: one.latest for name, one in self.directors.items()}
         return standing is not None and transaction.may_release(standing.hold, standings)
 
+    def may_finish(self, host: str) -> bool:
+        """Whether this director keeps a pending revision that the play wants anyway: a revert could end its service.
+
+        A joint change is not finished in this way, because only a play can tell whether the held directors still wait.
+        """
+        directors = self.clusters()[self.directors[host].cluster].values()
+        return not any(one.leaves or (one.initial and one.initial.hold) for one in directors)
+
     def plan_turns(self) -> dict[str, Step]:
         """The directors that get a change, in order. Raises RefusalError."""
         plans = [self._plan_rollback(one) if self.is_rollback else self._plan(one) for one in self.clusters().values()]

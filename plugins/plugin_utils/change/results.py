@@ -77,6 +77,10 @@ class Plan:
         """Whether the pending change of this director is finished rather than reverted."""
         return self._progress.may_release(host)
 
+    def wanted(self, host: str) -> str:
+        """The id of the revision that this director keeps if it is pending there, or ''."""
+        return str(self._read_state(host).get("revision") or "") if self._progress.may_finish(host) else ""
+
     def summary(self) -> dict[str, Any]:
         """`refused`, and as `text` the reason or the order of the directors."""
         try:

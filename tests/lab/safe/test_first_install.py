@@ -65,14 +65,18 @@ def test_the_corrected_play_serves_also_without_pipelining(site):
 
 def test_ctrl_c_while_both_change_and_a_rerun(site):
     site.change(director_state="absent")
-    play = site.start(director_state="present", ansible_pipelining=True)
+    variables = {"director_state": "present", "ansible_pipelining": True, "director_confirm_within": 300}
+    play = site.start(**variables)
     for name in site.directors:
         site.wait_for_state(name, "watching")
     play.interrupt()
     assert "d2 and d1" in play.output, play.output
     assert "PLAY RECAP" not in play.output, play.output
-    assert "the cluster serves" in site.change(director_state="present", ansible_pipelining=True)
     site.wait_for_holder("d1")
+    with site.undisturbed():
+        output = site.change(**variables)
+    assert "it was finished first" in output, output
+    assert "the cluster serves" in output, output
     site.revision()
 
 
@@ -85,7 +89,7 @@ def test_a_turn_uses_the_preview_from_before_the_turns(site):
     play = site.start("site", "-vvv", weight=2)
     assert play.good, play.output
     assert count_commands(play.output) == {"d1": 1, "d2": 1}
-    assert play.output.count("the kernel's IPVS table:") == 2
+    assert play.output.splitlines().count("the kernel's IPVS table:") == 2
     site.revision()
 
 

@@ -80,7 +80,7 @@ def test_a_rerun_after_an_interruption_ends_on_one_revision(site):
         site.wait_for_state("d1", "watching")
         play.kill()
         assert site.cluster.ssh("d1", "find .ansible/tmp -type f -name sent").stdout == ""
-        assert "an earlier change was not confirmed" in site.change(servers=["r2"])
+        assert "an earlier change was not confirmed: it was finished first" in site.change(servers=["r2"])
     site.revision()
     assert site.prepared() == ["r2"]
     assert not any("192.168.140.137" in text for text in site.read("/etc/keepalived/keepalived.conf"))

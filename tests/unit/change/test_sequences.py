@@ -109,11 +109,11 @@ class Site:
         if step.hold:
             self.holder = step.hold.holder
         host.pending, host.hold = revision, step.hold
+        self.discards = self.discards | {name} if step.discard else self.discards - {name}
         host.deadline = self.now + (step.hold.seconds if step.hold else CONFIRM_WITHIN)
         self.step()
         if step.hold:
             self.seen["held"] += 1
-            self.discards = self.discards | {name} if step.discard else self.discards - {name}
         else:
             host.confirm(discard=step.discard)
         return True
@@ -134,6 +134,10 @@ class Site:
             self.step()
             host = self.hosts[name]
             release = host.hold and progress().may_release(name)
+            is_wanted = field is None and wanted and host.pending and host.pending.id == wanted.id
+            if is_wanted and not host.hold and progress().may_finish(name):
+                release = True
+                self.seen["finished"] += 1
             host.confirm(discard=name in self.discards) if release else host.revert()
             known[name] = replace(known[name], **({field: self.look(name)} if field else {}))
 
@@ -209,7 +213,9 @@ def test_every_sequence_ends_on_one_revision_that_serves(first):
             seen += run_sequence(seed)
         except Exception as error:
             raise AssertionError(f"seed {seed}") from error
-    assert min(seen[name] for name in ("held", "followed", "timed out", "reverted", "interrupted")) > 20, seen
+    assert min(seen[name] for name in ("held", "finished", "followed", "timed out", "reverted", "interrupted")) > 20, (
+        seen
+    )
 
 
 @pytest.mark.parametrize("seed", range(4))
