@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     checksum,
     format_endpoint,
     format_host,
+    format_ports,
     parse_server,
 )
 
@@ -27,5 +28,6 @@ __all__ = [
     "checksum",
     "format_endpoint",
     "format_host",
+    "format_ports",
     "parse_server",
 ]

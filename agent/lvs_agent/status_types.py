@@ -195,6 +195,7 @@ class Pool(_Pool, total=False):
     """
 
     backup_pool: BackupPool
+    ports: str
     traffic: dict[str, int]
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import struct
+from collections.abc import Iterable, Sequence
 from ipaddress import ip_address
 
 VRRP_PROTOCOL = 112  # RFC 9568 5.1.1.4
@@ -35,6 +36,11 @@ def format_host(address: str) -> str:
 def format_endpoint(address: str, port: int | str) -> str:
     """192.0.2.1:80 or [2001:db8::1]:80."""
     return f"{format_host(address)}:{port}"
+
+
+def format_ports(ranges: Iterable[Sequence[int]]) -> str:
+    """80,10000-20000 for ranges, each given by its first and last port."""
+    return ",".join(str(first) if first == last else f"{first}-{last}" for first, last in ranges)
 
 
 def parse_server(text: str) -> tuple[str, int | None]:

@@ -15,6 +15,7 @@ from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.misc import MiscCheck
 from ..checks.protocols.track_file import FileCheck
 from ..control import events
+from ..network import format_ports
 from ..pool import events as pool_events
 from ..pool import state as pool_state
 
@@ -88,6 +89,9 @@ def _service(
     }
     if pool.failover_threshold is not None:
         head["backup_pool"] = {"in": state.backup_in, "threshold": pool.failover_threshold}
+    block = service.block
+    if block.ports:
+        head["ports"] = f"{block.ports_protocol} {block.ports_address} ports {format_ports(block.list_port_ranges())}"
     return f'{_json(head)[:-1]},"servers":[{",".join(servers)}]}}'
 
 

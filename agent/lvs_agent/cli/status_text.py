@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ..monitoring import problems, status_tracking
-from ..monitoring.status_words import duration, list_drain_names
+from ..monitoring.status_words import duration, list_drain_names, name_service
 
 if TYPE_CHECKING:
     from ..status_types import Announced, Checker, Drain, Group, Instance, Request, Server, Service, Share, Status
@@ -208,7 +208,7 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     quorum = "" if service["quorum_up"] else screen.paint("  no quorum", "bad")
     if "backup_pool" in service and service["backup_pool"]["in"]:
         quorum += screen.paint("  the backup servers serve", "doubt")
-    yield f"{screen.paint(service['name'], 'head')}  {count}{quorum}"
+    yield f"{screen.paint(name_service(service), 'head')}  {count}{quorum}"
     rows = [_server(server, drained) for server in servers]
     sorry = service["sorry_server"]
     if sorry is not None:
@@ -225,7 +225,8 @@ def _server(server: Server, drained: Mapping[str, Drain]) -> list[object]:
         if load["dry_run"]:
             weight += f", {load['weight']} by its agent"
     if "runtime_weight" in server:
-        weight += f" (set at run time; the file has {server['configured_weight']})"
+        set_weight = "" if server["runtime_weight"] == server["weight"] else f"{server['runtime_weight']} "
+        weight += f" ({set_weight}set at run time; the file has {server['configured_weight']})"
     notes, waiting = ["backup server"] if server.get("backup") else [], []
     for check in server["checks"]:
         if "text" in check:

@@ -32,6 +32,8 @@ def main(arguments: list[str]) -> int:
         return REFUSED
     for note in answer.get("notes", ()):
         print(f"lvs-agent: {note}", file=sys.stderr)
+    if options.reset:
+        print(f"lvs-agent: {options.server} has the weight of the file", file=sys.stderr)
     for row in answer["weights"]:
         print(f"{row['server']}  weight {row['weight']}")
     return DONE

@@ -14,7 +14,7 @@ import select
 import socket
 from collections.abc import Sequence
 from http import HTTPStatus
-from ipaddress import IPv4Network, IPv6Address, IPv6Network, ip_address
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address
 from typing import TYPE_CHECKING, Callable, NamedTuple
 from urllib.parse import parse_qsl, unquote
 
@@ -184,7 +184,7 @@ class Listener:
             return
         client = _Client(self, sock)
         if not self._is_allowed(peer[0]):
-            client.refuse(say(403, f"{peer[0]} is not in metrics_allow"))
+            client.refuse(say(403, f"{_parse_peer(peer[0])} is not in metrics_allow"))
             return
         if len(self.clients) >= CLIENTS:
             silent = next((each for each in self.clients.values() if not each.asked), None)
@@ -197,10 +197,7 @@ class Listener:
         self.loop.wake(("metrics", sock.fileno()), self.loop.now() + CONNECTION_TIMEOUT, lambda _now: self.drop(client))
 
     def _is_allowed(self, peer: str) -> bool:
-        address = ip_address(peer.partition("%")[0])
-        if isinstance(address, IPv6Address):  # a listener on :: sees an IPv4 client as ::ffff:ADDRESS
-            address = address.ipv4_mapped or address
-        return not self._allowed or any(address in network for network in self._allowed)
+        return not self._allowed or any(_parse_peer(peer) in network for network in self._allowed)
 
     def ask(self, client: _Client, request: Request) -> None:
         """Have a request answered, if there is room for it."""
@@ -240,3 +237,9 @@ class Listener:
                 client.sock.close()
         if self.sock is not None:
             self.sock.close()
+
+
+def _parse_peer(peer: str) -> IPv4Address | IPv6Address:
+    """The address of a client. A listener on :: sees an IPv4 client as ::ffff:ADDRESS."""
+    address = ip_address(peer.partition("%")[0])
+    return (address.ipv4_mapped or address) if isinstance(address, IPv6Address) else address

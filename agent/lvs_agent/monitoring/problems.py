@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from ..problem import CRITICAL, SEVERITIES, WARNING, Problem
 from . import status_tracking
 from .status_parts import read_instances
+from .status_words import name_service
 
 if TYPE_CHECKING:
     from ..status_types import Service, Status
@@ -130,18 +131,19 @@ def _of_checker(status: Status) -> Iterator[Problem]:
 
 
 def _of_service(service: Service) -> Iterator[Problem]:
-    name = service["name"]
+    name, title = service["name"], name_service(service)
     primaries = [server["alive"] for server in service["servers"] if not server.get("backup")]
     backups = [server["alive"] for server in service["servers"] if server.get("backup")]
+    sorry = "; the sorry server serves" if service["sorry_server"] and service["sorry_server"]["in"] else ""
     if "backup_pool" in service and service["backup_pool"]["in"]:
-        text = f"{name}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
+        text = f"{title}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
         yield Problem("backup-pool-serves", WARNING, name, text)
     elif primaries and not any(primaries):
         text = (
             "every primary server is down, and no backup server can serve" if any(backups) else "every server is down"
         )
-        yield Problem("all-servers-down", CRITICAL, name, f"{name}: {text}")
+        yield Problem("all-servers-down", CRITICAL, name, f"{title}: {text}{sorry}")
     elif not service["quorum_up"]:
-        yield Problem("no-quorum", CRITICAL, name, f"{name}: no quorum")
+        yield Problem("no-quorum", CRITICAL, name, f"{title}: no quorum{sorry}")
     elif backups and not any(backups):
-        yield Problem("backup-pool-down", WARNING, name, f"{name}: every backup server is down")
+        yield Problem("backup-pool-down", WARNING, name, f"{title}: every backup server is down")

@@ -5,6 +5,15 @@
 from __future__ import annotations
 
 import functools
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ..status_types import Pool
+
+
+def name_service(service: Pool) -> str:
+    """The name of a service for people. A firewall mark alone does not tell what it stands for."""
+    return f"{service['name']} ({service['ports']})" if "ports" in service else service["name"]
 
 
 def list_drain_names(server: str) -> tuple[str, ...]:

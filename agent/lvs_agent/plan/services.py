@@ -120,7 +120,9 @@ def _flags(block: model.VirtualServer, key: ipvs.ServiceKey) -> int:
     if block.ops and (key.fwmark or key.protocol == IPPROTO_UDP):
         flags |= ipvs.F_ONEPACKET
     hashing = block.lvs_sched
-    if block.flag_1 or (hashing == "sh" and block.sh_fallback) or (hashing == "mh" and block.mh_fallback):
+    # The servers of the idle pool can be in the table with weight 0, and their share of the clients would be refused.
+    has_fallback = bool(block.backup_real_servers) or (block.sh_fallback if hashing == "sh" else block.mh_fallback)
+    if block.flag_1 or (hashing in ("sh", "mh") and has_fallback):
         flags |= ipvs.F_SCHED1
     if block.flag_2 or (hashing == "sh" and block.sh_port) or (hashing == "mh" and block.mh_port):
         flags |= ipvs.F_SCHED2

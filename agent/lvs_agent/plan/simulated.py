@@ -173,12 +173,12 @@ def format_server(destination: ipvs.Destination) -> str:
 
 
 def _counted(service: Service, *, drained: bool) -> servers.Service:
-    """The service for the simulation. drained: the agent then sets the fallback flag of sh and mh."""
+    """The service for the simulation. With drains or backup servers, the agent sets the fallback of sh and mh."""
     kernel = service.services[0]
     flags = kernel.flags if kernel.scheduler in _HASHING else 0
     return servers.Service(
         port=bool(flags & ipvs.F_SCHED2),
-        fallback=drained or bool(flags & ipvs.F_SCHED1),
+        fallback=drained or bool(service.block.backup_real_servers) or bool(flags & ipvs.F_SCHED1),
         active=kernel.key.protocol != IPPROTO_UDP,
     )
 

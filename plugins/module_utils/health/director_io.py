@@ -143,7 +143,7 @@ def _is_settled(expected: Expected, holds: list[str], others: dict[str, int], ta
 
 
 def _read_engine(engine: str, expected: Expected) -> tuple[dict[str, Instance], list[Finding], dict[str, str]]:
-    """(the virtual routers, findings about the engine, the messages of failed checks by server address)."""
+    """(the virtual routers, findings about the engine, why servers get no clients, by their endpoints)."""
     if engine == "keepalived" and expected["routers"]:
         run_id = (host_io.run("systemctl", "show", "--value", "--property=InvocationID", "keepalived") or "").strip()
         log = host_io.run("journalctl", "--output=cat", "--lines=5000", f"_SYSTEMD_INVOCATION_ID={run_id}")
@@ -152,7 +152,7 @@ def _read_engine(engine: str, expected: Expected) -> tuple[dict[str, Instance], 
         return {}, [], {}
     status: dict[str, Any] | None = (ask_agent("status") or {}).get("status")
     instances = engine_state.parse_status(status or {}, expected["routers"])
-    return instances, engine_state.check_status(status), engine_state.list_failed_checks(status or {})
+    return instances, engine_state.check_status(status), engine_state.explain_servers(status or {})
 
 
 def _check_ports(expected: Expected, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
@@ -186,7 +186,8 @@ def _find_reasons(expected: Expected, table: dict[str, dict[str, int]], messages
     reasons = {}
     for name, server, is_up in servers:
         error = errors.get((server["address"], server["check_port"]))
-        reason = f"port {server['check_port']}: {error}" if error else "" if is_up else messages.get(server["address"])
+        endpoint = format_endpoint(server["address"], server["port"])
+        reason = f"port {server['check_port']}: {error}" if error else "" if is_up else messages.get(endpoint)
         if reason:
-            reasons[f"{name} {format_endpoint(server['address'], server['port'])}"] = reason
+            reasons[f"{name} {endpoint}"] = reason
     return reasons

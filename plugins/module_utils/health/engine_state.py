@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..text import printable
-from .records import ERROR, WARNING, Finding
+from .records import ERROR, WARNING, Finding, format_endpoint
 
 if TYPE_CHECKING:
     from .records import Instance, Router
@@ -77,15 +77,20 @@ def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
     ]
 
 
-def list_failed_checks(status: Mapping[str, Any]) -> dict[str, str]:
-    """The message of a failed health check, by the address of its server."""
-    return {
-        server["name"].rpartition(":")[0].strip("[]"): f"{check['check']}: {check['text']}"
-        for service in (status.get("checker") or {}).get("services", ())
-        for server in service["servers"]
-        for check in server["checks"]
-        if not check["up"] and check.get("text")
-    }
+def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
+    """Why the agent gives a server no clients, by its address and port. Servers without such a reason are left out."""
+    checker, reasons = status.get("checker") or {}, {}
+    drained = {row["server"] for row in checker.get("drains") or ()}
+    for server in (server for service in checker.get("services", ()) for server in service["servers"]):
+        bracketed, _protocol, port = server["name"].rsplit(":", 2)
+        address = bracketed.strip("[]")
+        endpoint = format_endpoint(address, port)
+        failed = [f"{one['check']}: {one.get('text', 'not run yet')}" for one in server["checks"] if not one["up"]]
+        if failed:
+            reasons[endpoint] = printable(failed[0])
+        elif drained & {address, endpoint}:
+            reasons.setdefault(endpoint, "drained")
+    return reasons
 
 
 def parse_log(text: str, routers: Sequence[Router]) -> dict[str, Instance]:

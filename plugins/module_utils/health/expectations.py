@@ -12,7 +12,11 @@ from ..conf import model
 from ..conf.model import effective, track_check
 from .records import MASQUERADE, Address, Expected, Router, Server, Service, name_service
 
-_TCP_CHECKS = (model.TcpCheck, model.HttpGet, model.SmtpCheck)
+_TCP_CHECKS = (
+    *(model.TcpCheck, model.HttpGet, model.SmtpCheck, model.GrpcCheck, model.SimpletcpCheck),
+    *(model.FtpCheck, model.ImapCheck, model.PopCheck, model.LdapCheck, model.NntpCheck),
+)
+"""Not the checks of databases, which count a connection without a login as an error of its client."""
 
 
 def derive(document: model.Document) -> Expected:

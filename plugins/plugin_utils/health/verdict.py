@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import PREREQUISITES
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import holders, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Problem
 
@@ -77,7 +78,7 @@ def _judge_services(survey: Survey, held: Mapping[str, list[str]]) -> dict[str, 
         text, problems, unchecked = services.judge_service(survey, own, receivers, paths)
         methods = "+".join(sorted({server["method"] for server in own["servers"]})) or "no method"
         methods += ", snat" if own["snat"] else ""
-        ports = ",".join(str(first) if first == last else f"{first}-{last}" for first, last in own["ports"])
+        ports = format_ports(own["ports"])
         methods += f", {own['protocol']} {own['address']} ports {ports}" if ports else ""
         place = f" at {services.join_names(receivers)}" if receivers and service["address"] not in held else ""
         faults = [one for host in receivers for one in survey.list_findings(survey.directors[host]["findings"])]

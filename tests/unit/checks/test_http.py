@@ -103,8 +103,8 @@ OK = b"HTTP/1.1 200 OK\r\nServer: x\r\nContent-Length: 6\r\n\r\nhello\n"
         (Url("/", status_codes=((404, 404), (500, 503))), OK, False, "/: HTTP status code 200"),
         (Url("/"), b"", False, "closed without an answer"),
         (Url("/"), b"SSH-2.0-OpenSSH_9.2\r\n", False, "answer is not HTTP"),
-        (Url("/"), b"220 mail ESMTP\r\n\r\n", False, "/: HTTP status code 0"),
-        (Url("/"), b"HTTP/1.1 2000 x\r\n\r\n", False, "/: HTTP status code 0"),
+        (Url("/"), b"220 mail ESMTP\r\n\r\n", False, "/: answer is not HTTP"),
+        (Url("/"), b"HTTP/1.1 2000 x\r\n\r\n", False, "/: answer is not HTTP"),
         (Url("/"), b"HTTP/1.1 200\r\n\r\n", True, "/: HTTP status code 200"),
     ],
 )

@@ -67,3 +67,9 @@ def test_a_server_needs_the_address_and_the_single_ports(on_lo, ports, codes):
     listeners = {"tcp": [("0.0.0.0", port) for port in ports]}
     host = server_checks.Host(links("192.0.2.11/24", on_lo=on_lo), [], listeners, [], {})
     assert [one.code for one in server_checks.check_server(host, expected, expected["servers"][0])] == codes
+
+
+@pytest.mark.parametrize(("check", "port"), [("GRPC_CHECK", 80), ("FTP_CHECK", 80), ("MYSQL_CHECK", 0)])
+def test_the_verdict_connects_to_the_port_of_the_agents_own_checks_but_to_no_database(check, port):
+    text = f"virtual_server {VIP} 80 {{\nreal_server 192.0.2.11 80 {{\n@lvs_agent {check} {{\n@lvs_agent }}\n}}\n}}\n"
+    assert expect(text)["services"][0]["servers"][0]["check_port"] == port

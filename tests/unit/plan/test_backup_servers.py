@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge
+from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils import guard
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, director_needs, real_server_plan
@@ -20,6 +21,7 @@ from plugin_utils.inventories import CLUSTER, SERVICE, inventory
 
 from lvs_agent.checker_process import status
 from lvs_agent.cli import status_text
+from lvs_agent.ipvs.table import F_SCHED1
 from lvs_agent.monitoring import problems
 from lvs_agent.plan import announced, segment, simulated, table_diff
 from lvs_agent.plan import checks as plan_checks
@@ -121,6 +123,37 @@ def test_the_screen_marks_backup_servers_and_their_weights():
     screen = status_text.render(report(*fail(write(), R1, R3, weights={(R2, None): 7})), colour=False)
     assert "the backup servers serve" in screen
     assert "weight 7 (set at run time; the file has 1)  backup server" in screen
+
+
+def test_the_screen_has_the_run_time_weight_of_an_idle_server():
+    screen = status_text.render(report(*fail(write(), weights={(R2, None): 7})), colour=False)
+    assert "not in the table (7 set at run time; the file has 1)" in screen
+
+
+def test_the_verdict_learns_why_each_server_gets_no_clients():
+    now = report(*fail(write()))
+    failed, drained, _idle = now["checker"]["services"][0]["servers"]
+    failed["checks"] = [{"check": "HTTP_GET", "up": False, "text": "/: HTTP status code 500"}]
+    drained["name"] = failed["name"].replace(":80", ":81")
+    now["checker"]["drains"] = [{"server": f"{R1}:81"}]
+    reasons = {f"{R1}:80": "HTTP_GET: /: HTTP status code 500", f"{R1}:81": "drained"}
+    assert engine_state.explain_servers(now) == reasons
+
+
+def test_the_problem_names_the_ports_and_the_sorry_server():
+    ports = ("@lvs_agent ports 21 100-200", "@lvs_agent ports_address 192.0.2.80", "@lvs_agent ports_protocol TCP")
+    text = write(*ports, "ip_family inet", "sorry_server 192.0.2.99 80", head="fwmark 5", backups=())
+    (problem,) = problems.collect(report(*fail(text, R1, R3)))
+    assert problem.text == "FWM 5 (TCP 192.0.2.80 ports 21,100-200): every server is down; the sorry server serves"
+
+
+@pytest.mark.parametrize("scheduler", ["sh", "mh"])
+def test_hashed_clients_are_not_refused_by_the_idle_pool(scheduler):
+    text = write("inhibit_on_failure").replace("wrr", scheduler)
+    assert conf.read(text, "x").findings == ()
+    (entry,) = table_of(*fail(text)).values()
+    assert 0 in [server.weight for server in entry.destinations]
+    assert entry.service.flags & F_SCHED1
 
 
 @pytest.mark.parametrize("kind", ["fail", "drain"])

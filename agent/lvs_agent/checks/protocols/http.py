@@ -223,7 +223,7 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
         if low <= status <= high:
             break
     else:
-        return Outcome(False, f"{url.path}: HTTP status code {status}")
+        return Outcome(False, f"{url.path}: HTTP status code {status}" if status else f"{url.path}: answer is not HTTP")
     if url.digest and digest != url.digest.lower():
         return Outcome(False, f"{url.path}: MD5 digest is {digest}")
     fault = url.match.find_mismatch(body) if url.match is not None else ""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
 
 from ...text import octets
-from ..status_words import duration, list_drain_names
+from ..status_words import duration, list_drain_names, name_service
 from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
 
 if TYPE_CHECKING:
@@ -65,7 +65,8 @@ def _read_server(service: status_types.Service, server: status_types.Server, dra
     state = _judge_server(server, is_drained=any(name in drained for name in names), waits=waits)
     results = (check.get("text", "") for check in server["checks"])
     role = "backup" if server.get("backup") else ""
-    words = (service["name"], *list_drain_names(service["name"]), server["name"], *names, state.word, role, *results)
+    title = (name_service(service), *list_drain_names(service["name"]))
+    words = (*title, server["name"], *names, state.word, role, *results)
     return Server(server, state, " ".join(words).lower())
 
 
@@ -152,7 +153,7 @@ def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[
     if sorry:
         state = State("serves", BAD) if sorry["in"] else State("waits", QUIET)
         rows.append((state, [sorry["name"], *[""] * (len(_COLUMNS) - 2), note("sorry server")]))
-    link = tag("a", status["name"], href=f"?q={quote(octets(status['name']))}")
+    link = tag("a", name_service(status), href=f"?q={quote(octets(status['name']))}")
     head = tag("header", tag("h3", link), badge(service.state), note(_describe_traffic(service)))
     more = [tag("p", f"{_tally([each.state for each in hidden], 'more server')}.", class_="more")] if hidden else []
     return tag("article", head, table(_COLUMNS, rows, "servers"), *more)

@@ -103,8 +103,8 @@ def scripts_exist(context: RuleContext) -> None:
         return
     for block, word, script in scripts(context.document):
         if script is not None and script.argv and script.argv[0].startswith("/") and not context.exists(script.argv[0]):
-            message = f"{script.argv[0]} does not exist: keepalived goes on without it"
-            context.warning("missing-script", message, block, word)
+            message = f"{script.argv[0]} does not exist: the engine goes on without it"
+            context.warning("missing-script", message, block, word, help_text="install the script, or correct its path")
 
 
 def scripts_are_guarded(context: RuleContext) -> None:

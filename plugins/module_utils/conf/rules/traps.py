@@ -112,7 +112,8 @@ def hashed_clients_find_a_server(context: RuleContext) -> None:
     for server in context.document.virtual_servers:
         if server.lvs_sched not in _HASHING:
             continue
-        if not (server.sh_fallback if server.lvs_sched == "sh" else server.mh_fallback):
+        has_fallback = server.sh_fallback if server.lvs_sched == "sh" else server.mh_fallback
+        if not has_fallback and not server.backup_real_servers:  # with those, the agent sets the flag
             _refused(context, server)
         for real in server.all_servers:
             for check in real.checks:
@@ -126,7 +127,7 @@ def _refused(context: RuleContext, server: model.VirtualServer) -> None:
     flag = f"{server.lvs_sched}-fallback"
     for real in server.all_servers:
         empty = effective.weight(server, real) == 0
-        if empty or ((real.checks or server.backup_real_servers) and effective.inhibit_on_failure(server, real)):
+        if empty or (real.checks and effective.inhibit_on_failure(server, real)):
             when = "has weight 0" if empty else "fails and stays with weight 0"
             message = f"clients that {server.lvs_sched} gives to {real.address} are refused while it {when}"
             context.warning("hash-without-fallback", message, real, help_text=f"write {flag} in the virtual server")
