@@ -207,7 +207,7 @@ def _service(screen: Screen, service: Service, drained: Mapping[str, Drain]) -> 
     count = screen.paint(f"{alive} of {len(servers)} up", kind)
     quorum = "" if service["quorum_up"] else screen.paint("  no quorum", "bad")
     if "backup_pool" in service and service["backup_pool"]["in"]:
-        quorum += screen.paint("  the backup servers serve", "doubt")
+        quorum = screen.paint("  the backup servers serve", "doubt")
     yield f"{screen.paint(name_service(service), 'head')}  {count}{quorum}"
     rows = [_server(server, drained) for server in servers]
     sorry = service["sorry_server"]

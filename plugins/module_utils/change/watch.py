@@ -183,7 +183,7 @@ def _watch(world: World, before: View, expected: Expected, times: Times, *, conf
         if confirms and world.cancelled():
             raise Regression(CANCELLED, was_good=bool(good))
         if good and now >= good + times.confirm:
-            text = f"the change was not confirmed within {times.confirm:g} s: whoever made it is gone"
+            text = f"the change was not confirmed within {times.confirm:g} s after its watch: whoever made it is gone"
             raise Regression(text, was_good=True)
         after = world.observe(OBSERVATION_TIME)
 

@@ -84,7 +84,7 @@ def problems(text: str) -> View:
     return replace(GOOD_VIEW, problems=(text,))
 
 
-GONE = "the change was not confirmed within 5 s: whoever made it is gone"
+GONE = "the change was not confirmed within 5 s after its watch: whoever made it is gone"
 
 
 @pytest.mark.parametrize(
