@@ -347,7 +347,7 @@ class Reader:
         if suggestion == plain != word:
             help_text = f"write {suggestion}, without '{word[len(plain)]}'"
         level = self._unknown_level(of, node, of.words.get(plain if plain in of.words else suggestion or ""))
-        reader = "lvs-agent" if node[1] in self.places.agent else "keepalived"
+        reader = "the agent" if node[1] in self.places.agent else "keepalived"
         self._find(level, "unknown-keyword", f"{reader} knows no '{word}'", node, 0, help_text)
 
     def _level(self, node: Node, entry: Entry | None) -> str:
