@@ -12,6 +12,8 @@ from ..text import from_octets
 from . import file_io, output
 
 RUNS_ANYHOW = 5  # keepalived's exit status for "errors, but it will run"
+INSECURE = 6  # and for scripts that it finds unsafe
+_SECURE = "write enable_script_security and script_user in global_defs; only root may be able to change the scripts"
 Run = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
@@ -58,6 +60,7 @@ def _keepalived(run: Run, staged: str, path: str) -> tuple[list[str], list[str]]
     if status < 0 and not message:
         # keepalived 2.2.7 in Debian crashes here if a script runs as another user. 2.2.8 fixes that.
         return [], [f"{program} --config-test ended by signal {-status} without output; the file is taken untested"]
+    message += f"\n  help: {_SECURE}" if status == INSECURE else ""
     return ([f"{program} --config-test: exit {status}: {message}"], []) if status else ([], [])
 
 

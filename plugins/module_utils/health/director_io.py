@@ -147,7 +147,9 @@ def _read_engine(engine: str, expected: Expected) -> tuple[dict[str, Instance], 
     if engine == "keepalived" and expected["routers"]:
         run_id = (host_io.run("systemctl", "show", "--value", "--property=InvocationID", "keepalived") or "").strip()
         log = host_io.run("journalctl", "--output=cat", "--lines=5000", f"_SYSTEMD_INVOCATION_ID={run_id}")
-        return engine_state.parse_log(log or "", expected["routers"]), [], {}
+        unusable = {name: path for name, path in expected["scripts"].items() if not os.access(path, os.X_OK)}
+        findings = engine_state.check_scripts(expected["routers"], unusable)
+        return engine_state.parse_log(log or "", expected["routers"]), findings, {}
     if engine != "agent":
         return {}, [], {}
     status: dict[str, Any] | None = (ask_agent("status") or {}).get("status")

@@ -77,6 +77,17 @@ def check_status(status: Mapping[str, Any] | None) -> list[Finding]:
     ]
 
 
+def check_scripts(routers: Sequence[Router], unusable: Mapping[str, str]) -> list[Finding]:
+    """Findings about the scripts that keepalived has stopped tracking. unusable: their programs, by name."""
+    remedy = "correct the path, or restore the file and reload keepalived; until then the script is not tracked"
+    return [
+        Finding(WARNING, "tracked-unchecked", f"{one['name']} tracks script {name}, but {path} cannot be run", remedy)
+        for one in routers
+        for name, path in unusable.items()
+        if f"script {name}" in one["trackers"]
+    ]
+
+
 def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     """Why the agent gives a server no clients, by its address and port. Servers without such a reason are left out."""
     checker, reasons = status.get("checker") or {}, {}

@@ -92,6 +92,7 @@ class Expected(TypedDict):
 
     interfaces, sources, units: the keyword that names each. gateways: of the file's routes. routed: routers learn the
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
+    scripts: the program of each vrrp_script, if it is given by its full path.
     """
 
     routers: list[Router]
@@ -99,6 +100,7 @@ class Expected(TypedDict):
     interfaces: dict[str, str]
     sources: dict[str, str]
     units: dict[str, str]
+    scripts: dict[str, str]
     modules: list[str]
     gateways: list[str]
     routed: bool

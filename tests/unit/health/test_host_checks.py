@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.health import (
+    director_io,
     engine_state,
     host_io,
     ruleset_iptables,
@@ -21,7 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
 
-from .clusters import VIP, WEB, expect, links, router, service
+from .clusters import SCRIPT, TRACKING, VIP, WEB, expect, links, router, service
 
 HEALTHY = Facts(links("192.0.2.1/24"), [], {}, [], {}, 4096, ["lvs-agent"], is_clock_synchronised=True)
 ENLARGED = connection_table.Facts(
@@ -173,3 +174,13 @@ def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
     assert engine_state.parse_status(status, [])["V"]["faults"] == ["check db: PGSQL_CHECK: login: refused", "eth1"]
     causes = [one.cause for one in engine_state.check_status(status)]
     assert causes == ["V tracks script web, which could not be started", "db"]
+
+
+@pytest.mark.parametrize(
+    ("program", "tracking", "codes"),
+    [("/no/such", TRACKING, ["tracked-unchecked"]), ("/no/such", "", []), ("/bin/true", TRACKING, [])],
+)
+def test_a_script_that_keepalived_cannot_run_is_reported(monkeypatch, program, tracking, codes):
+    monkeypatch.setattr(host_io, "run", lambda *_command: "")
+    expected = expect(SCRIPT.replace("/bin/true", program) + router(tracking))
+    assert [one.code for one in director_io._read_engine("keepalived", expected)[1]] == codes
