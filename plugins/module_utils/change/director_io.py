@@ -18,6 +18,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Callable
 
 from ..conf import masking  # imported now: the files of the module are gone while the guard still runs
+from ..conf.model import effective
 from ..director_files import file_io, validate
 from ..engine import layout
 from ..host.detach import DetachError, detach
@@ -93,6 +94,7 @@ class Director:
         kept &= {address for one in old for address in one.addresses}
         self._bridge = addresses_io.Bridge(() if change.hold else kept)
         self._has_held: set[str] = set()
+        self._runnable_scripts = validate.list_runnable(_list_programs(change.before))
 
     def now(self) -> float:
         """CLOCK_MONOTONIC."""
@@ -150,6 +152,7 @@ class Director:
             text, engine = from_octets(data), wanted.engine or ""
             refused, self.warnings = validate.refusals(install_io.run_tool, staged, wanted.path, text, engine)
             refused += validate.scripts_refused(staged, new_scripts) if new_scripts else []
+            refused += validate.scripts_lost(_list_programs(wanted), self._runnable_scripts)
         finally:
             os.unlink(staged)
             if is_new_folder:
@@ -270,6 +273,13 @@ class Director:
         if self._is_armed:
             undo.disarm(*folders, layout.TOP, STORE, f"{UNIT_FOLDER}/multi-user.target.wants")
         self._is_armed = False
+
+
+def _list_programs(revision: Revision) -> dict[str, str]:
+    """The programs of a revision's vrrp_scripts. A file without one is not parsed, which takes time."""
+    data = revision.data or b""
+    document = present_io.parse(revision.path, data) if b"vrrp_script" in data else None
+    return effective.script_programs(document) if document else {}
 
 
 def alarm(seconds: float) -> None:

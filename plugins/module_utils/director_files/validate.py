@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import os
+from collections.abc import Collection, Mapping, Sequence
 from typing import Callable
 
 from ..text import from_octets
@@ -47,6 +48,21 @@ def scripts_refused(path: str, scripts: Sequence[str]) -> list[str]:
 
     findings = (one for one in read_file(path).findings if one.code == "unusable-script")
     return [one.message for one in findings if one.message.split(" ", 1)[0] in scripts]
+
+
+def list_runnable(programs: Mapping[str, str]) -> list[str]:
+    """The names of the vrrp_scripts that can be run now. programs: their paths, by name."""
+    return [name for name, path in programs.items() if os.access(path, os.X_OK)]
+
+
+def scripts_lost(programs: Mapping[str, str], worked: Collection[str]) -> list[str]:
+    """A reason for each vrrp_script that could be run before, and no longer can. An engine would go on without it."""
+    runnable = list_runnable(programs)
+    return [
+        f"vrrp_script {name} ran before, but {path} cannot be run: correct the path, or install the script"
+        for name, path in programs.items()
+        if name in worked and name not in runnable
+    ]
 
 
 def _keepalived(run: Run, staged: str, path: str) -> tuple[list[str], list[str]]:

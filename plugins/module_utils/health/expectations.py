@@ -33,11 +33,7 @@ def derive(document: model.Document) -> Expected:
             for block in track_check.tracked(document)
             if block.unit
         },
-        "scripts": {
-            one.name: one.script.argv[0]
-            for one in document.vrrp_scripts
-            if one.script and one.script.argv and one.script.argv[0].startswith("/")
-        },
+        "scripts": effective.script_programs(document),
         "modules": _list_modules(document),
         "gateways": [_normalise(route.via) for route in routes if route.via],
         "routed": settings.announce_table is not None,

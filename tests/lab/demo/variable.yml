@@ -19,7 +19,7 @@ all:
     lvs_cluster:
       global_defs: "{{ {'enable_script_security': true, 'script_user': 'root'} | combine(globals) }}"
       vrrp_scripts:
-        - {name: check, script: /etc/keepalived/check.sh, interval: 2, timeout: 8}
+        - {name: check, script: "{{ check_path | default('/etc/keepalived/check.sh') }}", interval: 2, timeout: 8}
       vrrp_instances: ["{{ usual_instance | combine(instance) }}"]
       virtual_servers:
         - address: 192.168.140.140

@@ -80,6 +80,15 @@ def test_ctrl_c_while_both_change_and_a_rerun(site):
     site.revision()
 
 
+def test_a_typo_in_the_path_of_a_script_is_rejected_by_the_first_backup(site):
+    revision = site.revision()
+    play = site.start(check_path="/etc/keepalived/chek.sh")
+    assert not play.good, play.output
+    assert "vrrp_script check ran before, but /etc/keepalived/chek.sh cannot be run" in play.output, play.output
+    assert "d2 rejected the change" in play.output, play.output
+    assert site.revision() == revision
+
+
 def count_commands(output):
     """How often each director was asked for a preview or a change."""
     return Counter(re.findall(r"^<(d\d)\S*> SSH: EXEC .*/step commit", output, re.MULTILINE))

@@ -69,3 +69,11 @@ def test_the_file_s_own_rules(folder):
     (reason,) = validate.scripts_refused(str(config), [str(good), str(bad)])
     assert str(bad) in reason
     assert validate.scripts_refused(str(config), [str(good)]) == []
+
+
+def test_only_a_script_that_ran_before_is_missed():
+    worked = validate.list_runnable({"good": "/bin/true", "typo": "/bin/true", "never": "/no/such"})
+    (reason,) = validate.scripts_lost(
+        {"good": "/bin/sh", "typo": "/bin/ture", "never": "/no/such", "new": "/no"}, worked
+    )
+    assert reason.startswith("vrrp_script typo ran before, but /bin/ture cannot be run")

@@ -399,3 +399,9 @@ def _first(*values: _T | None, otherwise: _T) -> _T:
         if value is not None:
             return value
     return otherwise
+
+
+def script_programs(document: model.Document) -> dict[str, str]:
+    """The program of each vrrp_script, if it is given by its full path."""
+    programs = {one.name: one.script.argv[0] for one in document.vrrp_scripts if one.script and one.script.argv}
+    return {name: path for name, path in programs.items() if path.startswith("/")}
