@@ -45,3 +45,9 @@
     - name: Change the weight of the real server
       lvs.cluster.real_server_weight: *weight_asked
       when: weight_seen.real_servers is not defined
+      register: weight_set
+
+    - name: Show the weights that are set at run time
+      ansible.builtin.debug:
+        msg: "{{ weight_set.weights or 'none: all servers have the weights of the description' }}"
+      when: weight_set is not skipped

@@ -77,7 +77,9 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
         by_level["error"] += _refuse_backup_pools(reading.document, file)
         by_level["error"] += agent_checks.list_refusals(reading.document, text, file)
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
-    return Checked(by_level["error"], by_level["warning"], None if by_level["error"] else reading.document)
+    # The servers of a description share their check, so one mistake has the same place for each of them.
+    errors, warnings = (list(dict.fromkeys(by_level[level])) for level in ("error", "warning"))
+    return Checked(errors, warnings, None if errors else reading.document)
 
 
 def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:

@@ -84,6 +84,15 @@ def test_a_description_gives_backup_servers_the_check_and_prepares_them():
     assert "error[agent-only]: keepalived does not know backup_real_server" in error
 
 
+def test_mistakes_of_a_description_are_reported_once_and_in_their_place():
+    url = {"path": "/", "header": ["A: b", "Host: c", "D: e"]}
+    service = {**SERVICE, "backup_real_servers": ["r1"], "HTTP_GET": {"urls": [url]}}
+    errors = check.check_all(inventory({**CLUSTER, "virtual_servers": [service]})).errors
+    places = [error.split(": ")[1] for error in errors if error.startswith("d1")]
+    expected = ["HTTP_GET.urls[0].header[1]", "backup_real_servers[0]"]
+    assert places == [f"lvs_cluster.virtual_servers[0].{place}" for place in expected]
+
+
 @pytest.mark.parametrize("line", ["", "inhibit_on_failure", "quorum 2", "sorry_server 192.0.2.99 80"])
 @pytest.mark.parametrize("threshold", [50, 100])
 def test_a_restart_and_diff_leave_the_table_as_it_is(line, threshold):

@@ -50,7 +50,8 @@ class Origins(NamedTuple):
         origin = self.lines.get(line)
         if origin is None:
             return ""
-        word = len(split(source_line[: max(0, column - 1)]))
+        before = split(source_line[: max(0, column - 1)])
+        word = len(before) - bool(before and before[0].startswith("@"))  # @lvs_agent is no word of the keyword
         return origin.words[word] if word < len(origin.words) else origin.path
 
     def translated(self, of: Callable[[str], str]) -> Origins:

@@ -176,6 +176,10 @@ class RuleContext:
                 if entry is None or entry.attribute != attribute:
                     continue
                 result = part, child
+                if item is not None and entry.many and entry.mode not in (LISTED, NAMES):
+                    if not item:
+                        return part, child, 0
+                    item -= 1
                 if item is None or entry.mode not in (LISTED, NAMES):
                     continue
                 for one in child[2] or ():

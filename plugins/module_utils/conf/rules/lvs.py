@@ -260,7 +260,7 @@ def backup_servers_fit(context: RuleContext, server: model.VirtualServer) -> Non
         if identity in seen:
             message = f"backup_real_server {real.address} {real.port or ''}".rstrip() + " is there already"
             help_text = "a server is either a real server or a backup server, and only once"
-            context.error("duplicate-server", message, real, help_text=help_text)
+            context.error("duplicate-server", message, real, help_text=help_text, word=0)
         seen.add(identity)
 
 
