@@ -37,7 +37,8 @@ ENDLESS = ("recursive-variable.bad", "expansion-limit.bad")
 OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-truth-value"}
 # mistakes in lines that it does not see
 OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-with-nat", "shared-without-link"}
-OTHER_MEANING |= {"bad-track-check"}
+OTHER_MEANING |= {"bad-track-check", "mark-shared", "ports-announced", "ports-incomplete", "ports-overlap"}
+OTHER_MEANING |= {"snat-address", "snat-obstacle"}
 EXAMPLES = [
     (f"{code}.{kind}", expand_placeholders(getattr(one, kind)))
     for code in explain.codes()
