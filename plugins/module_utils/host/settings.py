@@ -177,20 +177,31 @@ def plan(record: Record, changed: Record, facts: Facts) -> Plan:
         for setting, value in sorted(desired.items())
         if setting.kind is Kind.UNIT and facts.get(setting) == value and f"{UNITS}/{setting.name}" in files
     ]
+    kept = {*desired, *_list_idle_schedulers(record, desired)}
     backs = [
         Step(setting, facts.get(setting), value)
         for setting, value in sorted(record.before.items(), reverse=True)
-        if setting not in desired and facts.get(setting) not in (value, None if setting.kind is Kind.SYSCTL else value)
+        if setting not in kept and facts.get(setting) not in (value, None if setting.kind is Kind.SYSCTL else value)
     ]
     before = dict(record.before)
     for setting in desired:
         before.setdefault(setting, facts.get(setting))
-    still_owned = {setting: value for setting, value in before.items() if setting in desired}
+    still_owned = {setting: value for setting, value in before.items() if setting in kept}
     # The kernel cannot route through a gateway as long as the host has that address itself.
     freed = {step.setting.name.split("/")[0] for step in backs if step.setting.kind is Kind.ADDRESS and not step.value}
     last = [step for step in sets if step.setting.kind is Kind.ROUTE and gateway(step.setting) in freed]
     steps = [*(step for step in sets if step not in last), *backs, *last]
     return Plan(tuple(steps), Record(changed.owners, before), Record(changed.owners, still_owned))
+
+
+def _list_idle_schedulers(record: Record, desired: Desired) -> list[Setting]:
+    """The modules of IPVS that stay, with their record, until ip_vs goes.
+
+    The engine still uses a scheduler when the settings for its next file are made, so it could not be unloaded then.
+    """
+    if Setting(Kind.MODULE, "ip_vs") not in desired:
+        return []
+    return [one for one in record.before if one.kind is Kind.MODULE and one.name.startswith("ip_vs_")]
 
 
 def settled(planned: Plan, facts: Facts) -> tuple[Record, Facts]:

@@ -63,6 +63,17 @@ def test_leaving_takes_the_address_off_before_its_sysctl():
     assert facts == BARE
 
 
+def test_a_scheduler_that_is_no_longer_used_goes_with_ip_vs():
+    ip_vs, rr, sh = (Setting(Kind.MODULE, name) for name in ("ip_vs", "ip_vs_rr", "ip_vs_sh"))
+    first, facts = play(Record(), {}, "director", {ip_vs: "loaded", rr: "loaded"})
+    second, facts = play(first.after, facts, "director", {ip_vs: "loaded", sh: "loaded"})
+    assert names(second) == [(sh, "loaded")]
+    again, facts = play(second.after, facts, "director", {ip_vs: "loaded", sh: "loaded"})
+    assert (again.steps, again.after) == ((), second.after)
+    last, _facts = play(again.after, facts, "director", None)
+    assert (names(last), bool(last.after)) == ([(sh, None), (rr, None), (ip_vs, None)], False)
+
+
 def test_a_sysctl_that_went_with_its_module_is_not_put_back():
     first, facts = play(Record(), BARE, "web", {IGNORE: "1"})
     planned, _ = play(first.after, {**facts, IGNORE: None}, "web", None)
