@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import argparse
 import itertools
+import os
 import socket
 import statistics
 import subprocess
@@ -24,6 +25,7 @@ import stage
 from report.figures import Headline, show
 
 # isort: split
+import unpacked_servers
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table, connection_table_io
 from failover_pair import VIP, add_idle_connections
 from netns import Host, bridge, plug, wait
@@ -124,6 +126,8 @@ def main() -> None:
     parser.add_argument("--requests", type=int, default=200, help="on each path in a round")
     parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
+    if "LAB" not in os.environ:
+        unpacked_servers.mount()  # HAProxy
     stage.in_guest(900, "4G")
     hosts, rates, latencies = Hosts(), [], []
     for bits in (connection_table.DEFAULT_BITS, connection_table.compute_bits(connection_table_io.read_facts().memory)):

@@ -96,6 +96,10 @@ def main(words: list[str], root: Path = runs.ROOT) -> int:
 
 
 if __name__ == "__main__":
+    sys.path.append(str(runs.ROOT / "tests" / "lab" / "support"))
+    import unpacked_servers
+
+    unpacked_servers.mount()  # HAProxy and snmpd
     for number in (signal.SIGTERM, signal.SIGHUP):  # the running section is to end too
         signal.signal(number, signal.default_int_handler)
     try:
