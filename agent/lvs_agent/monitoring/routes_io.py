@@ -69,8 +69,12 @@ class _Query:
     def _finish(self, text: str) -> None:
         waiting, self._waiting, self._is_running = self._waiting, [], False
         read = cache(self._read_text)
+
+        def answer(request: Request) -> Response:
+            return read(text)(request)  # reading is guarded too
+
         for request, reply in waiting:
-            reply(_guard(lambda one: read(text)(one), request))  # noqa: PLW0108 - reading is guarded too
+            reply(_guard(answer, request))
 
     def _read_text(self, text: str) -> Answers:
         return self._read(json.loads(text))
