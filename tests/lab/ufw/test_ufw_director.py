@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""NAT, DR and TUN in both families through a director with Debian 12's ufw and kernel: `.ci/run`.
+"""NAT, DR and TUN in both families through a director with Debian 12's ufw and kernel: `tools/run-tests ufw`.
 
 That kernel needs no build, but QEMU, which is slow. So only d1 has it, and the other hosts have no firewall. firewalld
 cannot take the place of ufw: its reload outlasts the time limit of D-Bus there. The tests follow one another.
