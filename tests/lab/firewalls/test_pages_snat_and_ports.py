@@ -12,6 +12,7 @@ import json
 import os
 import subprocess
 from collections import Counter
+from contextlib import ExitStack
 from types import SimpleNamespace
 
 import pages
@@ -253,8 +254,11 @@ def test_a_failover_keeps_the_connections_that_the_page_says(site, tmp_path):
 
     try:
         becomes(count_synchronised, 45, SETTLED)
-        cluster.ssh("d1", "sync")
-        cluster.kill("d1")
+        with ExitStack() as pause:  # after a request that is under way, the server would send first
+            for one in (one for each in held.values() for one in each):
+                pause.enter_context(one.idle)
+            cluster.ssh("d1", "sync")
+            cluster.kill("d1")
         counts = {one: one.count for each in held.values() for one in each}
         expected = [{"open" if port == KEPT else "ConnectionResetError": 20} for _address, port in places]
         becomes(lambda: list(map(read_outcome, places)), expected, SETTLED)

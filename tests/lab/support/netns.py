@@ -270,6 +270,7 @@ class KeepOpen(threading.Thread):
         self.dead: str | None = None
         self.count = self.source_port = 0
         self.longest = 0.0
+        self.idle = threading.Lock()  # no request is under way while it is held
         self._stopping = threading.Event()
         self.start()
 
@@ -280,9 +281,10 @@ class KeepOpen(threading.Thread):
             with socket.create_connection((self.address, self.port), self.timeout) as connection:
                 self.source_port = connection.getsockname()[1]
                 while not self._stopping.is_set():
-                    start = time.monotonic()
-                    connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\n\r\n")
-                    data = connection.recv(4096)
+                    with self.idle:
+                        start = time.monotonic()
+                        connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\n\r\n")
+                        data = connection.recv(4096)
                     if not data:
                         raise ConnectionError("closed by the peer")
                     self.names.add(data.rpartition(b"\r\n\r\n")[2].decode())
