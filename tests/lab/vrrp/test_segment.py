@@ -138,7 +138,8 @@ def test_the_address_as_sender(segment) -> None:
             "10.1.0.77",
         )  # nobody is there: it asks and asks
         pinging = subprocess.Popen(words, stdout=subprocess.DEVNULL)
-    found = segment.look()
+    found = []
+    wait(lambda: found.extend(segment.look()) or found, 10)  # the kernel pauses between its rounds of questions
     pinging.terminate()
     pinging.wait()
     segment["rs1"].batch("neigh flush to 10.1.0.77 nud all")
