@@ -28,6 +28,8 @@ CONFIGURE = """for user in postgres dovecot dovenull bird Debian-exim; do
 done
 [ -e /etc/bird/bird.conf ] || install -D -o bird -g bird -m 640 /usr/share/bird2/bird.conf /etc/bird/bird.conf
 install -d -o Debian-exim -g Debian-exim /var/spool/exim4 /var/log/exim4
+mkdir -p /etc/news/leafnode
+[ -e /etc/news/leafnode/config ] || printf 'server = localhost\\nexpire = 20\\n' >/etc/news/leafnode/config
 install -d -o news -g news $(seq -f /var/spool/news/message.id/%03g 0 999)
 """
 """What the packages' own scripts would do."""
