@@ -26,7 +26,7 @@ class HostSpec:
     nets: tuple[tuple[str, str], ...]
     release: str = field(default_factory=usual_release)
     qemu: bool = False
-    kernel: str = ""
+    kernel: str = field(default_factory=lambda: os.environ.get("LVS_LAB_KERNEL", ""))
 
     @property
     def address(self) -> str:
