@@ -55,7 +55,8 @@ def accept(
 
 
 def without_ipv6_path_filter(firewall: Firewall) -> Desired:
-    """firewalld drops IPv6 that does not arrive on the link of the route back, as on a macvlan or a tunnel."""
+    """firewalld drops IPv6 that does not arrive on the link of the route back, as on a macvlan or a tunnel. It looks
+    that route up without ports, so it also misses the rules for the answers of NAT."""
     return {Setting(Kind.FIREWALLD_OPTION, "IPv6_rpfilter"): "no"} if firewall.backend == "firewalld" else {}
 
 

@@ -29,11 +29,15 @@ class HostRules:
         self.warnings: list[str] = []
         self._firewall: firewall_host.Firewall | None = None
 
-    def of_cluster(self, name: str, cluster: Mapping[str, Any]) -> Desired:
+    def of_cluster(self, name: str, cluster: Mapping[str, Any], route: str) -> Desired:
         """The settings for an entry of the option `clusters`. Raises ValueError and linux_io.HostError."""
         entries = list(real_server.tunnel_entries(cluster["services"]))
+        has_hidden_way_back = any(tunnel.inner == 6 for _address, _own, tunnel in entries) or (
+            route == "policy" and any(":" in str(one.get("gateway") or "") for one in cluster["services"])
+        )
+        unfiltered = firewall_host.without_ipv6_path_filter(self._detect()) if has_hidden_way_back else {}
         if not entries and not cluster.get("open_ports"):
-            return {}
+            return unfiltered
         owner, networks = f"server-{name}", linux_io.networks(self.run)
         needed: list[Opening] = []
         devices, directors = {}, cluster.get("directors") or ()
@@ -49,8 +53,7 @@ class HostRules:
             sources = [""] if one["clients"] else _sources(directors, address, networks)
             needed += [opening._replace(source=source) for source in sources]
         parts = [self._accept(owner, needed, devices), self._limit_segments(owner, entries, networks)]
-        if any(tunnel.inner == 6 for _address, _own, tunnel in entries):
-            parts.append(nft_rules.Rules(firewall_host.without_ipv6_path_filter(self._detect())))
+        parts.append(nft_rules.Rules(unfiltered))
         if entries and not all(own for _address, own, _tunnel in entries) and self._detect().backend != "none":
             self.warnings.append(f"the directors are not known here: accept their tunnel in {self._detect().backend}")
         return nft_rules.persist(owner, parts, units=self.units, systemd=linux_io.has_systemd())

@@ -119,7 +119,7 @@ def _describe_cluster(options: Options, rules: HostRules, cluster: dict[str, Any
         raise ValueError(f"virtual_ipaddress: {error}") from error
     if options["service_manager"] == "systemd":
         desired.update(at_boot(name, desired, has_systemd()))
-    return {**desired, **rules.of_cluster(name, cluster)}
+    return {**desired, **rules.of_cluster(name, cluster, options["route"])}
 
 
 def _describe_clusters(options: Options, record: Record, rules: HostRules) -> dict[str, Desired | None]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import plays
 import pytest
-from firewalled import FIREWALLD_1, FIREWALLD_2, UFW, start_site
+from firewalled import FIREWALLD_1, FIREWALLD_2, UFW, describe, start_site
 
 pytestmark = pytest.mark.hosts
 
@@ -66,6 +66,11 @@ def test_a_reboot_keeps_the_rules(site):
 def test_a_second_play_changes_nothing(site):
     play = site.play()
     assert set(play.changes.values()) == {0}, play.output
+
+
+def test_nat_is_served_without_the_settings_of_a_tunnel(site):
+    assert "the cluster serves" in site.play(lvs_cluster=describe(("DR", "NAT"))).output
+    assert plays.list_dark(site.cluster, ("DR", "NAT")) == []
 
 
 def test_absent_removes_the_rules(site):

@@ -102,8 +102,8 @@ class Site:
         assert wait(lambda: "ESTABLISHED" not in list_connections(), 10, 1) is not None, list_connections()
 
 
-def describe():
-    description = plays.description(METHODS, SERVERS)
+def describe(methods=METHODS):
+    description = plays.description(methods, SERVERS)
     for instance in description["vrrp_instances"]:
         instance.update(use_vmac=True, advert_int=2, track_bfd=["other"])
     for service in description["virtual_servers"]:
