@@ -54,6 +54,7 @@ from ..system.watched_files_io import read
 from . import snmp_events
 from . import status as checker_status
 from .drains import Drains, IsRestored
+from .host_settings_io import list_lost_settings
 from .kernel_table_io import RECONCILE_INTERVAL, KernelTable
 from .loads import Loads
 from .lvs_timeouts import LvsTimeouts
@@ -167,6 +168,7 @@ def run(
         problems=lambda: [
             *list_problems(checker.runner.context, len(checker.plan.checks), checker.list_drained()),
             *list_missing_rules(checker.document),
+            *list_lost_settings(checker.document),
         ],
         handlers={
             messages.Journal: lambda message: checker.open_journals(message.path),

@@ -21,7 +21,7 @@ _PROCESS = re.compile(r"Quorum (gained|lost) for tracked process (\S+)")
 _PRIORITY = re.compile(r"\((\S+)\):? Changing effective priority from \d+ to (\d+)")
 _JUDGED_ELSEWHERE = (
     *("all-servers-down", "kernel-refuses", "no-ipvs", "process-down", "tracked-failing", "vrrp-fault"),
-    *("mark-not-set", "snat-missing"),
+    *("mark-not-set", "snat-missing", "forwarding-off", "answers-blocked", "conntrack"),
 )
 """The agent's own problems that have a finding of their own."""
 _RESTART = "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause"

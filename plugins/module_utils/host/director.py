@@ -8,11 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
+from ..paths import DIRECTOR_SYSCTL_FILE
 from . import connection_table
 from .settings import Desired, Kind, Setting
 
 MODULES_FILE = "/etc/modules-load.d/lvs-director.conf"
-SYSCTL_FILE = "/etc/sysctl.d/zz-lvs-director.conf"  # read after the files of hardening guides (60-netipv4_sysctl.conf)
+SYSCTL_FILE = DIRECTOR_SYSCTL_FILE
 _HEAD = "# Written by the Ansible collection lvs.cluster; changes here are lost.\n"
 _TUNNEL_SINCE = {"gue": (5, 2), "gre": (5, 3)}
 

@@ -17,13 +17,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
+from ..paths import FIREWALL_SYSCTL_FILE
 from . import nft_rules, watcher
 from .openings import Opening, family_of, nft_match, ufw_address
 from .settings import Desired, Kind, Setting
 
 TABLE = "lvs_untracked"
 SYSCTL = "net.ipv4.vs.conntrack"
-SYSCTL_FILE = "/etc/sysctl.d/zz-lvs-director-firewall.conf"
+SYSCTL_FILE = FIREWALL_SYSCTL_FILE
 _LOCAL_PORTS = "32768-60999"  # the kernel's default range for the director's own connections, which must stay tracked
 _HEADERS = {4: "ip", 6: "ip6"}
 _PATH_MTU = {4: "icmp type destination-unreachable", 6: "icmpv6 type packet-too-big"}

@@ -5,17 +5,24 @@
 from __future__ import annotations
 
 import subprocess
+from dataclasses import replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change.install_io import run_tool
 from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, expectations, ruleset_nft
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewall_choice, firewalls
+from ansible_collections.lvs.cluster.plugins.module_utils.host import (
+    director,
+    firewall_choice,
+    firewalls,
+    forwarded,
+    nft_rules,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import firewall_needs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-from lvs_agent.checker_process import service_rules_io
+from lvs_agent.checker_process import host_settings_io, service_rules_io
 
 pytestmark = pytest.mark.netns
 
@@ -134,3 +141,33 @@ def test_a_saved_ruleset_can_be_loaded():
     install(TEXT)
     nft("flush ruleset\n" + run_tool(["nft", "list", "ruleset"])[1])
     assert examine() == []
+
+
+@pytest.mark.parametrize(
+    ("sysctl", "damage", "deleted", "codes"),
+    [
+        ("", "", "", []),
+        ("ipv4/ip_forward", "", "", ["forwarding-off"]),
+        ("ipv6/conf/all/forwarding", "", "", []),  # the role has not set it
+        ("ipv4/vs/conntrack", "", "", ["answers-blocked"]),
+        ("", "flush ruleset", "lvs_untracked.nft", ["conntrack"]),
+        ("", "flush ruleset", "firewall-director", ["conntrack"]),
+    ],
+)
+def test_the_agent_sees_what_the_kernel_has_lost(sysctl, damage, deleted, codes, tmp_path):
+    untracked = forwarded.untracked([forwarded.Endpoint("192.0.2.80", "tcp", "80")], [])
+    written = {
+        **director.kernel([], {"net.ipv4.ip_forward": "1"}),
+        **forwarded.keep_tracking_entries(),
+        **nft_rules.persist("director", [untracked], units=False, systemd=False),
+    }
+    files = {setting.name: text for setting, text in written.items() if setting.kind is Kind.FILE}
+    for name, text in {**files, f"/proc/sys/net/{sysctl or 'other'}": "0\n"}.items():
+        (tmp_path / name[1:]).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name[1:]).write_text(text)
+    nft(f"{files[f'/etc/lvs-cluster/{forwarded.TABLE}.nft']}{damage}\n")
+    if deleted:
+        (tmp_path / "etc/lvs-cluster" / deleted).unlink()
+    document = conf.read(service("192.0.2.80 80", "protocol TCP"), "k.conf").document
+    assert [one.code for one in host_settings_io.list_lost_settings(document, tmp_path)] == codes
+    assert list(host_settings_io.list_lost_settings(replace(document, net_namespace="other"), tmp_path)) == []

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds what the role has set for the clients' packets, and the kernel has lost since. Health checks do not need it, so
+they go on succeeding. The role's files say what this host needs; `lvs-agent doctor` also works without them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils import paths
+
+from ..problem import CRITICAL, Problem
+from ..shares.lease_io import lacks_rules
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+_INET = 1  # NFPROTO_INET
+_UNTRACKED = "lvs_untracked"
+_LOADING_FILES = (f"{paths.SETTINGS_FOLDER}/{_UNTRACKED}.nft", f"{paths.SETTINGS_FOLDER}/firewall-director")
+"""The table's rules and the script that loads them. The loss of one of them may be the cause."""
+_NO_WAY_BACK = ("forwarding-off", "no answer of a NAT server reaches its client", paths.DIRECTOR_SYSCTL_FILE)
+_SYSCTLS = {
+    "net.ipv4.ip_forward": _NO_WAY_BACK,
+    "net.ipv6.conf.all.forwarding": _NO_WAY_BACK,
+    "net.ipv4.vs.conntrack": ("answers-blocked", "the answers of NAT servers are lost", paths.FIREWALL_SYSCTL_FILE),
+}
+"""The code of the problem, its effect, and the file that switches the sysctl on."""
+
+
+def list_lost_settings(document: model.Document, root: Path = Path("/")) -> Iterator[Problem]:
+    """The problems of this host. The role sets nothing in another network namespace."""
+    if document.net_namespace or document.net_namespace_ipvs:
+        return
+    for name, (code, effect, file) in _SYSCTLS.items():
+        if _read(root, f"/proc/sys/{name.replace('.', '/')}") == ["0"] and f"{name} = 1" in _read(root, file):
+            yield Problem(code, CRITICAL, name, f"{name} is 0, so {effect}; run sysctl -w {name}=1")
+    is_needed = any(f"inet {_UNTRACKED} " in line for file in _LOADING_FILES for line in _read(root, file))
+    if is_needed and lacks_rules(_INET, _UNTRACKED, 1):
+        text = f"nftables has no rule in {_UNTRACKED}, so the firewall drops packets of DR and TUN as invalid"
+        remedy = "run systemctl restart lvs-firewall@director; if that does not help, lvs.cluster.site"
+        yield Problem("conntrack", CRITICAL, _UNTRACKED, f"{text}; {remedy}")
+
+
+def _read(root: Path, path: str) -> list[str]:
+    try:
+        return (root / path.lstrip("/")).read_text(encoding="utf-8", errors="replace").splitlines()
+    except OSError:
+        return []
