@@ -219,7 +219,7 @@ def _check_firewall(service: Service, port: int, expected: Expected, facts: Fact
         table = ruleset.find_dropping_table(tables, "input", request._replace(states=("invalid",)))
         if table:
             lost = "every packet after the first" if is_tracked else "the packets that close a connection"
-            remedy = f"exempt {name} from connection tracking (`notrack` in prerouting), or let director_firewall do it"
+            remedy = f"run lvs.cluster.site, or exempt {name} from connection tracking (`notrack` in prerouting)"
             yield Finding(
                 ERROR if is_tracked else WARNING, "conntrack", f"{table} drops {lost} as invalid", remedy, name
             )

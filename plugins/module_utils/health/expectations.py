@@ -112,25 +112,25 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
 
 def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:
     for position, real in enumerate(server.all_servers):
-        method = effective.forwarding(server, real).method
-        yield {
-            "address": _normalise(real.address),
-            "port": (real.port if method == "NAT" else 0) or service_port,
-            "method": method,
-            "sorry": False,
-            "backup": position >= len(server.real_servers),
-            "check_port": _find_check_port(server, real),
-        }
-    if server.sorry_server is not None:
-        method = effective.sorry_forwarding(server).method
-        yield {
-            "address": _normalise(server.sorry_server.address),
-            "port": (server.sorry_server.port if method == "NAT" else 0) or service_port,
-            "method": method,
-            "sorry": True,
-            "backup": False,
-            "check_port": 0,
-        }
+        derived = _derive_server(real.address, real.port, effective.forwarding(server, real), service_port)
+        yield {**derived, "backup": position >= len(server.real_servers), "check_port": _find_check_port(server, real)}
+    sorry = server.sorry_server
+    if sorry is not None:
+        derived = _derive_server(sorry.address, sorry.port, effective.sorry_forwarding(server), service_port)
+        yield {**derived, "sorry": True}
+
+
+def _derive_server(address: str, port: int | None, forwarding: model.Forwarding, service_port: int) -> Server:
+    return {
+        "address": _normalise(address),
+        "port": (port if forwarding.method == "NAT" else 0) or service_port,
+        "method": forwarding.method,
+        "sorry": False,
+        "backup": False,
+        "check_port": 0,
+        "tunnel_type": forwarding.tunnel_type or "ipip",
+        "tunnel_port": forwarding.tunnel_port or 0,
+    }
 
 
 def _find_check_port(server: model.VirtualServer, real: model.RealServer) -> int:

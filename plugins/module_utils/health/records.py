@@ -60,7 +60,8 @@ class Router(TypedDict):
 
 
 class Server(TypedDict):
-    """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0."""
+    """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0.
+    tunnel_type, tunnel_port: for TUN."""
 
     address: str
     port: int
@@ -68,6 +69,8 @@ class Server(TypedDict):
     sorry: bool
     backup: bool
     check_port: int
+    tunnel_type: str
+    tunnel_port: int
 
 
 class Service(TypedDict):

@@ -18,7 +18,17 @@ ACCEPT, DROP, RETURN, JUMP, GOTO = "accept", "drop", "return", "jump", "goto"
 NOTRACK, DNAT, SNAT, MARK = "notrack", "dnat", "snat", "mark"
 UNKNOWN = "unknown"
 _MAX_DEPTH = 32
-_PROTOCOLS = {"6": "tcp", "17": "udp", "132": "sctp", "112": "vrrp", "51": "ah", "4": "ipip", "ipencap": "ipip"}
+_PROTOCOLS = {
+    "6": "tcp",
+    "17": "udp",
+    "132": "sctp",
+    "112": "vrrp",
+    "51": "ah",
+    "41": "ipv6",
+    "47": "gre",
+    **dict.fromkeys(("4", "ipencap", "ipv4"), "ipip"),
+}
+MISSING = "missing"
 
 
 class Match(NamedTuple):
@@ -48,7 +58,8 @@ class Table(NamedTuple):
 
 class Packet(NamedTuple):
     """A packet from the network. An empty field is not known. states: the possible states of connection tracking.
-    vaddr, vport: its destination before NAT. mark: -1 for none."""
+    vaddr, vport: its destination before NAT. mark: -1 for none. way_back: MISSING if the route to its source does
+    not use the interface on which it arrives."""
 
     family: int
     protocol: str
@@ -60,6 +71,7 @@ class Packet(NamedTuple):
     vaddr: str = ""
     vport: int = 0
     mark: int = 0
+    way_back: str = ""
 
 
 def find_dropping_table(tables: Iterable[Table], hook: str, packet: Packet) -> str:

@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from .ruleset import ACCEPT, DNAT, DROP, GOTO, JUMP, MARK, NOTRACK, RETURN, SNAT, UNKNOWN, Match, Rule, Table
+from .ruleset import ACCEPT, DNAT, DROP, GOTO, JUMP, MARK, MISSING, NOTRACK, RETURN, SNAT, UNKNOWN, Match, Rule, Table
 
 _FAMILIES = {"ip": (4,), "ip6": (6,), "inet": (4, 6), "netdev": (4, 6), "bridge": (4, 6)}
 _ACTIONS = {
@@ -99,6 +99,8 @@ def _parse_rule(statements: list[dict[str, Any]]) -> Iterator[Rule]:
 def _parse_match(left: object, right: object, operator: str) -> tuple[Match, ...]:
     """The conditions of one comparison. A field of a header implies that the packet has that header."""
     kind, body = next(iter(left.items())) if isinstance(left, dict) else ("", {})
+    if kind == "fib" and {"saddr", "iif"} <= set(body["flags"]) and body["result"] != "type" and right in (False, "0"):
+        return (Match("way_back", (MISSING,), operator == "!="),)
     if kind not in ("payload", "meta", "ct"):
         return (_NOT_KNOWN,)
     header, key = body.get("protocol"), body.get("field") or body.get("key")

@@ -13,6 +13,7 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..host import tunnels
 from . import ruleset
 from .director_checks import RP_FILTER, suggest_opening
 from .records import ERROR, Finding, format_endpoint, list_addresses
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
     from .records import Link, Server, Service
 
 TUNNELS = ("ipip", "sit", "tunnel6", "gre", "gre6")
+_PROTOCOL_NUMBERS = {"ipip": 4, "ipv6": 41, "gre": 47}
 _RUN_SITE = "run lvs.cluster.site with this host among the real servers"
 
 
@@ -56,8 +58,11 @@ def find_weight(table: Mapping[str, Mapping[str, int]], service: Service, server
     return max(weights.get(name, 0) for name in (server["address"], *ports))
 
 
-def check_server(host: Host, service: Service, server: Server) -> list[Finding]:
-    """The findings about one service on this host."""
+def check_server(host: Host, service: Service, server: Server, *, has_other_route: bool = False) -> list[Finding]:
+    """The findings about one service on this host.
+
+    has_other_route: only rules for its port lead the answers of NAT to the interface on which the clients arrive.
+    """
     own, protocol, port = list_addresses(host.links), service["protocol"].lower(), server["port"]
     address = server["address"] if server["method"] == "NAT" else service["address"]
     if not address:
@@ -67,7 +72,11 @@ def check_server(host: Host, service: Service, server: Server) -> list[Finding]:
         return []
     if address not in own and not is_within(address, host.local):
         return [Finding(ERROR, "address-missing", f"it does not have the virtual address {address}", _RUN_SITE)]
-    findings = list(_check_tunnel(host, service)) if server["method"] == "TUN" else []
+    findings = (
+        [*_check_tunnel(host, service), *_check_outer(host, service, server)] if server["method"] == "TUN" else []
+    )
+    if server["method"] == "TUN" or has_other_route:
+        findings += _check_path_filter(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port))
     for first, last in [(port, port)] if port else service["ports"]:
         # A checked port may be served without a socket, and the ports of a range are opened on demand.
         is_optional = server["check_port"] == first or first != last
@@ -103,10 +112,37 @@ def _may_translate(host: Host, packet: ruleset.Packet) -> bool:
 
 
 def _check_tunnel(host: Host, service: Service) -> Iterator[Finding]:
-    tunnels = [name for name, link in host.links.items() if link["kind"] in TUNNELS and link["up"]]
-    modes = {max(host.sysctls.get(RP_FILTER.format(one), "") for one in ("all", name)) for name in tunnels}
-    if not tunnels:
+    devices = [name for name, link in host.links.items() if link["kind"] in TUNNELS and link["up"]]
+    modes = {max(host.sysctls.get(RP_FILTER.format(one), "") for one in ("all", name)) for name in devices}
+    if not devices:
         yield Finding(ERROR, "tunnel-down", "it has no tunnel interface that is up", _RUN_SITE)
     elif service["family"] == 4 and modes == {"1"}:
-        remedy = f"sysctl -w net.ipv4.conf.all.rp_filter=0 {RP_FILTER.format(tunnels[0])}=0"
-        yield Finding(ERROR, "rp-filter", f"strict rp_filter drops what comes through {tunnels[0]}", remedy)
+        remedy = f"sysctl -w net.ipv4.conf.all.rp_filter=0 {RP_FILTER.format(devices[0])}=0"
+        yield Finding(ERROR, "rp-filter", f"strict rp_filter drops what comes through {devices[0]}", remedy)
+
+
+def _check_outer(host: Host, service: Service, server: Server) -> Iterator[Finding]:
+    """A finding if the firewall drops the packets of the tunnel before they are unwrapped."""
+    family = 6 if ":" in server["address"] else 4
+    tunnel = tunnels.Tunnel(service["family"], family, type=server["tunnel_type"], port=server["tunnel_port"])
+    protocol, port = tunnels.outer_protocol(tunnel)
+    packet = ruleset.Packet(family, protocol, server["address"], int(port or 0))
+    table = ruleset.find_dropping_table(host.firewall or (), "input", packet)
+    if table:
+        packets = f"UDP port {port}" if port else f"IP protocol {_PROTOCOL_NUMBERS[protocol]}"
+        remedy = f"accept {packets} from the directors, or run lvs.cluster.site with real_server_firewall: auto"
+        yield Finding(ERROR, "tunnel-blocked", f"{table} drops the directors' tunnel ({packets})", remedy)
+
+
+def _check_path_filter(host: Host, packet: ruleset.Packet) -> Iterator[Finding]:
+    """A finding if the firewall drops the packet only because the route back uses another interface."""
+    tables = host.firewall or ()
+    table = ruleset.find_dropping_table(tables, "prerouting", packet._replace(way_back=ruleset.MISSING))
+    if table and not ruleset.find_dropping_table(tables, "prerouting", packet):
+        cause = f"{table} drops the clients' packets, because its route back to them uses another interface"
+        remedy = (
+            "run lvs.cluster.site, or set IPv6_rpfilter=no in /etc/firewalld/firewalld.conf and reload firewalld"
+            if "firewalld" in table
+            else f"exempt {packet.daddr} from the rule with `fib`"
+        )
+        yield Finding(ERROR, "path-filter", cause, remedy)

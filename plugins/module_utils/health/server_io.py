@@ -54,13 +54,15 @@ def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -
     routes = sorted({row["gateway"] for row in rows if "gateway" in row and row["dst"] != "default"})
     paths: dict[str, list[Path]] = {}
     for cluster, service, server in roles:
+        gateway = _find_gateway(service, server) if server["method"] == "NAT" else ""
+        has_other_route = bool(gateway and host.firewall) and _find_route(server).get("dev") != own[server["address"]]
         paths.setdefault(cluster, []).append(
             {
                 "service": service["name"],
                 "address": format_endpoint(server["address"], server["port"]),
-                "gateway": _find_gateway(service, server) if server["method"] == "NAT" else "",
+                "gateway": gateway,
                 "routes": routes,
-                "findings": server_checks.check_server(host, service, server),
+                "findings": server_checks.check_server(host, service, server, has_other_route=has_other_route),
             }
         )
     return paths
@@ -74,7 +76,12 @@ def _list_services(description: Description) -> list[Service]:
 
 def _find_gateway(service: Service, server: Server) -> str:
     """The next hop of the server's answers to a distant client. The role's rules select them by address and port."""
-    lookup = ["route", "get", DISTANT_CLIENT[6 if ":" in server["address"] else 4], "from", server["address"]]
-    if service["protocol"] and server["port"]:
-        lookup += ["ipproto", _PROTOCOLS[service["protocol"]], "sport", str(server["port"])]
-    return str(next((row.get("gateway", "") for row in host_io.run_ip(*lookup)), ""))
+    has_port = service["protocol"] and server["port"]
+    ports = ["ipproto", _PROTOCOLS[service["protocol"]], "sport", str(server["port"])] if has_port else []
+    return str(_find_route(server, *ports).get("gateway", ""))
+
+
+def _find_route(server: Server, *selectors: str) -> Mapping[str, object]:
+    """The route from the server's address to a distant client; empty if there is none."""
+    client = DISTANT_CLIENT[6 if ":" in server["address"] else 4]
+    return next(iter(host_io.run_ip("route", "get", client, "from", server["address"], *selectors)), {})

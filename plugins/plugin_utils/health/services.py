@@ -77,7 +77,7 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
         has_sorry = any(one["sorry"] and find_weight(table, service, one) for one in service["servers"])
         left = "only its sorry server" if has_sorry else "no server"
         cause = f"{service['name']} has {left}: {reasons or 'none is listed'}"
-        remedy = "start the service on the real servers, and let the directors and the clients reach its port"
+        remedy = _suggest_repair(survey, [paths[key][1] for one in down if (key := (service["name"], one)) in paths])
         return Result(text, [Problem(director, Finding(ERROR, "no-server", cause, remedy)), *latent], [])
     problems, results = _judge_paths(survey, service, up, serving, paths)
     # A server of the other pool has no clients yet, so its faults are warnings.
@@ -90,6 +90,14 @@ def judge_service(survey: Survey, service: Service, serving: list[str], paths: P
         *(f"{words} {join_names(each)}" for words, each in results if each),
     ]
     return Result("; ".join(filter(None, parts)), problems + latent, results[-1][1])
+
+
+def _suggest_repair(survey: Survey, reports: Sequence[Path]) -> str:
+    """The remedy for a service without servers, from what these have reported."""
+    for finding in (one for report in reports for one in survey.list_findings(report["findings"])):
+        if finding.code == "port-closed":
+            return f"set lvs_open_ports: true; or on the real servers: {finding.remedy}"
+    return "start the service on the real servers, and let the directors and the clients reach its port"
 
 
 def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[Server]:

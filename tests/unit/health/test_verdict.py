@@ -49,6 +49,16 @@ def test_no_server_on_the_holder(left, words):
     assert words in judge_cluster(cluster.survey()).problems[0].render()
 
 
+def test_no_server_has_the_remedy_for_a_closed_port():
+    cluster = Cluster()
+    cluster.director("d1")["table"][WEB] = {}
+    cluster.path("r2")["findings"] = [Finding(ERROR, "port-closed", "ufw closes port 80/tcp", "ufw allow 80/tcp")]
+    assert (
+        "lvs_open_ports: true; or on the real servers: ufw allow"
+        in judge_cluster(cluster.survey()).problems[0].render()
+    )
+
+
 def test_a_backup_shows_that_no_server_is_up_if_the_holder_cannot_be_reached():
     cluster = Cluster()
     cluster.director("d2")["table"] = {}
