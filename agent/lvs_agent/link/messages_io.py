@@ -88,6 +88,8 @@ def _address_message(address: Address, indexes: Mapping[str, int], *, remove: bo
             attributes.append(("IFA_LABEL", address.label))
         if address.flags:
             attributes.append(("IFA_FLAGS", address.flags))
+        if address.metric:
+            attributes.append(("IFA_RT_PRIORITY", address.metric))
         if address.preferred is not None:
             times = {"ifa_preferred": address.preferred, "ifa_valid": _FOREVER, "cstamp": 0, "tstamp": 0}
             attributes.append(("IFA_CACHEINFO", times))

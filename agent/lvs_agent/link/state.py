@@ -22,7 +22,8 @@ MACVLAN_PRIVATE, IPVLAN_BRIDGE, IPVLAN_PRIVATE, IPVLAN_VEPA = 1, 0, 1, 2
 class Address:
     """An address to set, from a line of virtual_ipaddress. `flags` are IFA_F_*.
 
-    `preferred` is preferred_lft in seconds, None without limit. `broadcast` and `peer` are packed.
+    `preferred` is preferred_lft in seconds, None without limit. `broadcast` and `peer` are packed. `metric` is that of
+    the route to its network.
     """
 
     address: bytes
@@ -34,6 +35,7 @@ class Address:
     peer: bytes | None = None
     flags: int = 0
     preferred: int | None = None
+    metric: int = 0
 
 
 @dataclass(frozen=True)

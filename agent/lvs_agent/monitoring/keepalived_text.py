@@ -10,7 +10,6 @@ from __future__ import annotations
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..plan import address as plan_address
 from ..plan import devices
 
 if TYPE_CHECKING:
@@ -39,7 +38,7 @@ def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) ->
     base = block.interface or block.vrf or ""
     lines = []
     for line in block.virtual_ipaddress_excluded if excluded else block.virtual_ipaddress:
-        planned = plan_address.address(line, devices.place(own, line, base))
+        planned = devices.place_address(own, line, base)
         lines.append(Shown(line, planned, line.dev or base))
     return lines
 

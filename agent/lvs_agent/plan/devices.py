@@ -17,12 +17,17 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..link.state import IPVLAN_BRIDGE, IPVLAN_PRIVATE, IPVLAN_VEPA, Address, Device, KernelObject, Raised
+from . import address as plan_address
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 _IPVLAN = {"bridge": IPVLAN_BRIDGE, "private": IPVLAN_PRIVATE, "vepa": IPVLAN_VEPA}
 _NODAD = 0x02
+NETWORK_METRIC = 32768
+"""Of the IPv4 route that an address makes on one of these devices. With 0 it would win over that of the interface
+below, which has a metric under NetworkManager and with DHCP. Health checks would then come from the virtual address,
+and with a strict rp_filter the host's own address would be unreachable."""
 
 
 @dataclass(frozen=True)
@@ -123,7 +128,7 @@ def _ipvlan(line: model.UseIpvlan, base: str, name: str) -> Own:
     if line.address:
         where = ip_interface(line.address)
         source = where.ip.packed
-        holds += (Address(source, where.network.prefixlen, name, flags=_NODAD * (where.version == 6)),)
+        holds += (_with_metric(Address(source, where.network.prefixlen, name, flags=_NODAD * (where.version == 6))),)
     return Own(advert_interfaces=(name,), holds=holds, by_place=(((base, 0), name),), source=source)
 
 
@@ -132,6 +137,17 @@ def place(own: Own, item: model.VirtualAddress, interface: str) -> str:
     on, kind = item.dev or interface, 6 if ":" in item.address else 4
     places = dict(own.by_place)
     return places.get((on, kind)) or places.get((on, 0)) or on
+
+
+def place_address(own: Own, item: model.VirtualAddress, interface: str) -> Address:
+    """The address to set for a line of an instance on `interface`."""
+    address = plan_address.address(item, place(own, item, interface))
+    return _with_metric(address) if address.interface in dict(own.by_place).values() else address
+
+
+def _with_metric(address: Address) -> Address:
+    has_network = len(address.address) == 4 and address.prefixlen < 32
+    return replace(address, metric=NETWORK_METRIC) if has_network else address
 
 
 def _free(usual: str, prefix: str, vrid: int, used_names: set[str]) -> str:

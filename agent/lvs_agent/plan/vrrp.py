@@ -21,7 +21,6 @@ from ..vrrp import ah, packet, trailer
 from ..vrrp.events import Notice
 from ..vrrp.router import OWNER, Settings
 from ..vrrp.track import Tracked, in_group
-from . import address as plan_address
 from . import devices as plan_devices
 from . import garp as plan_garp
 from . import host as plan_host
@@ -229,8 +228,7 @@ def _instance(
     interface, family = block.interface or block.vrf or "", effective.family(block)
     lines = (block.virtual_ipaddress, block.virtual_ipaddress_excluded)
     addresses, excluded = (
-        tuple(dict.fromkeys(plan_address.address(item, plan_devices.place(own, item, interface)) for item in items))
-        for items in lines
+        tuple(dict.fromkeys(plan_devices.place_address(own, item, interface) for item in items)) for items in lines
     )
     # addresses that do not fit in one packet are left out of the adverts, as in keepalived
     room = (_MTU - 20 - 16) // 4 if family == 4 else (_MTU - 40 - 8) // 16
@@ -298,11 +296,7 @@ def _ttls(block: model.VrrpInstance) -> Mapping[bytes, tuple[int, int]]:
 
 def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> frozenset[KernelObject]:
     lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
-    addresses = (
-        plan_address.address(line, plan_devices.place(own, line, block.interface or ""))
-        for line in lines
-        if line.no_track
-    )
+    addresses = (plan_devices.place_address(own, line, block.interface or "") for line in lines if line.no_track)
     routes = (plan_routes.route(line) for line in block.virtual_routes if line.no_track)
     rules = (plan_routes.rule(line) for line in block.virtual_rules if line.no_track)
     return frozenset((*addresses, *routes, *rules))

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import socket
 import time
@@ -236,3 +237,30 @@ def test_release_takes_off_what_a_dead_agent_left(segment: Segment) -> None:
     ours.run(*ours.agent("release", ours.conf))
     assert (ours.macvlans(), ours.held()) == ({}, [])
     assert ours.read("/proc/sys/net/ipv4/conf/eth0/arp_ignore") == "0\n"
+
+
+def test_the_macvlan_does_not_take_the_route_of_the_interface_below() -> None:
+    """NetworkManager and DHCP clients give that route a metric, and Enterprise Linux has a strict rp_filter."""
+    bridge("br7")
+    director, client = Speaker("managed", ENGINES[0]), Host("neighbour")
+    try:
+        plug(director, "eth0", "br7", "10.7.0.1/24 metric 1024")
+        plug(client, "eth0", "br7", "10.7.0.9/24")
+        director.sysctl(**{"net/ipv4/conf/eth0/rp_filter": 1})
+        director.conf.write_text(
+            "vrrp_instance V {\n version 3\n interface eth0\n virtual_router_id 7\n advert_int 0.1\n use_vmac\n"
+            " virtual_ipaddress {\n  10.7.0.80/24\n  10.8.0.80/24\n }\n}\n"
+        )
+        director.up()
+
+        def find_route(address):
+            return re.findall(r"dev (\S+) src (\S+)", director.run("ip", "route", "get", address, check=False))
+
+        becomes(lambda: find_route("10.8.0.9"), [("vrrp.7", "10.8.0.80")], 20)
+        assert find_route("10.7.0.9") == [("eth0", "10.7.0.1")]
+        for address in ("10.7.0.1", "10.7.0.80"):
+            client.run("ping", "-c1", "-w20", address)
+    finally:
+        client.close()
+        director.close()
+        os.system("ip link del br7")

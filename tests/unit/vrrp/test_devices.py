@@ -148,7 +148,7 @@ def test_whose_mac_adverts_carry_and_where_they_are_heard(lines: str, vmac: byte
 def test_an_ipvlan_stands_with_its_address_and_is_the_source() -> None:
     plan = planned("use_ipvlan 192.0.2.7/24 private")
     device = Device("vrrp.51", "eth0", b"", 1)
-    assert plan.static_objects == (device, Raised("vrrp.51"), Address(ip("192.0.2.7"), 24, "vrrp.51"))
+    assert plan.static_objects == (device, Raised("vrrp.51"), Address(ip("192.0.2.7"), 24, "vrrp.51", metric=32768))
     assert device.kind == "ipvlan"
     assert plan.instances["VI_1"].source == ip("192.0.2.7")
     assert plan.instances["VI_1"].addresses[0].interface == "vrrp.51"
