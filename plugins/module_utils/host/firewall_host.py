@@ -27,7 +27,14 @@ class Firewall(NamedTuple):
 
 
 def detect(run: Run, backend: str) -> Firewall:
-    """`auto` selects firewalld or ufw if one of them runs, else nftables if its ruleset drops by default, else none."""
+    """`auto` selects firewalld or ufw if one of them runs, else nftables if its ruleset drops by default, else none.
+
+    Raises ValueError.
+    """
+    if backend == "firewalld" and firewalls.active(run) != backend:
+        raise ValueError(
+            "firewalld does not run on this host: start it, or set director_firewall or real_server_firewall to auto"
+        )
     selected = (firewalls.active(run) or "nftables") if backend == "auto" else backend
     if selected != "nftables":
         return Firewall(selected)

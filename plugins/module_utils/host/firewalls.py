@@ -16,7 +16,7 @@ from typing import Callable, Optional
 from .settings import Kind, Setting, Step, Value
 
 Run = Callable[[Sequence[str], Optional[str]], tuple[int, str, str]]
-NOT_FOUND = 127
+TIMED_OUT, NOT_FOUND = 124, 127
 KINDS = frozenset(kind for kind in Kind if kind >= Kind.TABLE)
 FIREWALLD_CONF = "/etc/firewalld/firewalld.conf"
 _DIGEST = re.compile(r"digest_([0-9a-f]+)")
@@ -175,9 +175,16 @@ def zones(run: Run, interfaces: Iterable[str]) -> dict[str, str]:
 
 
 def active(run: Run) -> str | None:
-    """The firewall that runs on this host, firewalld or ufw. None if neither does."""
-    if run(["firewall-cmd", "--state"], None)[0] == 0:
+    """The firewall that runs on this host, firewalld or ufw. None if neither does.
+
+    Raises ValueError for one that does not answer: a host that is taken for one without a firewall loses its rules.
+    """
+    status = run(["firewall-cmd", "--state"], None)[0]
+    if status == 0:
         return "firewalld"
-    if "Status: active" in run(["ufw", "status"], None)[1]:
-        return "ufw"
-    return None
+    if status == TIMED_OUT or (status != NOT_FOUND and run(["pgrep", "-x", "firewalld"], None)[0] == 0):
+        raise ValueError("firewalld is started, but `firewall-cmd --state` fails: systemctl restart firewalld")
+    status, out, _error = run(["ufw", "status"], None)
+    if status == TIMED_OUT:
+        raise ValueError("`ufw status` does not end: look for another ufw or iptables process that is stuck")
+    return "ufw" if "Status: active" in out else None

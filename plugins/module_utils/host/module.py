@@ -26,6 +26,8 @@ from .settings import (
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
+FIREWALL_TIMEOUT = 180  # s; the programs of firewalld and ufw wait for a daemon or a lock without a limit
+
 
 def runner(module: AnsibleModule) -> linux_io.Run:
     """The function that runs programs for linux_io. If a firewall's program is missing, it returns status 127 like a
@@ -36,7 +38,9 @@ def runner(module: AnsibleModule) -> linux_io.Run:
         program = module.get_bin_path(words[0], required=not optional)  # type: ignore[no-untyped-call]
         if program is None:
             return firewalls.NOT_FOUND, "", f"{words[0]} is not installed"
-        status, out, error = module.run_command([program, *words[1:]], data=text)  # type: ignore[no-untyped-call]
+        limit = ["timeout", str(FIREWALL_TIMEOUT)] if words[0] in ("firewall-cmd", "ufw") else []
+        command = [*limit, program, *words[1:]]
+        status, out, error = module.run_command(command, data=text)  # type: ignore[no-untyped-call]
         return status, out, error
 
     return run

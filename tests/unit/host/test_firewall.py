@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls
+from ansible_collections.lvs.cluster.plugins.module_utils.host import firewall_host, firewalls
 from ansible_collections.lvs.cluster.plugins.module_utils.host.firewall import (
     RULES,
     UNIT,
@@ -135,6 +135,20 @@ def answering(**outputs):
         return (0, outputs[name], "") if name in outputs else (firewalls.NOT_FOUND, "", "")
 
     return run, asked
+
+
+@pytest.mark.parametrize(
+    ("backend", "statuses", "words"),
+    [
+        ("auto", {"firewall-cmd": firewalls.TIMED_OUT}, "systemctl restart firewalld"),
+        ("auto", {"firewall-cmd": 36, "pgrep": 0}, "systemctl restart firewalld"),
+        ("auto", {"firewall-cmd": 252, "pgrep": 1, "ufw": firewalls.TIMED_OUT}, "`ufw status` does not end"),
+        ("firewalld", {"firewall-cmd": 252, "pgrep": 1}, "real_server_firewall to auto"),
+    ],
+)
+def test_a_firewall_that_does_not_answer_is_refused(backend, statuses, words):
+    with pytest.raises(ValueError, match=words):
+        firewall_host.detect(lambda command, _text: (statuses.get(command[0], firewalls.NOT_FOUND), "", ""), backend)
 
 
 def test_which_firewall_there_is():

@@ -33,7 +33,7 @@ def host(*pairs):
     return run
 
 
-NFT = ("nft", "")
+NFT, FIREWALLD = ("nft", ""), ("firewall-cmd --state", "running\n")
 
 
 def names(want, kind):
@@ -52,7 +52,7 @@ def names(want, kind):
     ],
 )
 def test_conntrack_is_never_on_while_dr_is_tracked(backend, needs, programs, untracked, conntrack, warns):
-    chosen = choose(host(*programs), needs, backend)
+    chosen = choose(host(FIREWALLD, *programs), needs, backend)
     assert (bool(names(chosen.desired, Kind.TABLE)), CONNTRACK in chosen.desired) == (untracked, conntrack)
     assert bool(chosen.warnings) == warns
 
@@ -67,7 +67,7 @@ def test_a_mark_without_ports_leaves_nat_and_own_connections_tracked():
 
 
 def test_a_macvlan_gets_the_zone_of_its_interface():
-    want = choose(host(("firewall-cmd --get-zone-of-interface=eth0", "work\n")), VMAC, "firewalld").desired
+    want = choose(host(FIREWALLD, ("firewall-cmd --get-zone-of-interface=eth0", "work\n")), VMAC, "firewalld").desired
     assert names(want, Kind.ZONE_INTERFACE) == ["zone=work vrrp.51"]
     assert [name.split()[0] for name in names(want, Kind.RICH_RULE)] == ["zone=work"]
 
@@ -105,7 +105,7 @@ def test_a_service_has_its_addresses_as_ufw_lists_them():
 )  # fmt: skip
 def test_bfd_is_accepted_from_the_neighbour(backend, kind, rule):
     needs = {"neighbors": [{"address": "192.0.2.2", "protocol": "udp", "port": "3784"}]}
-    assert names(choose(host(), needs, backend).desired, kind) == [rule]
+    assert names(choose(host(FIREWALLD), needs, backend).desired, kind) == [rule]
 
 
 def test_a_rule_that_firewalld_has_only_permanently_is_restored_to_that():
