@@ -43,6 +43,7 @@ COMMAND_TIMEOUT = 100
 """Seconds. systemd itself waits 90 for a unit, and then says what is wrong."""
 RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x10, 0x100
 _PROPERTIES = ("Id", "ActiveState", "MainPID", "NRestarts")
+_FOLLOWING = "sync group"  # the agent's name for the fault of a member whose group has one
 
 
 def run(words: Sequence[str], text: str | None = None) -> tuple[int, str, str]:
@@ -256,7 +257,8 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
     for address, share in ((status.get("peers") or {}).get("shares") or {}).items():
         if share.get("trouble", "").startswith("nft"):
             problems.append(f"active_active does not work for {address}: {share['trouble']}")
-    states = {name: _state(each) for name, each in instances.items()}
+    is_held = any(HOLD_NAME in str(fault) for each in instances.values() for fault in each.get("faults", ()))
+    states = {name: _state(each, is_held=is_held) for name, each in instances.items()}
     tracking = (status.get("vrrp") or {}).get("tracking") or {}
     scripts, checks = _verdicts(tracking, "script"), _verdicts(tracking, "check")
     waiting = list_waiting((status.get("checker") or {}).get("services", ()))
@@ -272,9 +274,10 @@ def _verdicts(tracking: dict[str, Any], kind: str) -> dict[str, bool]:
     }
 
 
-def _state(instance: dict[str, Any]) -> str:
-    state = str(instance.get("state", ""))
-    faults = ", ".join(str(fault) for fault in instance.get("faults", ()) if HOLD_NAME not in str(fault))
+def _state(instance: dict[str, Any], *, is_held: bool) -> str:
+    """The state with its faults, but for the hold itself, and for following a sync group into it."""
+    state, reasons = str(instance.get("state", "")), map(str, instance.get("faults", ()))
+    faults = ", ".join(one for one in reasons if HOLD_NAME not in one and not (is_held and one.startswith(_FOLLOWING)))
     return f"{state} on {instance.get('interface')} ({faults})" if faults else state
 
 

@@ -4,6 +4,7 @@ all:
   vars:
     instance: {}
     globals: {}
+    grouped: false
     servers: real_servers
     weight: 1
     check: exit 0
@@ -16,11 +17,13 @@ all:
       virtual_router_id: 51
       virtual_ipaddress: [192.168.140.140/24]
       track_script: [check]
+    second_instance: {name: W, interface: eth0, virtual_router_id: 61, virtual_ipaddress: [192.168.140.160/24]}
     lvs_cluster:
       global_defs: "{{ {'enable_script_security': true, 'script_user': 'root'} | combine(globals) }}"
       vrrp_scripts:
         - {name: check, script: "{{ check_path | default('/etc/keepalived/check.sh') }}", interval: 2, timeout: 8}
-      vrrp_instances: ["{{ usual_instance | combine(instance) }}"]
+      vrrp_sync_groups: "{{ [{'name': 'G', 'group': ['V', 'W']}] if grouped else [] }}"
+      vrrp_instances: "{{ [usual_instance | combine(instance)] + ([second_instance] if grouped else []) }}"
       virtual_servers:
         - address: 192.168.140.140
           port: 80

@@ -28,6 +28,9 @@ CHANGES = {
     # A backup that gets more than the master has so far would preempt it, as docs/howto/change.md says.
     "priority": {"instance": {"priority": "{{ 250 if inventory_hostname == 'd1' else 195 }}"}},
     "back": {},
+    "sync group": {"grouped": True},
+    "in a sync group": {"grouped": True, "instance": {"virtual_router_id": 52}},
+    "out of a sync group": {},
 }
 AGENT_CHANGES = {
     "link": {"globals": {"peer_key": "a" * 32}},
@@ -52,7 +55,7 @@ def site(request, tmp_path_factory):
 def change(site, variables):
     before = site.revision()
     with site.undisturbed():
-        output = site.change(**{"instance": {}, "globals": {}, **variables})
+        output = site.change(**{"instance": {}, "globals": {}, "grouped": False, **variables})
     assert "the cluster serves" in output, output
     assert site.revision() != before
     assert {engine(site.cluster, name) for name in ("d1", "d2")} == {site.variables["director_engine"]}
