@@ -34,6 +34,8 @@ def read_document(known):
 
 def choose(*services, backend="none", nft=0):
     def run(words, _text):
+        if backend == "firewalld" and words == ["firewall-cmd", "--state"]:
+            return 0, "running\n", ""
         return (nft, "", "") if words[0] == "nft" else (0, "[]", "") if words[0] == "ip" else (127, "", "")
 
     known = describe(*services)
