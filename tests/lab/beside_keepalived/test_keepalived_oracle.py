@@ -92,8 +92,7 @@ def dumped(text: str, folder: Path) -> list[str]:
     starts = [number for number, line in enumerate(lines) if line.startswith("------<")]
     assert starts, lines
     stated = [line for line in lines[starts[0] :] if line.startswith((" ", "------<"))]
-    state = r"(?i)time|transition|pid|last|socket|fd|index|^ +rp_filter \d"  # of the run and the host, not of the file
-    return [line for line in stated if not re.search(state, line)]
+    return [line for line in stated if not re.search(r"(?i)time|transition|pid|last|socket|fd|index", line)]
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.name)
