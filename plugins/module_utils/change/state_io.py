@@ -39,7 +39,10 @@ class ChangeError(Exception):
 
 
 def format_confirmation(token: str) -> str:
-    """Shell commands that confirm a change, wait for its guard, and print the final state. token: hexadecimal."""
+    """Shell commands that confirm a change, wait for its guard, and print the final state. token: hexadecimal.
+
+    They end without a line break, because ansible-core 2.19 and older append `&& sleep 0`.
+    """
     return f"""umask 077; printf %s {token} >{CONFIRM}; n=0
 while [ $n -lt 1200 ]; do
   read -r state <{STATE}
@@ -47,7 +50,7 @@ while [ $n -lt 1200 ]; do
   n=$((n + 1)); sleep 0.1
 done
 printf '%s' "$state"
-"""
+""".rstrip()
 
 
 def write_private(path: str, data: bytes) -> None:
