@@ -74,7 +74,20 @@ def test_the_demo_from_nothing(root):
     before, enabled, begin = packages(root), services(root), time.monotonic()
     output = run(root, command)
     print(f"{output}\n{time.monotonic() - begin:.0f} s, {len(packages(root) - before)} packages")
+    assert output.startswith("setup: packages: installing with apt")
     assert before <= packages(root)
+    assert services(root) == enabled
+
+
+def test_ctrl_c_during_the_install_leaves_no_policy_and_no_service(root):
+    enabled = services(root)
+    interrupt = """set -m; tools/setup packages & job=$!
+    until [ -e /usr/sbin/policy-rc.d ]; do kill -0 $job; sleep 0.1; done
+    kill -INT -- -$job; wait $job || echo "status $?"
+    """
+    assert "status 130" in run(root, interrupt)
+    assert "keepalived" in packages(root)
+    assert not (root / "usr/sbin/policy-rc.d").exists()
     assert services(root) == enabled
 
 
