@@ -43,6 +43,7 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
     skips, with --as-start.
     """
     p = parser("check", "Check configuration files; change nothing.")
+    p.epilog = "exit status: 0 valid, 1 warnings (with --strict), 2 errors, 3 a file cannot be read"
     p.add_argument("file", nargs="+", help="a keepalived.conf")
     p.add_argument("--strict", action="store_true", help="warnings give exit status 1")
     p.add_argument(
@@ -104,7 +105,7 @@ def _print_other_format(path: str, config: Config) -> None:
     name = detect_format("\n".join(finding.source_line for finding in config.findings))
     if name in ("description", "ldirectord", "piranha", "ipvsadm"):  # the others can be lines of a broken file
         remedy = "the playbook lvs.cluster.site checks it" if name == "description" else "lvs-agent convert reads it"
-        print(f"lvs-agent: {path} is no keepalived.conf: {remedy}", file=sys.stderr)
+        print(f"lvs-agent: {path} is not a keepalived.conf: {remedy}", file=sys.stderr)
 
 
 def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Finding]:

@@ -39,8 +39,8 @@ COMMANDS: dict[str, Command] = {
     "fmt": Command(
         "cli.language",
         "fmt",
-        "FILE",
-        "print the file in the canonical layout, with its comments; -w rewrites the file.",
+        "FILE...",
+        "print files with uniform indentation, and with their comments; -w rewrites them.",
     ),
     "dump": Command("cli.language", "dump", "FILE", "print the configuration as JSON, as the agent reads it."),
     "diff": Command(
@@ -67,14 +67,14 @@ COMMANDS: dict[str, Command] = {
         "cli.operate",
         "mastership",
         "[NAME...]",
-        "make this director MASTER without a gap, --for SECONDS; --end undoes it.",
+        "make this director MASTER for a time, without an interruption; --end undoes it.",
         shared=True,
     ),
     "standby": Command(
         "cli.operate",
         "mastership",
         "[NAME...]",
-        "hand over to another director without a gap, --for SECONDS; --end undoes it.",
+        "hand the addresses to another director for a time, without an interruption; --end undoes it.",
         shared=True,
     ),
     "drain": Command(
@@ -104,7 +104,7 @@ COMMANDS: dict[str, Command] = {
         "cli.release",
         "main",
         "FILE",
-        "remove the addresses that a killed agent left on this host; the service calls it.",
+        "remove the addresses that a killed agent left on this host; the systemd unit calls it.",
     ),
     "segment": Command(
         "cli.compare",
@@ -125,7 +125,7 @@ COMMANDS: dict[str, Command] = {
         "cli.prove", "main", "FILE", "find checks that cannot fail, by running each against servers with faults."
     ),
     "simulate": Command(
-        "cli.simulate", "main", "FILE", "show how many clients move when a real server is drained, fails or returns."
+        "cli.simulate", "main", "FILE", "show how many clients move when a real server is drained, fails or is added."
     ),
     "convert": Command(
         "cli.convert",

@@ -23,6 +23,7 @@ def main(arguments: list[str]) -> int:
     2: refused, as by the old tool, 3: a file cannot be read, or the result cannot be written.
     """
     p = parser("convert", "Convert files of other LVS tools to a keepalived.conf or to YAML.")
+    p.epilog = "exit status: 0 converted, 1 with differences, 2 refused, 3 a file cannot be read or written"
     p.add_argument(
         "file",
         nargs="+",

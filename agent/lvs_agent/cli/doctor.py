@@ -37,6 +37,7 @@ _FILE_REMEDIES = {
 def main(arguments: list[str]) -> int:
     """Run `lvs-agent doctor`; exit status 0 no finding, 1 warnings, 2 errors, 3 cannot be examined."""
     parser = request_parser("doctor", "Name what keeps this host from serving, each with its remedy; change nothing.")
+    parser.epilog = "exit status: 0 no findings, 1 warnings, 2 errors, 3 the file or the host cannot be read"
     parser.add_argument(
         "file", nargs="?", help="a keepalived.conf (default: the running agent's, else /etc/keepalived/keepalived.conf)"
     )

@@ -166,10 +166,14 @@ def main(arguments: list[str]) -> int:
             f"--{view}", action="store_const", const=view, dest="view", help=f"list: as `ipvsadm -L --{view}`"
         )
     one = p.add_argument_group("one service", "list, stats, rate and zero: only this service")
-    for names in (("-t", "--tcp-service"), ("-u", "--udp-service"), ("--sctp-service",), ("-f", "--fwmark-service")):
-        one.add_argument(
-            *names, dest=names[0], metavar="MARK" if "-f" in names else "ADDRESS:PORT", help="select this service"
-        )
+    for kind, *names in (
+        ("TCP", "-t", "--tcp-service"),
+        ("UDP", "-u", "--udp-service"),
+        ("SCTP", "--sctp-service"),
+        ("firewall mark", "-f", "--fwmark-service"),
+    ):
+        metavar = "MARK" if "-f" in names else "ADDRESS:PORT"
+        one.add_argument(*names, dest=names[0], metavar=metavar, help=f"this {kind} service")
     one.add_argument("-6", "--ipv6", dest="-6", action="store_const", const="", help="with -f: the service is IPv6")
     options = p.parse_args(arguments)
     if options.view and options.action != "list":

@@ -42,6 +42,8 @@ def _dispatch(arguments: list[str] | None) -> int:
     for stream in (sys.stdout, sys.stderr):  # a file may hold any bytes; quoting them must not fail
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(errors="backslashreplace")
+    if len(words) == 2 and words[0] == "help" and words[1] in COMMANDS:
+        words = [words[1], "--help"]
     if not words or words[0] in ("-h", "--help", "help"):
         print(usage())
         return 0 if words else 2
@@ -50,7 +52,11 @@ def _dispatch(arguments: list[str] | None) -> int:
     elif words[0].startswith("-"):
         name, rest = "run", words
     else:
-        print(f"lvs-agent: no command {words[0]!r}; there are: {', '.join(COMMANDS)}", file=sys.stderr)
+        from difflib import get_close_matches  # noqa: PLC0415 - only a mistake needs it
+
+        near = get_close_matches(words[0], COMMANDS, n=1, cutoff=0.85)
+        hint = f"did you mean {near[0]!r}?" if near else f"there are: {', '.join(COMMANDS)}"
+        print(f"lvs-agent: no command {words[0]!r}; {hint}", file=sys.stderr)
         return 2
     if not is_available(name):
         print(f"lvs-agent: {name} needs Linux; this system can run {', '.join(PORTABLE)}", file=sys.stderr)

@@ -73,7 +73,8 @@ def _try_request(
         print(f"lvs-agent: the agent behind {path} does not answer; see journalctl -u lvs-agent", file=sys.stderr)
         return None
     except (OSError, ValueError) as error:
-        print(f"lvs-agent: no agent answers at {path} ({error}); systemctl status lvs-agent says more", file=sys.stderr)
+        reason = getattr(error, "strerror", None) or error
+        print(f"lvs-agent: no agent answers at {path} ({reason}); see systemctl status lvs-agent", file=sys.stderr)
         return None
 
 

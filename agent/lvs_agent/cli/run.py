@@ -89,6 +89,8 @@ def _serve(options: SimpleNamespace) -> int:
         from ..config import prepared_table_io  # noqa: PLC0415
 
         prepared_table_io.remove_sent_services(handover_path)
+        if not options.log_console and os.isatty(2):
+            print("lvs-agent: not started; the log has the reason, and -l prints it here", file=sys.stderr)
     return status
 
 

@@ -211,7 +211,7 @@ def _convert_file(name: str, source: Source, names: Names, keepalived: bool) -> 
     refusals = {
         "keepalived": (
             "this is a keepalived.conf already",
-            "lvs-agent check says what it thinks of it, --to yaml makes the roles' description of it",
+            "add --to yaml to get the roles' description, or check the file with lvs-agent check",
         ),
         "description": ("this is a description in YAML already", "put it into the group_vars of the directors"),
         "listing": ("this is a listing, not a saved table", "ipvsadm -S -n writes one"),

@@ -3,7 +3,7 @@
 """The command line of `lvs-agent run`: keepalived's options, parsed as by getopt_long(3), so that the arguments in a
 service file work unchanged: attached or separate values, combined short options, abbreviated long names.
 
-Options without a meaning for this agent (core patterns) are accepted and listed in one warning.
+Options that this agent has no use for (core patterns) are accepted and listed in one warning.
 """
 
 from __future__ import annotations

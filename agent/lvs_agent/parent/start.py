@@ -93,8 +93,7 @@ def serve(options: SimpleNamespace) -> int:
     except engines.EngineRunningError as error:
         log.error("%s", error)
         return REFUSED
-    if options.ignored:
-        log.warning("options without a meaning here: %s", " ".join(options.ignored))
+    _warn(options)
     if not options.dont_fork:
         _detach()
         engines.take_over_lock(daemon_options.socket_path)
@@ -118,6 +117,14 @@ def serve(options: SimpleNamespace) -> int:
     parent = Parent(daemon_options, config, reread, callbacks)
     status = parent.run()
     return _exec_again(home, parent.title.words) if status == EXEC_AGAIN else status
+
+
+def _warn(options: SimpleNamespace) -> None:
+    """Log what is wrong with the way in which the agent was started."""
+    if options.ignored:
+        log.warning("these options of keepalived are ignored: %s", " ".join(options.ignored))
+    if os.geteuid():
+        log.warning("not running as root: without CAP_NET_ADMIN and CAP_NET_RAW nothing is served; start it with sudo")
 
 
 def _dump(config: Config) -> None:

@@ -120,7 +120,8 @@ def test_nothing_in_a_file_is_a_traceback(tmp_path, capsys, raw: bytes) -> None:
     [
         ([], 2, "lvs-agent check FILE"),
         (["help"], 0, "lvs-agent check FILE"),
-        (["chek"], 2, "no command 'chek'"),
+        (["chek"], 2, "no command 'chek'; did you mean 'check'?"),
+        (["keepalived.conf"], 2, "no command 'keepalived.conf'; there are: run, "),
         (["status", "--socket", "/nonexistent/socket"], 3, "no agent answers at /nonexistent/socket"),
         (["reload", "--socket", "/nonexistent/socket"], 3, "no agent answers"),
         (["check", "/nonexistent/file"], 3, "/nonexistent/file: No such file"),
@@ -136,6 +137,18 @@ def test_main(capfd, arguments: list, status: int, says: str) -> None:
     assert cli.main(arguments) == status
     said = capfd.readouterr()
     assert says in said.out + said.err
+
+
+def test_help_with_a_command_is_that_of_the_command(capfd) -> None:
+    with pytest.raises(SystemExit):
+        cli.main(["help", "check"])
+    assert "--as-start" in capfd.readouterr().out
+
+
+def test_a_refused_start_is_said_on_a_terminal(capfd, monkeypatch) -> None:
+    monkeypatch.setattr("os.isatty", lambda _descriptor: True)
+    assert cli.main(["run", "-n", "-G", "-f", "/nonexistent/file"]) == 6
+    assert "not started" in capfd.readouterr().err
 
 
 @pytest.mark.parametrize(
