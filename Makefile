@@ -12,7 +12,7 @@ KERNEL_TESTS = $(patsubst %,tests/lab/%.py,ipvs/test_ipvs_kernel ipvs/test_ipvs_
 help:                  # this list
 	@sed -nE 's/^([a-z/-]+):[^#]*# (.*)/\1|\2/p' Makefile | awk -F'|' '{printf "make %-16s %s\n", $$1, $$2}'
 
-demo:                  # the classic LVS-DR example on lab hosts, with figures
+demo:                  # a cluster of four virtual machines: set it up, kill a director, measure the gap
 	@tools/setup demo
 	@.venv-demo/bin/python tests/lab/demo.py
 
@@ -24,7 +24,7 @@ test-all: setup        # make test and every long part (hours)
 	@tools/run-tests --all
 	@python -m pytest -q tests/lab/monitoring tests/lab/interop
 
-unit:                  # the pure tests, in seconds
+unit:                  # the tests that need neither root nor virtual machines
 	@tools/setup venv venv39
 	@tools/run-tests unit unit39
 
@@ -66,14 +66,14 @@ bench: setup           # beside keepalived and HAProxy on a quiet machine; write
 fuzz: setup            # a million mutated keepalived.conf: no traceback, nothing slow (hours)
 	@PYTHONPATH=agent:$$(python conftest.py) python tests/unit/conf/mutate.py 1000000
 
-storm: setup           # 10,000 checks fail at once, scripts hang, the log's disk is full: what adverts feel (1 minute)
+storm: setup           # 10,000 checks fail at once, scripts hang, the log's disk is full: how late adverts get (1 minute)
 	@python tests/bench/check_storm.py
 
 drills: setup          # every drill of playbooks/drill.yml on lab hosts, beside tcpdump; its page in a browser (an hour)
 	@tools/setup chromium
 	@tools/run-tests drills
 
-monitoring: setup      # metrics and alert rules by promtool, dumps beside keepalived's for every file of the ledger, the status page in a browser
+monitoring: setup      # metrics and alert rules by promtool, dumps compared with keepalived's, the status page in a browser
 	@tools/setup promtool trixie chromium
 	@python -m pytest -q tests/lab/monitoring
 
@@ -83,7 +83,7 @@ connections: setup     # a thousand downloads while directors fail and return, b
 announce: setup        # directors behind two routers: drained, killed, added, under load, with figures (5 minutes)
 	@tools/run-tests announce
 
-plays: setup           # site.yml for every method and engine, the manual's pages, and what lasts on hosts, on lab hosts (25 minutes)
+plays: setup           # site.yml for every method and engine, the manual's pages, and reboots, on lab hosts (25 minutes)
 	@tools/setup ldirectord cloudinit qemu
 	@tools/run-tests plays
 
@@ -130,7 +130,7 @@ lab-down:              # end the hosts of lab-up
 lab-shell:             # make lab-shell HOST=d1
 	@python tests/lab/hosts/lab shell $(or $(HOST),$(error HOST=d1, d2, r1 or r2))
 
-build/lvs-agent:       # the runnable agent of this checkout
+build/lvs-agent:       # a script that runs the agent from this checkout
 	@tools/setup venv
 	@mkdir -p build
 	@printf '#!/bin/sh\nPYTHONPATH=%s exec %s -m lvs_agent "$$@"\n' \

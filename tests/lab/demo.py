@@ -7,7 +7,7 @@
                  +-- d2 .143 (priority 100)
                  +-- r1 .137, r2 .139         web servers, port 80
 
-Exit status 0 when everything held. Logs of the plays and the hosts' consoles stay in .cache/demo.
+Exit status 0 when all steps pass. Logs of the plays and the hosts' consoles stay in .cache/demo.
 """
 
 from __future__ import annotations
@@ -239,7 +239,9 @@ def main() -> int:
         screen.line("the demo", "interrupted", held=False)
     total = time.monotonic() - screen.began
     where = f"; logs in {FOLDER.relative_to(ROOT)}" if screen.failures else ""
-    screen.heading(f"{'FAILED: ' + str(screen.failures) if screen.failures else 'All held'}, {total:.0f} s{where}")
+    screen.heading(
+        f"{'FAILED: ' + str(screen.failures) if screen.failures else 'All steps passed'}, {total:.0f} s{where}"
+    )
     return 1 if screen.failures else 0
 
 

@@ -198,7 +198,7 @@ def test_a_day_s_commands_work(cluster, user):
 def test_the_file_of_a_role_becomes_a_description(cluster, user):
     (user.folder / "group_vars/all.yml").unlink(missing_ok=True)
     usual = (user.folder / "group_vars/directors.yml").read_text()
-    (text,) = [each.text for each in pages.blocks(HOWTO / "from-keepalived.md") if each.caption.endswith(".j2")]
+    text = pages.shown("from-keepalived", "vrrp_instance")
     for name, priority in (("d1", "150"), ("d2", "100")):
         there = text.replace("{{ vrrp_priority }}", priority)
         cluster.ssh(name, f"cat >/etc/keepalived/keepalived.conf <<'X'\n{there}X")
@@ -215,7 +215,8 @@ def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):
     page = HOWTO / "from-keepalived.md"
     (user.folder / "group_vars/all.yml").unlink(missing_ok=True)
     user.paste(page)
-    text = (user.folder / "keepalived.conf.j2").read_text()
+    text = pages.shown("from-keepalived", "vrrp_instance")
+    (user.folder / "keepalived.conf.j2").write_text(text)
     for name, priority in (("d1", "150"), ("d2", "100")):
         there = text.replace("{{ vrrp_priority }}", priority)
         cluster.ssh(name, f"cat >/etc/keepalived/keepalived.conf <<'X'\n{there}X\nsystemctl enable --now keepalived")
