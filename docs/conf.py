@@ -16,6 +16,7 @@ html_title = "lvs.cluster"
 html_show_sphinx = False
 html_static_path = ["_static"]
 html_css_files = ["site.css"]
+highlight_language = "text"
 myst_heading_anchors = 3
 nitpicky = True
 # Names of Ansible's own documentation, which is not asked for at build time.

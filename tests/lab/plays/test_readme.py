@@ -81,7 +81,7 @@ def test_the_demo_from_nothing(root):
 
 def test_ctrl_c_during_the_install_leaves_no_policy_and_no_service(root):
     enabled = services(root)
-    interrupt = """set -m; tools/setup packages & job=$!
+    interrupt = """set -m; env --default-signal=INT tools/setup packages & job=$!
     until [ -e /usr/sbin/policy-rc.d ]; do kill -0 $job; sleep 0.1; done
     kill -INT -- -$job; wait $job || echo "status $?"
     """
