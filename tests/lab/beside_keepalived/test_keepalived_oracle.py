@@ -12,11 +12,13 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+import tempfile
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain, model, read, write
+from netns import Host, wait
 
 sys.path.append(str(Path(__file__).parents[2] / "unit"))
 from conf.examples import expand_placeholders
@@ -55,17 +57,45 @@ GOOD = [(name, text) for name, text in EXAMPLES if name.endswith(".good")]
 BAD = [(name, text) for name, text in EXAMPLES if name.endswith(".bad") and name not in ENDLESS]
 
 
+def list_link_commands() -> list[str]:
+    """The `ip` commands for the interfaces that the files name. A dump shows their addresses, so these are fixed."""
+    commands = []
+    for number, (one, other) in enumerate(LINKS):
+        mac = f"02:00:00:00:0{number}"
+        commands += [f"link add {one} address {mac}:01 type veth peer name {other} address {mac}:02"]
+        commands += [f"link set {one} up", f"link set {other} up"]
+        commands += [f"address add 192.168.{200 + number}.5/24 dev {one}"]
+    return commands
+
+
 @pytest.fixture(scope="module", autouse=True)
 def links() -> None:
-    """The interfaces that the files name."""
-    present = {path.name for path in Path("/sys/class/net").iterdir()}
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    for number, (one, other) in enumerate(LINKS):
-        if one not in present:
-            subprocess.run(["ip", "link", "add", one, "type", "veth", "peer", "name", other], check=True)
-        for name in (one, other):
-            subprocess.run(["ip", "link", "set", name, "up"], check=True)
-        subprocess.run(["ip", "addr", "replace", f"192.168.{200 + number}.5/24", "dev", one], check=True)
+    subprocess.run(["ip", "-batch", "-"], input="\n".join(list_link_commands()), text=True, check=True)
+
+
+def have_links_settled(host: Host) -> bool:
+    """The kernel reports a carrier and adds a link-local address some time after `link set up`."""
+    addresses = host.run("ip", "-o", "-6", "address", "show", "scope", "link", "-tentative").splitlines()
+    return len(addresses) == host.run("ip", "-o", "link").count(" state UP ") == 2 * len(LINKS)
+
+
+def run_until_dump(path: Path) -> str:
+    """keepalived's log, from a host of its own: it dumps a VMAC that an earlier one has left differently from a new one."""
+    host, log = Host("dumping"), path.with_suffix(".log")
+    log.write_text("")
+    try:
+        host.sysctl(**{"net/ipv6/conf/default/accept_dad": 0})
+        host.batch(*list_link_commands())
+        assert wait(lambda: have_links_settled(host), 10) is not None
+        with tempfile.TemporaryDirectory() as pids:
+            files = ["-f", str(path), "-p", f"{pids}/a.pid", "-r", f"{pids}/b.pid"]
+            keepalived = host.start("keepalived", "-P", "-n", "-l", "-d", *files, log=str(log))
+            # It finishes this last section before it handles a signal.
+            assert wait(lambda: "------< Interfaces >" in log.read_text(), 10) is not None, log.read_text()
+            host.stop(keepalived, limit=60)
+    finally:
+        host.close()
+    return log.read_text()
 
 
 def judged(text: str, folder: Path) -> tuple[int, set[str]]:
@@ -84,11 +114,7 @@ def dumped(text: str, folder: Path) -> list[str]:
     """The VRRP configuration that a keepalived prints of itself at its start."""
     path = folder / "dumped.conf"
     path.write_text(text)
-    command = ["timeout", "-s", "INT", "1", "keepalived", "-P", "-n", "-l", "-d", "-f", str(path)]
-    command += ["-p", str(folder / "a.pid"), "-r", str(folder / "b.pid")]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=20, check=False)
-    lines = [line.partition(" 2026: ")[2] or line for line in (done.stdout + done.stderr).splitlines()]
-    lines = [re.sub(r"^\w{3} \w{3} +\d+ [\d:]+ \d{4}: ", "", line) for line in lines]
+    lines = [re.sub(r"^\w{3} \w{3} +\d+ [\d:]+ \d{4}: ", "", line) for line in run_until_dump(path).splitlines()]
     starts = [number for number, line in enumerate(lines) if line.startswith("------<")]
     assert starts, lines
     stated = [line for line in lines[starts[0] :] if line.startswith((" ", "------<"))]
