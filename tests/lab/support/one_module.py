@@ -4,12 +4,15 @@
 
 from __future__ import annotations
 
+import atexit
+import functools
 import json
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 from pathlib import Path
 
 ROOT = Path(__file__).parents[3]
@@ -43,19 +46,35 @@ def own_files(folder):
             shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
 
 
+@functools.cache
+def start_ansible(environment):
+    """adhoc_server.py with these variables, which Ansible reads when it is imported. It ends with this process."""
+    command = [sys.executable, "-P", str(Path(__file__).with_name("adhoc_server.py"))]
+    server = subprocess.Popen(command, env=dict(environment), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    atexit.register(server.communicate)
+    return server
+
+
 def play(host, module="real_server", check=False, **options):
-    """One module on a host: its result, and all that Ansible wrote on the screen meanwhile."""
+    """One module on a host: its result, and all that Ansible wrote on the screen meanwhile. One call at a time."""
+    environment = {name: value for name, value in os.environ.items() if name != "PYTEST_CURRENT_TEST"}
+    environment["ANSIBLE_COLLECTIONS_PATH"] = str(ROOT / ".ansible/collections")
+    environment["ANSIBLE_CONNECTION_PLUGINS"] = str(Path(__file__).parents[1] / "connections")
+    server = start_ansible(frozenset(environment.items()))
     with tempfile.TemporaryDirectory() as results:
-        words = [str(Path(sys.executable).parent / "ansible"), "-i", "localhost,", "localhost", "-c", "telling"]
+        words = ["-i", "localhost,", "localhost", "-c", "telling"]
         words += ["-e", f"ansible_python_interpreter={sys.executable}", "-m", f"lvs.cluster.{module}"]
         # -vvv: the diff stays in the result.
         words += ["-a", json.dumps(options)] if options else []
         words += ["--diff", "-vvv", "--tree", results, *(["--check"] if check else [])]
-        environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".ansible/collections")}
-        environment["ANSIBLE_CONNECTION_PLUGINS"] = str(Path(__file__).parents[1] / "connections")
+        streams = {name: f"{results}/{name}" for name in ("stdout", "stderr")}
+        request = {"arguments": words, "namespace": f"/proc/{threading.get_native_id()}/ns/net", **streams}
+        request["action"] = f"ansible_collections.lvs.cluster.plugins.action.{module}"
         with host:
-            process = subprocess.run(words, env=environment, capture_output=True, text=True, check=False)
-        screen = process.stdout + process.stderr
+            print(json.dumps(request), file=server.stdin, flush=True)
+            if not server.stdout.readline():
+                raise RuntimeError(f"adhoc_server.py has ended with status {server.wait()}")
+        screen = "".join(Path(path).read_text() for path in streams.values())
         try:
             return json.loads(Path(results, "localhost").read_text()), screen
         except FileNotFoundError:
