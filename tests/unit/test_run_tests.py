@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 import sys
@@ -23,7 +24,7 @@ def test_it():
 
 def run_tests(folder, file, text):
     (folder / "tools").mkdir()
-    for name in ("run-tests", "results.py"):
+    for name in ("run-tests", "results.py", "low-priority"):
         shutil.copy(TOOLS / name, folder / "tools")
     for environment in (".venv", ".venv39"):
         python = folder / environment / "bin" / "python"
@@ -51,15 +52,22 @@ def test_a_lab_test_that_passes_alone_is_green_and_named(tmp_path):
     ]
 
 
+def test_simulations_run_at_a_low_priority(tmp_path):
+    text = f"import os\ndef test_it(): assert os.nice(0) == {min(os.nice(0) + 7, 19)}"
+    done = run_tests(tmp_path, "scenarios/test_d.py", text)
+    assert (done.returncode, done.stdout.splitlines()[-1]) == (0, "4 passed, 0 failed, 0 skipped")
+
+
 @pytest.mark.parametrize(
     ("file", "text", "last"),
     [
         ("unit/test_d.py", FAILS_ONCE, "3 passed, 1 failed, 0 skipped"),
+        ("scenarios/test_d.py", "def test_it(): assert False", "3 passed, 1 failed, 0 skipped"),
         ("lab/test_d.py", "def test_it(): assert False", "3 passed, 1 failed, 0 skipped"),
         ("lab/test_d.py", "import pytest\ndef test_it(): pytest.skip()", "3 passed, 0 failed, 1 skipped"),
         ("lab/test_d.py", "import os\ndef test_it(): os._exit(0)", "2 passed, 1 failed, 0 skipped"),
     ],
-    ids=["a pure test gets no second try", "fails twice", "skipped", "pytest dies"],
+    ids=["a pure test gets no second try", "in the background", "fails twice", "skipped", "pytest dies"],
 )
 def test_what_is_red(tmp_path, file, text, last):
     done = run_tests(tmp_path, file, text)

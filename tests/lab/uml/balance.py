@@ -20,6 +20,7 @@ INTERVAL = 0.15  # s
 # Shares of one processor.
 FULL_BELOW_IDLE, FREE_ABOVE_IDLE = 0.15, 0.5
 LEAST_USE, MOST_USE = 0.1, 0.8
+NICE, IDLE = 2, 4  # columns of /proc/stat
 
 
 def find_free_processor(idle, own):
@@ -29,8 +30,10 @@ def find_free_processor(idle, own):
 
 
 def read_idle_seconds(processors):
+    """Time at a low priority counts as idle: such work gives way to a guest."""
     rows = {words[0]: words for words in map(str.split, Path("/proc/stat").read_text().splitlines())}
-    return {number: int(rows[f"cpu{number}"][4]) / os.sysconf("SC_CLK_TCK") for number in processors}
+    ticks = {number: int(rows[f"cpu{number}"][NICE]) + int(rows[f"cpu{number}"][IDLE]) for number in processors}
+    return {number: count / os.sysconf("SC_CLK_TCK") for number, count in ticks.items()}
 
 
 def list_threads():
