@@ -3,11 +3,6 @@
 """Reads the text of /proc/net/ip_vs_conn (and ip_vs_conn_sync): the connections and persistence templates.
 
 The file lacks flags, marks and sequence deltas. It can have a million lines, so the functions are generators.
-
-Reads /proc/net/ip_vs_conn without missing a connection that exists all the time.
-
-The kernel continues each read at a line number, so lines are skipped if earlier ones expire between two reads. Here two
-open files take turns, and each read repeats half of the one before. A read without a known line shows a gap.
 """
 
 from __future__ import annotations
@@ -95,7 +90,12 @@ MAX_GAPS = 1000
 
 
 def read_in_pieces(files: Sequence[BinaryIO]) -> Iterator[list[str]]:
-    """For each read, the lines that are new. files: the list, opened twice without a buffer."""
+    """For each read, the lines that are new. files: the list, opened twice without a buffer.
+
+    No connection is missed that exists all the time. The kernel continues each read at a line number, so lines are
+    skipped if earlier ones expire between two reads. Here the files take turns, and each read repeats half of the one
+    before. A read without a known line shows a gap.
+    """
     seen: set[str] = set()
     turn, rewind, gaps = 0, REWIND_READS, 0
     while True:
@@ -118,4 +118,5 @@ def read_in_pieces(files: Sequence[BinaryIO]) -> Iterator[list[str]]:
 def _key(line: str) -> str:
     """A line without the state and the remaining time, which change."""
     words = line.split()
-    return " ".join(words[:7] + words[9:])
+    del words[7:9]
+    return " ".join(words)

@@ -32,6 +32,8 @@ F_TEMPLATE = 0x1000
 
 _HEADER = struct.Struct("!BBHBbH")
 _RECORD = struct.Struct("!BBHIHHHHII")
+_RECORD_START = struct.Struct("!BxH")  # type and length
+_CLIENT_FIELDS = struct.Struct("!10sH8sI")  # a record with only its client port and timeout as numbers
 _SEQUENCES = struct.Struct("!6I")
 _TYPE_INET6 = 0x01
 _LENGTH = 0x0FFF  # of the second field; the bits above are the record's version, 0
@@ -102,17 +104,32 @@ def record(value: Record) -> bytes:
     return head + addresses + options
 
 
+def replace_client(encoded: bytes, client: bytes, port: int, timeout: int) -> bytes:
+    """An encoded record for another client of the same family, with another timeout."""
+    head = _CLIENT_FIELDS.pack(encoded[:10], port, encoded[12:20], timeout)
+    return head + client + encoded[_RECORD.size + len(client) :]
+
+
+def find_key(encoded: bytes) -> bytes:
+    """What identifies the connection of an encoded record: protocol, then ports and addresses of client and service."""
+    return encoded[1:2] + encoded[10:14] + encoded[_RECORD.size : _RECORD.size + (32 if encoded[0] else 8)]
+
+
 def datagrams(syncid: int, records: Iterable[Record], maxlen: int) -> Iterator[bytes]:
     """Encode the records, in order, in as few datagrams of at most ``maxlen`` bytes as possible."""
+    return join(syncid, map(record, records), maxlen)
+
+
+def join(syncid: int, encoded: Iterable[bytes], maxlen: int) -> Iterator[bytes]:
+    """Like `datagrams`, for records that are encoded already."""
     parts: list[bytes] = []
     size = _HEADER.size
-    for value in records:
-        part = record(value)
-        if parts and (len(parts) == MAX_RECORDS or _aligned(size) + len(part) > maxlen):
+    for part in encoded:
+        if parts and (len(parts) == MAX_RECORDS or size + len(part) > maxlen):
             yield _datagram(syncid, parts)
             parts, size = [], _HEADER.size
         parts.append(part)
-        size = _aligned(size) + len(part)
+        size += _aligned(len(part))
     if parts:
         yield _datagram(syncid, parts)
 
@@ -128,6 +145,12 @@ def _datagram(syncid: int, parts: list[bytes]) -> bytes:
 
 def read(datagram: bytes) -> tuple[int, tuple[Record, ...]]:
     """Decode a version 1 datagram to (syncid, records). Raises ValueError for those that the kernel drops too."""
+    syncid, encoded = split(datagram)
+    return syncid, tuple(map(_read_record, encoded))
+
+
+def split(datagram: bytes) -> tuple[int, list[bytes]]:
+    """Like `read`, but the records stay encoded, and their options are not checked."""
     if len(datagram) < _HEADER.size:
         raise ValueError("sync datagram shorter than its header")
     reserved, syncid, size, count, version, spare = _HEADER.unpack_from(datagram)
@@ -135,34 +158,30 @@ def read(datagram: bytes) -> tuple[int, tuple[Record, ...]]:
         raise ValueError("sync datagram of another version than 1")
     if size != len(datagram):
         raise ValueError(f"sync datagram of {len(datagram)} bytes says it has {size}")
-    records, offset = [], _HEADER.size
+    encoded, offset = [], _HEADER.size
     for _record in range(count):
-        value, length = _read_record(datagram, offset)
-        records.append(value)
+        if offset + _RECORD.size > size:
+            raise ValueError("sync datagram ends within a record")
+        kind, length = _RECORD_START.unpack_from(datagram, offset)
+        if length > _LENGTH or kind > _TYPE_INET6:
+            raise ValueError(f"sync record of type {kind}, version {length >> 12}")
+        if not _RECORD.size + (48 if kind else 12) <= length <= size - offset:
+            raise ValueError(f"sync record of {length} bytes at {offset} of {size}")
+        encoded.append(datagram[offset : offset + length])
         offset += _aligned(length)
-    return syncid, tuple(records)
+    return syncid, encoded
 
 
-def _read_record(datagram: bytes, offset: int) -> tuple[Record, int]:
-    if offset + _RECORD.size > len(datagram):
-        raise ValueError("sync datagram ends within a record")
-    kind, protocol, versioned, flags, state, cport, vport, dport, fwmark, timeout = _RECORD.unpack_from(
-        datagram, offset
-    )
-    length = versioned & _LENGTH
-    if versioned & ~_LENGTH or kind & ~_TYPE_INET6:
-        raise ValueError(f"sync record of type {kind}, version {versioned >> 12}")
-    family, wide = (AF_INET6, 16) if kind & _TYPE_INET6 else (AF_INET, 4)
-    start, end = offset + _RECORD.size, offset + length
-    options = start + 3 * wide
-    if not options <= end <= len(datagram):
-        raise ValueError(f"sync record of {length} bytes at {offset} of {len(datagram)}")
-    client, virtual, destination = (inet_ntop(family, datagram[at : at + wide]) for at in range(start, options, wide))
-    parameters = dict(_options(datagram[options:end]))
+def _read_record(encoded: bytes) -> Record:
+    kind, protocol, _length, flags, state, cport, vport, dport, fwmark, timeout = _RECORD.unpack_from(encoded)
+    family, wide = (AF_INET6, 16) if kind else (AF_INET, 4)
+    start, options = _RECORD.size, _RECORD.size + 3 * wide
+    client, virtual, destination = (inet_ntop(family, encoded[at : at + wide]) for at in range(start, options, wide))
+    parameters = dict(_options(encoded[options:]))
     sequences = parameters.get(_SEQ_DATA)
     if sequences is not None and len(sequences) != _SEQUENCES.size:
         raise ValueError(f"sync record with {len(sequences)} bytes of sequence data")
-    value = Record(
+    return Record(
         protocol,
         client,
         cport,
@@ -178,7 +197,6 @@ def _read_record(datagram: bytes, offset: int) -> tuple[Record, int]:
         parameters.get(_PE_NAME, b"").decode("ascii", "replace"),
         parameters.get(_PE_DATA, b""),
     )
-    return value, length
 
 
 def _options(data: bytes) -> Iterator[tuple[int, bytes]]:

@@ -15,6 +15,7 @@ from socket import AF_INET, AF_INET6, inet_pton
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import sync
+from .connections import read
 from .table import Forward, ServiceKey
 
 if TYPE_CHECKING:
@@ -31,6 +32,7 @@ _STATES = {
 }
 _ACTIVE = {("TCP", name) for name in ("ESTABLISHED", "SYN_SENT", "SYN_RECV", "SYNACK")} | {("SCTP", "ESTABLISHED")}
 """The states in which a connection counts as active (ip_vs_proto_tcp.c, ip_vs_proto_sctp.c); for UDP all do."""
+_PLAIN_WORDS = 9
 
 Key = tuple[int, str, int, str, int]
 """The fields that identify a connection: protocol, client and virtual address with their ports."""
@@ -46,6 +48,8 @@ class Ways:
 
     def __init__(self, table: Table) -> None:
         self._table = table
+        self.encoded: dict[tuple[object, ...], bytes] = {}
+        """For `encode`: one record for each protocol, service, destination and state; b"" if there is no service."""
         self._by_mark: dict[tuple[int, str, int], _Forwarding] = {}
         for key, entry in table.items():
             if key.fwmark:
@@ -108,17 +112,38 @@ def records(connections: Iterable[Connection], ways: Ways) -> Iterator[sync.Reco
         )
 
 
+def encode(lines: Iterable[str], ways: Ways) -> Iterator[bytes]:
+    """The encoded `records` of lines of /proc/net/ip_vs_conn. Raises ValueError for an invalid line.
+
+    Most connections differ from an earlier one only in client and timeout, so that one's record is reused.
+    """
+    for line in lines:
+        words = line.split()
+        if len(words) != _PLAIN_WORDS:  # the heading, or one with the data of a persistence engine
+            yield from map(sync.record, records(read([line]), ways))
+            continue
+        client, port = _pack_address(words[1]), int(words[2], 16)
+        kind = (words[0], not port, *words[3:8])
+        if kind not in ways.encoded:
+            ways.encoded[kind] = b"".join(map(sync.record, records(read([line]), ways)))
+        if earlier := ways.encoded[kind]:
+            yield sync.replace_client(earlier, client, port, int(words[8]) + 1)
+
+
+def find_key(line: str) -> bytes:
+    """For a line of /proc/net/ip_vs_conn, what sync.find_key gives for its record; b"" for the heading."""
+    words = line.split(None, 5)
+    if len(words) < 6 or words[0] not in PROTOCOLS:
+        return b""
+    protocol, client, client_port, virtual, virtual_port, _rest = words
+    ports = bytes.fromhex(f"{PROTOCOLS[protocol]:02x}{client_port}{virtual_port}")
+    return ports + _pack_address(client) + _pack_address(virtual)
+
+
+def _pack_address(text: str) -> bytes:
+    return inet_pton(AF_INET6, text) if ":" in text else bytes.fromhex(text)
+
+
 def key(one: Connection) -> Key:
     """The key of a connection in this kernel."""
     return PROTOCOLS.get(one.protocol, 0), one.client, one.client_port, one.virtual, one.virtual_port
-
-
-def key_of(one: sync.Record) -> Key:
-    """The key of a sync record."""
-    return one.protocol, one.client, one.client_port, one.virtual, one.virtual_port
-
-
-def missing(sent: Iterable[sync.Record], current: Iterable[Connection]) -> tuple[sync.Record, ...]:
-    """The records in `sent` that the receiver's connections (`current`) lack."""
-    present = {key(one) for one in current}
-    return tuple(one for one in sent if key_of(one) not in present)

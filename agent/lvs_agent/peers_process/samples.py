@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Callable, TextIO
 
 from ..ipvs import connections, transfer
 from . import slices
-from .transfer_io import listed
+from .transfer_io import read_lines
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -60,7 +60,7 @@ class SyncSampler:
         count, begun = len(wanted), self._loop.now()
 
         def steps() -> Iterator[bool]:
-            for number, one in enumerate(listed(self._table)):
+            for number, one in enumerate(connections.read(read_lines(self._table))):
                 wanted.discard(transfer.key(one))
                 if number % _STEP == 0:
                     yield False

@@ -41,11 +41,11 @@ _LINES = 300
 """Lines of the table between two checks of the time."""
 
 
-def listed(table: Callable[[], TextIO]) -> Iterator[connections.Connection]:
-    """The connections in this kernel; none if they cannot be read. table: opens the kernel's list."""
+def read_lines(table: Callable[[], TextIO]) -> Iterator[str]:
+    """The lines of this kernel's list of connections; none if it cannot be read. table: opens the list."""
     try:
         with table() as lines:
-            yield from connections.read(lines)
+            yield from lines
     except OSError as error:
         log.warning("the connections of this kernel cannot be read: %s", error.strerror)
 
@@ -90,7 +90,7 @@ class ConnectionSender:
             nonlocal count
             ways = transfer.Ways(table)
             for lines in connections.read_in_pieces(files) if len(files) > 1 else _pieces(files[0]):
-                for datagram in sync.datagrams(syncid, transfer.records(connections.read(new(lines)), ways), LENGTH):
+                for datagram in sync.join(syncid, transfer.encode(new(lines), ways), LENGTH):
                     count += datagram[4]
                     self._stream.send(wire.encode(wire.Datagram(datagram)))
                 yield self._stream.full
@@ -156,22 +156,24 @@ class ConnectionReceiver:
         answers of several directors can be compared at the same time.
         """
         turn = object()
-        lacking: dict[transfer.Key, sync.Record] = {}
+        lacking: dict[bytes, bytes] = {}
         syncid = number = 0
 
         def steps() -> Iterator[bool]:
             nonlocal syncid, number
             for datagram in datagrams:
                 try:
-                    syncid, records = sync.read(datagram)
+                    syncid, records = sync.split(datagram)
                 except ValueError as error:
                     log.warning("a director sends malformed connections: %s", error)
                     continue
-                lacking.update((transfer.key_of(one), one) for one in records)
+                lacking.update(zip(map(sync.find_key, records), records))
                 self.active_at = self._loop.now()
                 yield False
-            for number, one in enumerate(listed(self._table)):
-                lacking.pop(transfer.key(one), None)
+            if not lacking:
+                return
+            for number, line in enumerate(read_lines(self._table)):
+                lacking.pop(transfer.find_key(line), None)
                 if not lacking:
                     return
                 if number % _LINES == 0:
@@ -183,12 +185,11 @@ class ConnectionReceiver:
                 done(len(lacking))
                 return
             self.again += len(lacking)
-            rest = list(sync.datagrams(syncid, lacking.values(), LENGTH))
+            rest = list(sync.join(syncid, lacking.values(), LENGTH))
             for datagram in rest:
                 self.take(datagram)
-            if number > max(
-                connections.MAX_QUICK_LINES, 10 * len(lacking)
-            ):  # a long list skips so many in every reading
+            # a long list skips so many in every reading
+            if number > max(connections.MAX_QUICK_LINES, 10 * len(lacking)):
                 self.when_in(lambda: done(0))
             else:
                 self.when_in(lambda: self.compare(iter(rest), done, tries - 1))

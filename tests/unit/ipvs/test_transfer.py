@@ -55,8 +55,31 @@ def test_one(line: str, flags: int, state: int, mark: int) -> None:
     assert found.timeout == int(line.rsplit(maxsplit=1)[-1]) + 1
     (datagram,) = sync.datagrams(7, [found], 1400)
     assert sync.read(datagram) == (7, (found,))
-    assert transfer.missing([found], read([HEAD, line])) == ()
-    assert transfer.missing([found], read([HEAD])) == (found,)
+    assert list(transfer.encode([HEAD, line], transfer.Ways(TABLE))) == [sync.record(found)]
+    assert transfer.find_key(line) == sync.find_key(sync.record(found))
+    assert transfer.find_key(HEAD) == b""
+
+
+def test_a_reused_record_is_the_one_of_its_own_line() -> None:
+    ends = [
+        "0A000064 0050 0A000016 0050", "0A000065 01BB 0A000017 01BB", "0A000065 0050 0A000017 0050",
+        "0A000077 0050 0A000018 0050", "0A000099 0050 0A000099 0050", "0A000064 0035 0A000016 0035",
+    ]  # fmt: skip
+    places = [(client, end) for client in ("0A000001", "C0000207") for end in ends]
+    places += [(f"fd00:0:0:0:0:0:0:{last}", "fd00:0:0:0:0:0:0:64 0050 fd00:0:0:0:0:0:0:16 0050") for last in (1, 2)]
+    lines = [
+        f"{protocol} {client} {port} {end} {rest}"
+        for protocol in ("TCP", "UDP")
+        for client, end in places
+        for port in ("0000", "9C40", "0001")
+        for rest in ("ESTABLISHED 899", "ESTABLISHED 3", "FIN_WAIT 3", "NONE 7 sip one", "NONE 7 sip two")
+    ]
+    records = list(transfer.records(read(lines), transfer.Ways(TABLE)))
+    encoded = list(transfer.encode(lines, transfer.Ways(TABLE)))
+    assert encoded == [sync.record(one) for one in records]
+    keys = {(one.protocol, one.client, one.client_port, one.virtual, one.virtual_port) for one in records}
+    assert len(set(map(sync.find_key, encoded))) == len(keys) == 42
+    assert set(map(sync.find_key, encoded)) <= set(map(transfer.find_key, lines))
 
 
 def test_what_no_service_has_is_left_out() -> None:
