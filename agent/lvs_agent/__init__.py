@@ -17,7 +17,8 @@ socket and forks the children. The checker fills the kernel's table and says Rea
 up, says Prepared, and waits for Begin: at a first start until the table is there, at a restart until the earlier
 VRRP process has ended. When all are ready, the parent tells the service manager.
 
-A stop: the VRRP process gives up its addresses and says Released; then the checker removes the table.
+A stop: the VRRP process gives up its addresses and says Released; then the checker removes the table. With a link, the
+peers process first has the other directors fetch the connections (`planned_stop.py` of both).
 
 A reload: the parent reads and plans the file. If it has errors, nothing else happens. Otherwise each child gets the
 document, changes what differs, and answers Reloaded; children that are needed no longer get it too, so that they
@@ -32,8 +33,8 @@ them on to the children that subscribe to them:
     parent -> peers        LoadedFile, a fact
     facts                  Journal, VrrpStates, BfdStates, MastershipRequests: kept, and given to a child at its start
     checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp and peers
-    vrrp -> peers          Returning, TakingOver
-    peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce
+    vrrp -> peers          Returning, TakingOver, Released
+    peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce, MayYield, HandedOver
     vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
     peers <-> checker      AskSettled; Settled
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform

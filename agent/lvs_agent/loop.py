@@ -180,6 +180,15 @@ class Loop:
         """Let `run` return after the present iteration."""
         self._running = False
 
+    def run_until(self, condition: Callable[[], bool], timeout: float) -> bool:
+        """Run, also after `stop`, until the condition holds or for `timeout` seconds; return whether it holds."""
+        deadline = self.now() + timeout
+        while not condition():
+            if self.now() >= deadline:
+                return False
+            self.turn(max(0.0, deadline - self.now()))
+        return True
+
     def turn(self, timeout: float | None = None) -> None:
         """Run one iteration, waiting at most `timeout` seconds (None: until an event)."""
         earliest = self._wheel.earliest()

@@ -238,6 +238,16 @@ class TakingOver(Message):
 
 
 @dataclass(frozen=True)
+class MayYield(Message):
+    """During a stop: the other directors are prepared for this one's clients."""
+
+
+@dataclass(frozen=True)
+class HandedOver(Message):
+    """During a stop: no other director needs the IPVS table any more. It implies MayYield."""
+
+
+@dataclass(frozen=True)
 class GiveWay(Message):
     """Whether this director leaves the addresses to one that reaches more of the network."""
 

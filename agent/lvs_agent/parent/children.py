@@ -63,7 +63,16 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         _import_vrrp()
 
     to_checker = (m.Journal, m.VrrpStates, m.BfdStates, m.AskSettled, m.AskQuorums)
-    to_peers = (m.MastershipRequests, m.VrrpStates, m.Settled, m.Returning, m.TakingOver, m.LoadedFile, m.Impaired)
+    to_peers = (
+        m.MastershipRequests,
+        m.VrrpStates,
+        m.Settled,
+        m.Returning,
+        m.TakingOver,
+        m.Released,
+        m.LoadedFile,
+        m.Impaired,
+    )
     to_vrrp = (
         m.Impaired,
         m.MastershipRequests,
@@ -72,6 +81,8 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.GiveWay,
         m.Advertise,
         m.Announce,
+        m.MayYield,
+        m.HandedOver,
         m.TrackedChecks,
     )
     return (

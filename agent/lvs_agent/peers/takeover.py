@@ -16,8 +16,9 @@ REFETCH_DELAYS = (0.0, 0.05, 0.15, 0.4, 1.0, 2.0)
 SWITCH_DURATION = REFETCH_DELAYS[-1] + 1.0
 STOP_TIMEOUT = 2.0
 """The most seconds that a stopping master waits for another one to take over."""
-STOP_LINGER = 0.4
-"""Seconds after that in which the new master can still fetch the newest connections."""
+STOP_FETCH_TIMEOUT = 2.5
+"""The most seconds that it waits, before and after that, for the others to fetch its connections."""
+MAX_HANDOVER_DURATION = STOP_TIMEOUT + 2 * STOP_FETCH_TIMEOUT
 
 
 class State(enum.Enum):

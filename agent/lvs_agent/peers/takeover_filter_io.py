@@ -35,7 +35,11 @@ class Rules:
 
     def set(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
         """Set the rules, and return whether that worked. If not, log once that young connections may break."""
-        self.remove()
+        # a renewal leaves no moment without rules: nft replaces them in one transaction, and iptables' do not expire
+        if self._by != ("nft",) or not wanted.addresses:
+            if self._by and wanted == self._wanted and not self._warned:
+                return True
+            self.remove()
         self._wanted = wanted
         worked = not wanted.addresses or self._set(("nft", wanted.nft())) or self._set_by_iptables(wanted)
         if not worked:

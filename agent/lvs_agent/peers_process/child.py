@@ -12,9 +12,8 @@ from ..config.revision_io import read_revision
 from ..ipc import messages
 from ..ipc.child_loop import follow_parent
 from ..loop import Loop
-from ..peers import takeover
 from ..plan import peers as plan_peers
-from . import status
+from . import planned_stop, status
 from .directors import Directors, Host
 
 if TYPE_CHECKING:
@@ -37,6 +36,11 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
     directors = Directors(loop, channel.send, line, Host.open(loop), first)
 
     stops: list[messages.Stop] = []
+    releases: list[messages.Released] = []
+
+    def on_stop(message: messages.Stop) -> None:
+        stops.append(message)
+        releases.clear()  # of a VRRP process that has ended earlier
 
     def configure(document: model.Document, plan: plan_peers.Plan) -> None:
         if plan.key_error and plan_peers.is_configured(document):  # else the link has just been removed from the file
@@ -61,7 +65,8 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
         lambda: status.report(directors),
         problems=lambda: status.list_problems(directors),
         handlers={
-            messages.Stop: stops.append,
+            messages.Stop: on_stop,
+            messages.Released: releases.append,
             messages.Impaired: lambda message: directors.sharing.on_impaired(message.reason),
             messages.LoadedFile: lambda message: follow_revision(message.sha256),
             messages.VrrpStates: lambda message: directors.on_states(message.states),
@@ -75,18 +80,7 @@ def run(channel: Channel, document: model.Document, _carried: Mapping[str, str],
     channel.send(messages.Ready())
     loop.run()
     if stops and not stops[-1].keep:
-        _serve_handover(loop, directors)
+        planned_stop.hand_over(directors, channel.send, lambda: bool(releases))
+    channel.send(messages.HandedOver())
     directors.close()
     return 0
-
-
-def _serve_handover(loop: Loop, directors: Directors) -> None:
-    """Keep the link while the VRRP process hands over, so that the next master can fetch the newest connections."""
-    if not directors.can_hand_over():
-        return
-    deadline = loop.now() + takeover.STOP_TIMEOUT
-    while directors.can_hand_over() and loop.now() < deadline:
-        loop.turn(0.01)
-    deadline = loop.now() + takeover.STOP_LINGER
-    while loop.now() < deadline:
-        loop.turn(0.01)

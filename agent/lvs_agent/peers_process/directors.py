@@ -85,6 +85,8 @@ class Directors:
         """By director: since when each virtual router is MASTER there and here."""
         self.revision_differs: dict[str, float] = {}
         """By director: since when it has another revision than this one."""
+        self.fetches: set[tuple[str, int]] = set()
+        """During a stop: the directors that have fetched the connections, with the number of the request."""
         self._states: Mapping[str, str] = {}
         self._silent: set[str] = set()
         self._failed_masters: set[str] = set()
@@ -289,10 +291,9 @@ class Directors:
         elif isinstance(message, wire.Masters):
             self._compare_masters(name, message.identities)
         elif accepted:
-            if isinstance(message, wire.AskConnections):
-                exchange.give(stream, message.syncid, whole=message.whole)
-            elif isinstance(message, wire.AskSample):
-                exchange.give_sample(stream)
+            self._on_request(name, stream, message)
+        elif isinstance(message, wire.Fetched):
+            self.fetches.add((name, message.number))
         elif isinstance(message, wire.Datagram):
             exchange.receive(name, message.data, returning=is_returning)
         elif isinstance(message, wire.Given):
@@ -302,6 +303,15 @@ class Directors:
         elif isinstance(message, wire.Refused):
             exchange.cancel(name)
             self.handover.on_answered(name, refused=message.reason or "it gives no reason")
+
+    def _on_request(self, name: str, stream: Stream, message: wire.Message) -> None:
+        if isinstance(message, wire.AskConnections):
+            self.host.exchange.give(stream, message.syncid, whole=message.whole)
+        elif isinstance(message, wire.AskSample):
+            self.host.exchange.give_sample(stream)
+        elif isinstance(message, wire.AskFetch):
+            answer = wire.encode(wire.Fetched(message.number))
+            self.handover.fetch_from_stopping(name, lambda: stream.send(answer))
 
     def _on_answered(self, name: str, complete: bool) -> None:
         self.handover.on_answered(name, complete=complete)

@@ -75,6 +75,8 @@ class Handover:
         self._takeover = takeover.State.UNKNOWN
         self._guarded = PartitionGuard()
         self._switched_at = self._extended_at = -math.inf
+        self._stopping: dict[str, tuple[float, Callable[[], None]]] = {}
+        """By director that is stopping: since when it waits for a fetch, and what tells it of the end."""
 
     def close(self) -> None:
         """Remove the packet filters."""
@@ -173,6 +175,18 @@ class Handover:
             self._switch(names)
         self._filter.when_applied(on_protected)
 
+    def fetch_from_stopping(self, name: str, on_fetched: Callable[[], None]) -> None:
+        """Call `on_fetched` when the filter is set and the connections that this director has now are here."""
+
+        def on_protected() -> None:
+            if self._cluster.plan.syncs and self._cluster.here.syncid >= 0:
+                self._stopping[name] = (self._loop.now(), on_fetched)
+                self._ask(name)
+            else:
+                on_fetched()
+
+        self.fetch([name], on_protected)
+
     def _switch(self, names: Collection[str], event: takeover.Event = takeover.Event.SWITCH) -> None:
         if self._loop.now() - self._switched_at > takeover.REFETCH_DELAYS[-1]:
             self._step_takeover(event)
@@ -255,3 +269,8 @@ class Handover:
         if name in peers and (complete or refused):
             peers[name] = replace(peers[name], given=peers[name].given or complete, refused=refused)
             self.outdated.discard(name)
+        if name in self._stopping:
+            if refused or self._exchange.taken[name].asked_at >= self._stopping[name][0]:
+                self._stopping.pop(name)[1]()
+            else:
+                self._ask(name)

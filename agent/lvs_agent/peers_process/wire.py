@@ -87,7 +87,21 @@ class Sample:
     keys: tuple[Key, ...]
 
 
-Message = Union[Report, Masters, AskConnections, Datagram, Given, Refused, AskSample, Sample]
+@dataclass(frozen=True)
+class AskFetch:
+    """The sender is stopping: protect unknown connections, fetch its connections, and then answer Fetched."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class Fetched:
+    """The answer to the AskFetch of this number."""
+
+    number: int
+
+
+Message = Union[Report, Masters, AskConnections, Datagram, Given, Refused, AskSample, Sample, AskFetch, Fetched]
 GREETING = b"{}"
 """The first message of a connection, which has to be short. It has no meaning."""
 
@@ -136,6 +150,8 @@ _SCHEMA = vol.Schema(
         "whole": bool,
         "given": _COUNT,
         "refused": str,
+        "fetch": _COUNT,
+        "fetched": _COUNT,
         "sample": [
             vol.All(
                 list,
@@ -173,6 +189,10 @@ def decode(body: bytes) -> Message | None:
         message = Given(fields["given"])
     elif "refused" in fields:
         message = Refused(fields["refused"])
+    elif "fetch" in fields:
+        message = AskFetch(fields["fetch"])
+    elif "fetched" in fields:
+        message = Fetched(fields["fetched"])
     elif "sample" in fields:
         message = Sample(tuple(tuple(row) for row in fields["sample"]))
     return message
@@ -202,6 +222,8 @@ def encode(message: Message) -> bytes:
         fields = {"given": message.count}
     elif isinstance(message, Refused):
         fields = {"refused": message.reason}
+    elif isinstance(message, (AskFetch, Fetched)):
+        fields = {"fetch" if isinstance(message, AskFetch) else "fetched": message.number}
     else:
         fields = {"sample": message.keys}
     return json.dumps(fields, separators=(",", ":")).encode()

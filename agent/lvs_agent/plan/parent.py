@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ..peers.takeover import MAX_HANDOVER_DURATION
+
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
@@ -61,6 +63,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
     marker = glob.reload_file
     if marker == "":
         marker = f"{RUN}/{instance}keepalived.reload" if own_folder else "/run/keepalived.reload"
+    handover = MAX_HANDOVER_DURATION if glob.peer_key else 0.0
     return ParentSettings(
         startup=owned(glob.startup_script),
         startup_limit=float(glob.startup_script_timeout or 10),
@@ -70,7 +73,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
         timetable=glob.reload_time_file or "",
         repeat=bool(glob.reload_repeat),
         report=glob.reload_check_config or "",
-        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob),
+        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob) + handover,
         pid_name=instance if own_folder else None,
         name=glob.process_name or "lvs-agent",
         ipvs_optional=bool(glob.ipvs_optional),

@@ -75,6 +75,11 @@ def run(
     shared = SharedAddresses(loop, routers.routers, line, PlainService(routers.netlink, routers.pacer.announcer))
 
     stays = [keep]
+    progress: set[messages.Message] = set()
+
+    def on_stop(message: messages.Stop) -> None:
+        stays.append(message.keep)
+        progress.clear()  # of a peers process that has ended earlier
 
     def begin(message: messages.Begin) -> None:
         routers.begin(handed=message.after_another)
@@ -92,7 +97,9 @@ def run(
         handlers={
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
-            messages.Stop: lambda message: stays.append(message.keep),
+            messages.Stop: on_stop,
+            messages.MayYield: progress.add,
+            messages.HandedOver: progress.add,
             messages.Returned: lambda message: routers.returning.returned(
                 switch=message.switch, held_back=message.held_back
             ),
@@ -117,7 +124,7 @@ def run(
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     if not stays[-1]:
-        hand_over(routers)
+        hand_over(routers, lambda: messages.MayYield() in progress, lambda: messages.HandedOver() in progress)
     routers.stop(keep=stays[-1])
     if not stays[-1]:
         shared.close()

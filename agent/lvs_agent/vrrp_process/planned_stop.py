@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Callable
 
-from ..peers.takeover import STOP_LINGER, STOP_TIMEOUT
+from ..peers.takeover import STOP_FETCH_TIMEOUT, STOP_TIMEOUT
 from ..vrrp.planned import GRACE_INTERVALS
 from ..vrrp.router import OWNER, State
 
@@ -14,25 +14,26 @@ if TYPE_CHECKING:
     from .routers import Routers
 
 
-def hand_over(routers: Routers) -> None:
+def hand_over(routers: Routers, may_yield: Callable[[], bool], is_handed_over: Callable[[], bool]) -> None:
     """Run the loop until the masters have yielded, or no backup can be expected any more. Routers with active_active
     have no addresses here: the peers process gives their clients away.
+
+    may_yield, is_handed_over: whether the peers process has sent MayYield and HandedOver.
     """
     loop = routers.loop
-    masters = [
-        one
-        for one in routers.routers.values()
-        if one.router.state is State.MASTER and one.router.settings.priority != OWNER and one.plan.addresses
-    ]
-    if not masters or not routers.returning.wait:
+
+    def find_masters() -> dict[str, float]:
+        return {
+            name: one.router.settings.advert_int
+            for name, one in routers.routers.items()
+            if one.router.state is State.MASTER and one.router.settings.priority != OWNER and one.plan.addresses
+        }
+
+    if not find_masters() or not routers.returning.wait:
         return
-    longest = GRACE_INTERVALS * max(one.router.settings.advert_int for one in masters)
-    deadline = loop.now() + min(longest, STOP_TIMEOUT)
-    routers.returning.yield_for_stop(one.plan.name for one in masters)
-    while any(one.router.state is State.MASTER for one in masters):
-        if loop.now() >= deadline:
-            return
-        loop.turn(0.01)
-    deadline = loop.now() + STOP_LINGER  # the IPVS table goes when this process ends
-    while loop.now() < deadline:
-        loop.turn(0.01)
+    loop.run_until(lambda: may_yield() or is_handed_over() or not find_masters(), STOP_FETCH_TIMEOUT)
+    masters = find_masters()
+    routers.returning.yield_for_stop(masters)
+    timeout = min(GRACE_INTERVALS * max(masters.values(), default=0.0), STOP_TIMEOUT)
+    if loop.run_until(lambda: masters.keys().isdisjoint(find_masters()), timeout):
+        loop.run_until(is_handed_over, STOP_FETCH_TIMEOUT)  # the IPVS table goes when this process ends

@@ -61,3 +61,15 @@ def test_connections_of_a_partition_survive_its_end(lab: Lab):
             assert wait(lambda: not d2.has(VIP), 30, 0.2) is not None
             lab.cut("d2")
             assert downloads.find_broken() == {}
+
+
+def test_connections_that_only_the_link_carries_survive_a_stop(lab: Lab):
+    with lab.pair("DR", "agent") as (d1, d2):
+        assert wait(lambda: "are here" in d2.log() and not d2.status()["vrrp"]["returning"], 30, 0.2) is not None
+        lab.client.batch("neigh flush dev eth0")
+        d1.run("iptables-legacy", "-A", "OUTPUT", "-p", "udp", "--dport", "8848", "-j", "DROP")
+        with contextlib.closing(Downloads(lab.client, VIP, ["10.0.0.9"] * 20)) as downloads:
+            d1.program.terminate()
+            assert wait(lambda: d1.program.poll() == 0, 20) is not None
+            await_holder(lab, d2)
+            assert downloads.find_broken() == {}

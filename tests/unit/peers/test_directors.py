@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import io
 import socket
+import time
 from collections.abc import Iterator
 from dataclasses import replace
 from socket import AF_INET
@@ -22,7 +23,7 @@ from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 from lvs_agent.loop import Loop
 from lvs_agent.peers.takeover_filter import TakeoverFilter
-from lvs_agent.peers_process import exchange, samples, transfer_io
+from lvs_agent.peers_process import exchange, planned_stop, samples, transfer_io
 from lvs_agent.peers_process.directors import Directors, Host
 from lvs_agent.peers_process.status import list_problems, report
 from lvs_agent.plan.peers import Plan
@@ -371,3 +372,47 @@ def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pai
     until(loop, lambda: not new.cluster.find_serving(loop.now()))
     new.on_states({"VI_1": "MASTER"})
     until(loop, lambda: kernel.connections() and len(kernel.lines) >= 5)
+
+
+def link_for_stop(pair):
+    loop, (stops, _told, kernel, plan), (stays, _other_told, other_kernel, other) = pair(100)
+    stops.on_states({"VI_1": "MASTER"})
+    stops.configure(replace(plan, routers=(("VI_1", "51"),), syncs=True))
+    stays.configure(replace(other, syncs=True))
+    until(loop, lambda: stops.can_hand_over() and stays.cluster.find_serving(loop.now()))
+    until(loop, lambda: all(getattr(one.host.streams.find_stream("127.0.0.1"), "proved", 0) for one in (stops, stays)))
+    return stops, stays, kernel, other_kernel
+
+
+def test_a_stop_waits_for_the_filter_and_for_the_connections_made_until_it_has_yielded(pair, monkeypatch) -> None:
+    monkeypatch.setattr(planned_stop, "STOP_FETCH_TIMEOUT", 20)
+    stops, stays, kernel, other_kernel = link_for_stop(pair)
+    events = []
+
+    def set_slowly(_wanted) -> bool:
+        time.sleep(0.3)
+        events.append("filter")
+        return True
+
+    def yield_addresses(message) -> None:
+        events.append((message, len(set(other_kernel.lines))))
+        kernel.lines.append(line(100))
+        stops.on_states({"VI_1": "BACKUP"})
+
+    monkeypatch.setattr(stays.handover._filter._rules, "set", set_slowly)
+    planned_stop.hand_over(stops, yield_addresses, lambda: False)
+    assert events[:2] == ["filter", (messages.MayYield(), 100)]
+    assert line(100) in other_kernel.lines
+
+
+@pytest.mark.parametrize("other_one", ["is older", "ends"])
+def test_a_stop_goes_on_without_an_answer(pair, monkeypatch, caplog, other_one) -> None:
+    caplog.set_level("INFO")
+    monkeypatch.setattr(planned_stop, "STOP_FETCH_TIMEOUT", 0.2 if other_one == "is older" else 20)
+    stops, stays, *_kernels = link_for_stop(pair)
+    ignore = stays.host.streams.close if other_one == "ends" else lambda: None
+    monkeypatch.setattr(stays.handover, "fetch_from_stopping", lambda *_request: ignore())
+    sent = []
+    planned_stop.hand_over(stops, sent.append, lambda: bool(sent))
+    assert sent == [messages.MayYield()]
+    assert ("the stop goes on before 127.0.0.1 confirmed" in caplog.text) is (other_one == "is older")

@@ -78,3 +78,20 @@ def test_rules_of_a_program_that_took_too_long_are_removed(monkeypatch: pytest.M
     ran.clear()
     rules.remove()
     assert ran == ["iptables-restore", "iptables-legacy-restore"]
+
+
+@pytest.mark.parametrize(("program", "renewal"), [("nft", {"set"}), ("iptables-restore", set())])
+def test_a_renewal_leaves_no_moment_without_rules(monkeypatch: pytest.MonkeyPatch, program, renewal) -> None:
+    ran = []
+
+    def run(words, text=""):
+        ran.append("set" if "192.0.2" in text + words[1] else "remove")
+        return words[0].replace("ip6", "ip") == program
+
+    monkeypatch.setattr(takeover_filter_io, "_run", run)
+    rules = takeover_filter_io.Rules()
+    assert rules.set(QUIET)
+    for wanted, expected in ((QUIET, renewal), (TakeoverFilter(), {"remove"})):
+        ran.clear()
+        assert rules.set(wanted)
+        assert set(ran) == expected

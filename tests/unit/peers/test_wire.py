@@ -94,3 +94,9 @@ def test_a_malformed_message_is_refused(document):
 def test_what_is_no_json_is_refused(body):
     with pytest.raises(ValueError, match=r"Expecting|decod|recursion"):
         wire.decode(body)
+
+
+@pytest.mark.parametrize(("body", "message"), [(b'{"fetch":1}', wire.AskFetch(1)), (b'{"fetched":2}', wire.Fetched(2))])
+def test_the_messages_of_a_stop(body, message):
+    assert wire.decode(body) == message
+    assert wire.encode(message) == body
