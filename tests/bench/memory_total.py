@@ -22,19 +22,27 @@ from report.figures import Headline, Target, show
 from stage import ENGINES, VIP, Director, Timing
 
 TARGET_SIZE, TARGET_MEGABYTES = 100, 50
+KINDS = ("the parent", "its children", "their helpers that start scripts")
 
 
-def read_memory(director: Director) -> tuple[float, int]:
-    """(megabytes, processes), when the number of processes has settled: the agent stores its table in one that ends."""
+def read_memory(director: Director) -> list[tuple[int, float]]:
+    """For each process (its index in KINDS, megabytes), when their number has settled: the agent stores its table in
+    one that ends.
+    """
     time.sleep(2)
     stage.until(lambda: all(fields[16] != "19" for fields in director.list_processes().values()), 120, 0.5)  # nice
-    texts = [(folder / "smaps_rollup").read_text() for folder in director.list_processes()]
-    kilobytes = [int(size) for text in texts for size in re.findall(r"^Pss: +(\d+)", text, re.MULTILINE)]
-    return sum(kilobytes) / 1024, len(texts)
+    top = director.program.pid
+    return [
+        (
+            0 if int(folder.name) == top else 1 if int(fields[1]) == top else 2,
+            int(re.findall(r"^Pss: +(\d+)", (folder / "smaps_rollup").read_text(), re.MULTILINE)[0]) / 1024,
+        )
+        for folder, fields in director.list_processes().items()
+    ]
 
 
-def measure(engine: str, director: Director, servers: int) -> tuple[float, float, int]:
-    """(megabytes after the start, after the reload, processes)."""
+def measure(engine: str, director: Director, servers: int) -> tuple[float, float, int, list[float]]:
+    """(megabytes after the start, after the reload, processes, megabytes of each of KINDS after the reload)."""
 
     def write(weight: int) -> str:
         router = stage.configuration(Timing(3, 0.1), 100, extra="script_user root")
@@ -47,14 +55,15 @@ def measure(engine: str, director: Director, servers: int) -> tuple[float, float
 
     director.start(engine, write(1), checks=True)
     assert stage.until(lambda: director.host.has(VIP) and has_weight(1), 120, 0.5), director.log()
-    started, processes = read_memory(director)
+    started = read_memory(director)
     (director.folder / "keepalived.conf").write_text(write(2))
     director.program.send_signal(signal.SIGHUP)
     assert stage.until(lambda: has_weight(2), 120, 0.5), director.log()
-    reloaded, _processes = read_memory(director)
+    reloaded = read_memory(director)
     director.stop()
     director.ended()
-    return started, reloaded, processes
+    by_kind = [sum(size for kind, size in reloaded if kind == index) for index in range(len(KINDS))]
+    return sum(size for _kind, size in started), sum(by_kind), len(started), by_kind
 
 
 def main() -> None:
@@ -64,7 +73,7 @@ def main() -> None:
     stage.in_guest(900, "1G")
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_wrr"], check=True)
     stage.segment()
-    director, rows = Director("director", 1, "br0"), []
+    director, rows, profile = Director("director", 1, "br0"), [], []
     director.host.sysctl(**{"net/core/somaxconn": 4096})
     for port in (80, 81):
         ipvs_scale.listen(director.host, port)
@@ -72,12 +81,14 @@ def main() -> None:
         ours, theirs = (measure(engine, director, size) for engine in ENGINES)
         cells = [cell for one in (ours, theirs) for cell in (f"{one[0]:.1f} / {one[1]:.1f}", str(one[2]))]
         rows.append((f"{size:,}" if size else "an address alone", *cells, f"{max(ours[:2]) / max(theirs[:2]):.1f}"))
+        profile.append((rows[-1][0], *(f"{megabytes:.1f}" for megabytes in ours[3])))
         if size == TARGET_SIZE:
             what, most = f"memory of all processes with {size} servers", max(ours[:2])
             show(Headline(what, most, max(theirs[:2]), "MB"))
             show(Target(what, most, TARGET_MEGABYTES, "MB", strict=True))
     head = ("real servers", "lvs-agent, MB: started / reloaded", "processes", "keepalived, MB", "processes")
-    print(stage.table((*head, "agent / keepalived"), rows))
+    print(stage.table((*head, "agent / keepalived"), rows), end="\n\n")
+    print(stage.table(("lvs-agent after the reload, MB", *KINDS), profile))
 
 
 if __name__ == "__main__":

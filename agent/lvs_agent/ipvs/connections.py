@@ -98,10 +98,13 @@ def read_in_pieces(files: Sequence[BinaryIO]) -> Iterator[list[str]]:
     """
     seen: set[str] = set()
     turn, rewind, gaps = 0, REWIND_READS, 0
+    offsets: dict[BinaryIO, int] = {}
     while True:
-        file = files[turn % 2]
-        file.seek(turn * HALF_READ_SIZE)
+        file, offset = files[turn % 2], turn * HALF_READ_SIZE
+        if offsets.get(file) != offset:
+            file.seek(offset)
         data = file.read(2 * HALF_READ_SIZE)
+        offsets[file] = offset + len(data)
         # the first line is the heading or may be cut, like the last
         lines = {_key(line): line for line in data.decode("ascii", "replace").split("\n")[1:-1]}
         if turn and gaps < MAX_GAPS and seen.isdisjoint(lines):

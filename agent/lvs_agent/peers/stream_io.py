@@ -66,12 +66,13 @@ class Stream:
         """Whether more than FULL bytes wait to be sent."""
         return len(self._outbox) > FULL
 
-    def send(self, body: bytes) -> None:
-        """Queue one message."""
+    def send(self, *bodies: bytes) -> None:
+        """Queue these messages."""
         if not self._session.open:
-            self._early.append(body)
+            self._early += bodies
             return
-        self._outbox += self._session.seal(body)
+        for body in bodies:
+            self._outbox += self._session.seal(body)
         self._flush()
 
     def close(self) -> None:
@@ -134,8 +135,7 @@ class Stream:
             return
         if self._session.open and self._early:
             early, self._early = self._early, []
-            for body in early:
-                self.send(body)
+            self.send(*early)
         for body in messages:
             if self._sock.fileno() < 0:
                 return

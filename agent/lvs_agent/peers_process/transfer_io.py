@@ -15,6 +15,7 @@ import logging
 import socket
 import struct
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
 from ..ipvs import connections, sync, transfer
@@ -39,6 +40,8 @@ TRIES = 3
 """The most attempts for connections that did not arrive."""
 _LINES = 300
 """Lines of the table between two checks of the time."""
+_READS = 6
+"""The same for the sender, in reads. With a million entries, one takes an older kernel a tenth of a second."""
 
 
 def read_lines(table: Callable[[], TextIO]) -> Iterator[str]:
@@ -56,6 +59,12 @@ def _pieces(file: BinaryIO) -> Iterator[list[str]]:
     while data := file.read(io.DEFAULT_BUFFER_SIZE):
         *lines, rest = (rest + data.decode("ascii", "replace")).split("\n")
         yield lines
+
+
+def _gather(pieces: Iterator[list[str]]) -> Iterator[list[str]]:
+    """The lines of several reads together, which fill their datagrams and need fewer system calls."""
+    while reads := list(islice(pieces, _READS)):
+        yield [line for lines in reads for line in lines]
 
 
 class ConnectionSender:
@@ -89,10 +98,10 @@ class ConnectionSender:
         def steps() -> Iterator[bool]:
             nonlocal count
             ways = transfer.Ways(table)
-            for lines in connections.read_in_pieces(files) if len(files) > 1 else _pieces(files[0]):
-                for datagram in sync.join(syncid, transfer.encode(new(lines), ways), LENGTH):
-                    count += datagram[4]
-                    self._stream.send(wire.encode(wire.Datagram(datagram)))
+            for lines in _gather(connections.read_in_pieces(files) if len(files) > 1 else _pieces(files[0])):
+                datagrams = list(sync.join(syncid, transfer.encode(new(lines), ways), LENGTH))
+                count += sum(datagram[4] for datagram in datagrams)
+                self._stream.send(*(wire.encode(wire.Datagram(datagram)) for datagram in datagrams))
                 yield self._stream.full
 
         def over() -> None:

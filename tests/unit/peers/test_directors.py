@@ -7,136 +7,22 @@ from __future__ import annotations
 import contextlib
 import io
 import socket
-import time
-from collections.abc import Iterator
 from dataclasses import replace
-from socket import AF_INET
 from types import SimpleNamespace
 from typing import Any, Callable
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
+from linked_pair import HEAD, KEY, Kernel, line, until
 
-from lvs_agent.ipc import direct_io, messages
-from lvs_agent.ipvs import sync
-from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
-from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
+from lvs_agent.ipc import messages
 from lvs_agent.loop import Loop
-from lvs_agent.peers.takeover_filter import TakeoverFilter
-from lvs_agent.peers_process import exchange, planned_stop, samples, transfer_io
-from lvs_agent.peers_process.directors import Directors, Host
+from lvs_agent.peers_process import exchange, samples, transfer_io
 from lvs_agent.peers_process.status import list_problems, report
-from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.peers import plan as plan_peers
 from lvs_agent.plan.process import PEER_WAIT
 from lvs_agent.vrrp.router import Settings, State, create
 from lvs_agent.vrrp_process.returning import Returning
-
-HEAD = "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData\n"
-KEY = b"k" * 32
-TABLE = table(
-    [(Service(ServiceKey(AF_INET, 6, "10.0.0.100", 80), "rr"), [Destination("10.0.0.22", 80, Forward.DR, 1)])]
-)
-
-
-def line(number: int) -> str:
-    return f"TCP 0A{number:06X} 9C40 0A000064 0050 0A000016 0050 ESTABLISHED     899\n"
-
-
-class Kernel:
-    """As much of ip_vs as is asked for: it takes sync datagrams, and loses what it is told to lose."""
-
-    def __init__(self, lines: list[str], loses: int = 0) -> None:
-        self.lines, self.loses = lines, loses
-        self.sock = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        self.sock.bind(("127.0.0.1", 0))
-        self.sock.setblocking(False)
-
-    def __enter__(self) -> Kernel:  # noqa: PYI034 - Self is younger than Python 3.9
-        return self
-
-    def __exit__(self, *_error: object) -> None:
-        pass
-
-    def daemons(self) -> tuple[Daemon, ...]:
-        return (Daemon(STATE_BACKUP, "lo", 7),)
-
-    def dump(self) -> Any:
-        return TABLE
-
-    def connections(self) -> io.StringIO:
-        while True:
-            try:
-                datagram = self.sock.recv(65535)
-            except BlockingIOError:
-                return io.StringIO(HEAD + "".join(self.lines))
-            if self.loses:
-                self.loses -= 1
-                continue
-            syncid, records = sync.read(datagram)
-            assert syncid == 7
-            for one in records:
-                packed = int.from_bytes(socket.inet_aton(one.client), "big")
-                self.lines.append(line(packed - 0x0A000000))
-
-
-@pytest.fixture
-def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
-    loop, made, kernels, line_ends = Loop(), [], {}, direct_io.open_line()
-
-    def make(connections: int, loses: int = 0, keys: tuple[bytes, bytes] = (KEY, KEY)) -> tuple[Any, ...]:
-        ports = []
-        for _turn in range(2):
-            with socket.create_server(("127.0.0.1", 0)) as probe:
-                ports.append(probe.getsockname()[1])
-        for number, lines in enumerate(([line(n) for n in range(connections)], [])):
-            told: list[object] = []
-            plan = Plan(
-                (("127.0.0.1", ports[1 - number]),),
-                ports[number],
-                keys[number],
-                "same",
-                checked=False,
-                quiet=TakeoverFilter(),
-            )
-            one = Directors(loop, told.append, line_ends[number], Host.open(loop), plan)
-            kernels[id(one.host.exchange)] = kernel = Kernel(lines, loses if number else 0)
-            made.append((one, told, kernel, plan))
-        return (loop, *made)
-
-    def ipvs() -> Any:
-        return current[0]
-
-    current: list[Any] = []
-
-    def inside(one: exchange.Exchange) -> Any:
-        current[:] = [kernels[id(one)]]
-        return kernels[id(one)]
-
-    monkeypatch.setattr(exchange.Exchange, "_inside", inside)
-    monkeypatch.setattr(exchange.Exchange, "connections", lambda one: kernels[id(one)].connections())
-    monkeypatch.setattr(exchange.Exchange, "unbuffered", lambda one: io.BytesIO(one.connections().read().encode()))
-    monkeypatch.setattr(exchange, "Ipvs", ipvs)
-    monkeypatch.setattr(exchange, "is_deaf", lambda _daemon: False)
-    monkeypatch.setattr(
-        transfer_io,
-        "_to_ourselves",
-        lambda _daemon: (socket.socket(socket.AF_INET, socket.SOCK_DGRAM), current[0].sock.getsockname()),
-    )
-    yield make
-    for one, _told, kernel, _plan in made:
-        one.close()
-        kernel.sock.close()
-    for end in line_ends:
-        end.close()
-    loop.close()
-
-
-def until(loop: Loop, condition: Callable[[], object], limit: float = 20.0) -> None:
-    end = loop.now() + limit
-    while not condition():
-        assert loop.now() < end, "it did not come to that"
-        loop.turn(0.01)
 
 
 @pytest.mark.parametrize("is_remade", [False, True], ids=["same interface", "interface made again"])
@@ -209,6 +95,7 @@ def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkey
     """With the VRRP process's side of the wait, in virtual time. Each phase alone takes longer than the wait."""
     monkeypatch.setattr(transfer_io, "AT_ONCE", 1)
     monkeypatch.setattr(transfer_io, "_LINES", 40)
+    monkeypatch.setattr(transfer_io, "_READS", 1)
     monkeypatch.setattr(transfer_io.slices, "SLICE", 0)
     monkeypatch.setattr(transfer_io.slices, "REST", PEER_WAIT * (100 if stalls else 0.1))
     loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500)
@@ -372,47 +259,3 @@ def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pai
     until(loop, lambda: not new.cluster.find_serving(loop.now()))
     new.on_states({"VI_1": "MASTER"})
     until(loop, lambda: kernel.connections() and len(kernel.lines) >= 5)
-
-
-def link_for_stop(pair):
-    loop, (stops, _told, kernel, plan), (stays, _other_told, other_kernel, other) = pair(100)
-    stops.on_states({"VI_1": "MASTER"})
-    stops.configure(replace(plan, routers=(("VI_1", "51"),), syncs=True))
-    stays.configure(replace(other, syncs=True))
-    until(loop, lambda: stops.can_hand_over() and stays.cluster.find_serving(loop.now()))
-    until(loop, lambda: all(getattr(one.host.streams.find_stream("127.0.0.1"), "proved", 0) for one in (stops, stays)))
-    return stops, stays, kernel, other_kernel
-
-
-def test_a_stop_waits_for_the_filter_and_for_the_connections_made_until_it_has_yielded(pair, monkeypatch) -> None:
-    monkeypatch.setattr(planned_stop, "STOP_FETCH_TIMEOUT", 20)
-    stops, stays, kernel, other_kernel = link_for_stop(pair)
-    events = []
-
-    def set_slowly(_wanted) -> bool:
-        time.sleep(0.3)
-        events.append("filter")
-        return True
-
-    def yield_addresses(message) -> None:
-        events.append((message, len(set(other_kernel.lines))))
-        kernel.lines.append(line(100))
-        stops.on_states({"VI_1": "BACKUP"})
-
-    monkeypatch.setattr(stays.handover._filter._rules, "set", set_slowly)
-    planned_stop.hand_over(stops, yield_addresses, lambda: False)
-    assert events[:2] == ["filter", (messages.MayYield(), 100)]
-    assert line(100) in other_kernel.lines
-
-
-@pytest.mark.parametrize("other_one", ["is older", "ends"])
-def test_a_stop_goes_on_without_an_answer(pair, monkeypatch, caplog, other_one) -> None:
-    caplog.set_level("INFO")
-    monkeypatch.setattr(planned_stop, "STOP_FETCH_TIMEOUT", 0.2 if other_one == "is older" else 20)
-    stops, stays, *_kernels = link_for_stop(pair)
-    ignore = stays.host.streams.close if other_one == "ends" else lambda: None
-    monkeypatch.setattr(stays.handover, "fetch_from_stopping", lambda *_request: ignore())
-    sent = []
-    planned_stop.hand_over(stops, sent.append, lambda: bool(sent))
-    assert sent == [messages.MayYield()]
-    assert ("the stop goes on before 127.0.0.1 confirmed" in caplog.text) is (other_one == "is older")
