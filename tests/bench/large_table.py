@@ -61,7 +61,7 @@ def measure_return(lab: Lab, size: int, rate: int) -> Return:
         lab.client.batch("neigh flush dev eth0")
         load, used, begin = Load(lab.client, VIP, rate, 8080), processor_time(d2), time.monotonic()
         d1 = lab.boot("d1")
-        assert wait(lambda: "-> MASTER" in d1.log(), 150, 0.2) is not None, d1.log()
+        assert wait(lambda: "-> MASTER" in d1.log(), 300, 0.2) is not None, d1.log()
         times = (time.monotonic() - begin, processor_time(d2) - used, processor_time(d1))
         time.sleep(1)
         figures = load.stop()

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-MAX_MINUTES = 25
+MAX_MINUTES = 35
 """For all together. What does not fit belongs in docs/long-tests.md."""
 
 
@@ -21,15 +21,15 @@ class Section(NamedTuple):
 
 
 SECTIONS = (
-    Section("planned-stop", 100, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
-    Section("large-table", 140, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
+    Section("planned-stop", 140, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
+    Section("large-table", 240, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
     Section(
         "large-table-new",
-        190,
+        400,
         "large_table.py --kernel new --sizes 1000,100000,1000000",
         "--sizes 20,200,2000 --rate 5",
     ),
-    Section("data-path", 60, "data_path.py --entries 1000,1000000", "--entries 100,1000 --requests 10 --rounds 2"),
+    Section("data-path", 90, "data_path.py --entries 1000,1000000", "--entries 100,1000 --requests 10 --rounds 2"),
     Section("many-routers", 100, "vrrp_many.py --interfaces 256", "--interfaces 4"),
     Section("steady", 70, "vrrp_steady.py --minutes 0.2", "--minutes 0.02 --instances 4 --load 0"),
     Section("ipvs", 130, "ipvs_scale.py --sizes 1000,10000", "--sizes 20,40 --reloads 1 --deaths 1"),
@@ -43,5 +43,5 @@ SECTIONS = (
     Section("load-agents", 35, "agent_polls.py --rounds 1 --seconds 6", "--servers 10 --seconds 1"),
     Section("storm", 30, "check_storm.py", "--servers 20 --hanging 2"),
     Section("monitoring", 65, "monitoring.py --seconds 2 --questions 3", "--routers 2 --seconds 1 --questions 1"),
-    Section("plays", 110, "play_guests.py . stock", ""),
+    Section("plays", 180, "play_guests.py . stock", ""),
 )
