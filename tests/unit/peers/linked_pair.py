@@ -7,12 +7,14 @@ from __future__ import annotations
 import io
 import socket
 from socket import AF_INET
-from typing import Any, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
-from lvs_agent.loop import Loop
+
+if TYPE_CHECKING:
+    from lvs_agent.loop import Loop
 
 HEAD = "Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires PEName PEData\n"
 KEY = b"k" * 32
