@@ -6,7 +6,7 @@
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
 
-- name: Look at the directors
+- name: Inspect the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
   gather_facts: false
   max_fail_percentage: 0
@@ -14,7 +14,7 @@
   tasks:
     - name: Read the revisions of the director
       lvs.cluster.director_info:
-      register: director_looked
+      register: director_inspection
 
 - name: End the change of an interrupted play
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_plan(groups, 'pending') }}"
@@ -27,12 +27,12 @@
       lvs.cluster.director_commit:
         state: settled
         change:
-          token: "{{ director_looked.token }}"
+          token: "{{ director_inspection.token }}"
           release: "{{ hostvars | lvs.cluster.change_plan(groups, 'release', inventory_hostname) }}"
 
     - name: Read the revisions of the director
       lvs.cluster.director_info:
-      register: director_looked
+      register: director_inspection
 
 - name: Begin the change
   ansible.builtin.import_playbook: plays/begin.yml
@@ -57,13 +57,13 @@
         - name: Record the result
           ansible.builtin.set_fact:
             lvs_turn:
-              token: "{{ director_looked.token }}"
+              token: "{{ director_inspection.token }}"
               standing: "{{ director_committed.standing | default(none) }}"
       rescue:
         - name: Record the rejection
           ansible.builtin.set_fact:
             lvs_turn:
-              token: "{{ director_looked.token }}"
+              token: "{{ director_inspection.token }}"
               standing: "{{ director_committed.standing | default(none) }}"
               rejection: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
 

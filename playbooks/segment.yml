@@ -90,7 +90,7 @@
           %}{{ '; not checked: the path of the clients on ' ~ segment_unchecked if segment_unchecked }}
         fail_msg: >-
           {% for finding in segment_judged.findings %}{{ finding.code }}{{ ' on ' ~ finding.host if finding.host }}:
-          {{ finding.what }}. Mend: {{ finding.mend }}. {% endfor %}{% for finding in segment_bypasses
-          %}route-back on {{ finding.host }}: {{ finding.cause }}. Mend: {{ finding.remedy }}. {% endfor
+          {{ finding.what }}. Fix: {{ finding.mend }}. {% endfor %}{% for finding in segment_bypasses
+          %}route-back on {{ finding.host }}: {{ finding.cause }}. Fix: {{ finding.remedy }}. {% endfor
           %}{{ 'nothing is wrong' if not segment_judged.findings + segment_bypasses }}
       run_once: true

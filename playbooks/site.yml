@@ -23,13 +23,13 @@
 - name: Check the hosts before any of them changes
   ansible.builtin.import_playbook: plays/preflight.yml
 
-- name: Look at the directors
+- name: Inspect the directors
   hosts: "{{ hostvars[groups['all'][0]].lvs_directors_group | default('directors') }}"
   gather_facts: false
   max_fail_percentage: 0
   tags: always
   tasks:
-    - name: Look at the director
+    - name: Inspect the director
       ansible.builtin.import_tasks: tasks/look.yml
 
 - name: End the change of an interrupted play
@@ -43,11 +43,11 @@
       lvs.cluster.director_commit:
         state: settled
         change:
-          token: "{{ director_looked.token }}"
+          token: "{{ director_inspection.token }}"
           release: "{{ hostvars | lvs.cluster.change_plan(groups, 'release', inventory_hostname) }}"
           wanted: "{{ hostvars | lvs.cluster.change_plan(groups, 'wanted', inventory_hostname) }}"
 
-    - name: Look at the director
+    - name: Inspect the director
       ansible.builtin.import_tasks: tasks/look.yml
 
 - name: Begin the change
@@ -85,13 +85,13 @@
         - name: Record the result
           ansible.builtin.set_fact:
             lvs_turn:
-              token: "{{ director_looked.token }}"
+              token: "{{ director_inspection.token }}"
               standing: "{{ director_committed.standing | default(none) }}"
       rescue:
         - name: Record the rejection
           ansible.builtin.set_fact:
             lvs_turn:
-              token: "{{ director_looked.token }}"
+              token: "{{ director_inspection.token }}"
               standing: "{{ director_committed.standing | default(none) }}"
               rejection: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
 

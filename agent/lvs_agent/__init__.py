@@ -9,7 +9,7 @@ processes that the file needs. `parent/children.py` declares them:
     checker   health checks, pools, and the kernel's IPVS table (`checker_process/kernel_table_io.py` writes it)
     bfd       BFD sessions that no virtual router tracks
     peers     the link to the other directors
-    segment   looks who else has the virtual addresses
+    segment   checks who else has the virtual addresses
     snmp      reports to snmpd          dbus      reports to the system bus
 
 A start: the parent claims what an earlier agent's children still serve, reads and plans the file, opens the control

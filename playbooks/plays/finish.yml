@@ -12,7 +12,7 @@
       lvs.cluster.director_commit:
         state: settled
         change:
-          token: "{{ director_looked.token }}"
+          token: "{{ director_inspection.token }}"
           release: "{{ hostvars | lvs.cluster.change_plan(groups, 'release', inventory_hostname) }}"
       register: lvs_settled
 
@@ -47,7 +47,7 @@
       lvs.cluster.director_commit:
         state: settled
         change:
-          token: "{{ director_looked.token }}"
+          token: "{{ director_inspection.token }}"
           release: "{{ hostvars | lvs.cluster.change_plan(groups, 'release', inventory_hostname) }}"
       register: lvs_final
 

@@ -11,11 +11,11 @@
   vars:
     health_advice: "{{ hostvars | lvs.cluster.change_plan(groups, 'advice') }}"
     health_earlier: >-
-      {{ health_probed.report if director_looked is undefined and real_server_settled is defined
+      {{ health_probed.report if director_inspection is undefined and real_server_settled is defined
       and not real_server_settled.changed else {} }}
     health_changed: >-
       {% set hosts = ansible_play_hosts | map('extract', hostvars) | list
-      %}{{ hosts | selectattr('director_looked.settled', 'defined') | rejectattr('director_looked.settled') | list | length
+      %}{{ hosts | selectattr('director_inspection.settled', 'defined') | rejectattr('director_inspection.settled') | list | length
       + hosts | selectattr('real_server_settled.changed', 'defined') | selectattr('real_server_settled.changed') | list | length
       + health_preflight.pending | default([]) | length > 0 }}
   tasks:

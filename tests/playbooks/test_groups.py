@@ -58,7 +58,7 @@ def test_site_ends_before_any_host_is_asked(tmp_path, directors, variables, word
     status, said = run(tmp_path, FOLDER / "site.yml", directors, **variables)
     assert status != 0
     assert words in said
-    assert "Look at the directors" not in said
+    assert "Inspect the directors" not in said
 
 
 def test_other_playbooks_fail_without_directors(tmp_path):

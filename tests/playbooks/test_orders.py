@@ -80,7 +80,7 @@ def test_site_changes_last_who_holds_addresses_and_else_who_will(tmp_path):
     turns = next(one for one in SITE if "'turns'" in one.get("hosts", ""))
     say = {"ansible.builtin.debug": {"msg": "turn of {{ inventory_hostname }}"}}
     hosts = {
-        host: {"director_looked": looked(words, host), "site_check": known(), "lvs_cluster_name": name}
+        host: {"director_inspection": looked(words, host), "site_check": known(), "lvs_cluster_name": name}
         for name, of in {**CLUSTERS, "leaving": LEAVING}.items()
         for host, words in of.items()
     }
@@ -98,7 +98,10 @@ def test_site_takes_from_real_servers_what_no_director_can_send(tmp_path, played
     kept = {"real_server_settled": {"kept": ["address 192.0.2.80/32 lo"]}}
     real = {"r1": kept, "r2": {**kept, "real_server_state": "absent"}, "r3": {"real_server_settled": {"kept": []}}}
     directors = {
-        host: {"director_looked": looked(""), "lvs_turn": {"token": "t" if host in played else "of an earlier play"}}
+        host: {
+            "director_inspection": looked(""),
+            "lvs_turn": {"token": "t" if host in played else "of an earlier play"},
+        }
         for host in ("d1", "d2")
     }
     finish = yaml.safe_load((ROOT / "playbooks/plays/finish.yml").read_text())

@@ -67,7 +67,7 @@ def read(source: Source) -> Block:
     root = Block("", "", 1)
     open_blocks = [root]
     if any(line.endswith("\r") for line in source.lines):
-        remedy = "look which file piranha really ran by: cut the carriage returns, then convert it"
+        remedy = "check which file piranha really used; remove the carriage returns, then convert it"
         raise source.refuse(1, "piranha reads the first line only of a file with Windows' line ends", remedy)
     for at, line in enumerate(source.lines, 1):
         text = line.strip()

@@ -56,12 +56,12 @@ Serve = Callable[[Request, Reply], None]
 """Called with a request and a function that it passes the answer to, at once or later."""
 
 
-def say(status: int, line: str, *headers: str) -> Response:
+def make_text_response(status: int, line: str, *headers: str) -> Response:
     """An answer of one line of text."""
     return Response(status, octets(f"{line}\n"), headers=headers)
 
 
-_BUSY = say(503, "too many others wait for their answers; try again")
+_BUSY = make_text_response(503, "too many others wait for their answers; try again")
 
 
 class _Client:
@@ -94,9 +94,9 @@ class _Client:
         self.asked = True
         self.listener.loop.watch(self.sock.fileno(), select.EPOLLHUP, self.ready)
         if len(words) != 3 or not words[2].startswith(b"HTTP/1."):
-            self.answer(say(400, "this is no request"))
+            self.answer(make_text_response(400, "this is no request"))
         elif words[0] not in (b"GET", b"HEAD"):
-            self.answer(say(405, "GET and HEAD only", "Allow: GET, HEAD"))
+            self.answer(make_text_response(405, "GET and HEAD only", "Allow: GET, HEAD"))
         else:
             self.wants_body = words[0] == b"GET"
             path, _mark, query = from_octets(words[1]).partition("?")
@@ -184,7 +184,7 @@ class Listener:
             return
         client = _Client(self, sock)
         if not self._is_allowed(peer[0]):
-            client.refuse(say(403, f"{_parse_peer(peer[0])} is not in metrics_allow"))
+            client.refuse(make_text_response(403, f"{_parse_peer(peer[0])} is not in metrics_allow"))
             return
         if len(self.clients) >= CLIENTS:
             silent = next((each for each in self.clients.values() if not each.asked), None)

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..text import octets
 from . import mastership_probe
-from .http_io import PROBE_PREFIX, Reply, Request, Response, say
+from .http_io import PROBE_PREFIX, Reply, Request, Response, make_text_response
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -86,7 +86,7 @@ def _guard(answers: Answers, request: Request) -> Response:
         return answers(request)
     except Exception as error:  # noqa: BLE001 - as above
         log.error("bug in the answer to %s: %r; please report it", request.path, error)
-        return say(500, "a bug in lvs-agent; its log has more")
+        return make_text_response(500, "a bug in lvs-agent; its log has more")
 
 
 class Routes:
@@ -120,9 +120,9 @@ class Routes:
         elif request.path.startswith(PROBE_PREFIX):
             self._probe.add(request, reply)
         elif not self._has_page:
-            reply(say(404, "there are /metrics and /master/NAME"))
+            reply(make_text_response(404, "there are /metrics and /master/NAME"))
         elif request.path not in ("/", "/status.json"):
-            reply(say(404, "there are /, /status.json, /metrics and /master/NAME"))
+            reply(make_text_response(404, "there are /, /status.json, /metrics and /master/NAME"))
         elif self._kept is not None:
             reply(_guard(self._kept, request))
         else:
@@ -171,6 +171,6 @@ class Routes:
 def _read_probe(status: Status) -> Answers:
     def answer(request: Request) -> Response:
         is_master, line = mastership_probe.judge(status, request.path[len(PROBE_PREFIX) :])
-        return say(200 if is_master else 503, line)
+        return make_text_response(200 if is_master else 503, line)
 
     return answer

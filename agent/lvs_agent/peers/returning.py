@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-LOOK = 3.0
+FIRST_ANSWER_TIMEOUT = 3.0
 """Seconds to wait for another director's first answer."""
 SILENCE = 3.0
 """Seconds without a message after which a director counts as gone."""
@@ -61,7 +61,7 @@ def takeover_blockers(
     serving = any(is_alive(peer, now) and peer.state.master for peer in peers.values())
     for name, peer in peers.items():
         if not is_alive(peer, now):
-            if now - since < LOOK:
+            if now - since < FIRST_ANSWER_TIMEOUT:
                 blockers.append(f"an answer from {name}")
         elif peer.state.master:
             if peer.state.services != here.services:

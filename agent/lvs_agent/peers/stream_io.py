@@ -239,7 +239,7 @@ class Listener:
             self.known[caller].remove(stream)
         if not stream.proved:
             self.refused += 1
-            log.debug("%s was shown out: %s", caller, why)
+            log.debug("the connection from %s is closed: %s", caller, why)
 
     def allow(self, addresses: Iterable[str]) -> list[Stream]:
         """Accept connections from exactly these addresses; close and return those from others."""

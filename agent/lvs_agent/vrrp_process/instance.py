@@ -391,9 +391,11 @@ class VirtualRouter:
         log.info(events.VRRP_STATE, self.plan.name, before.value, after.value, self.router.reason)
 
     def _log_limited(self, cause: str, text: str, now: float) -> None:
-        last, unsaid = self.complaints.get(cause, (-LOG_PERIOD, 0))
+        last, suppressed = self.complaints.get(cause, (-LOG_PERIOD, 0))
         if now - last < LOG_PERIOD:
-            self.complaints[cause] = (last, unsaid + 1)
+            self.complaints[cause] = (last, suppressed + 1)
             return
         self.complaints[cause] = (now, 0)
-        log.warning("(%s) %s: %s%s", self.plan.name, text, cause, f" ({unsaid} more unsaid)" if unsaid else "")
+        log.warning(
+            "(%s) %s: %s%s", self.plan.name, text, cause, f" ({suppressed} more suppressed)" if suppressed else ""
+        )

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Look at the directors
+- name: Inspect the directors
   hosts: d2
   gather_facts: false
   tasks:
@@ -12,7 +12,7 @@
       delay: 1
       changed_when: false
 
-- name: Look at the real servers
+- name: Inspect the real servers
   hosts: real_servers
   gather_facts: false
   tasks:

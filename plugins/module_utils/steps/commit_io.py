@@ -69,7 +69,7 @@ OPTIONS: Values = {
 }
 
 GUARD_TIMEOUT = 200.0
-"""Seconds over its times that the guard may take to end: looks, and orders to systemd, which waits 90 s for a stop."""
+"""Seconds over its times that the guard may take to end: checks, and calls of systemd, which waits 90 s for a stop."""
 
 
 def end_pending(task: Task) -> list[str]:
@@ -91,7 +91,7 @@ def mask(data: bytes | None) -> str:
     return octets(output.masked(from_octets(data or b""), output.READS)).hex()
 
 
-def look_step(task: Task) -> Values:
+def inspect_step(task: Task) -> Values:
     """Return what the change would do, so that the action plugin can show it and decide how to watch it."""
     end_pending(task)
     return preview_change(task, DirectorState(install_io.run_tool, task.options["path"]))
@@ -231,7 +231,7 @@ def forget(task: Task) -> Values:
     return {"changed": bool(there), "diff": diff}
 
 
-STEPS = {"look": look_step, "apply": apply_step, "absent": forget, "settled": settle}
+STEPS = {"look": inspect_step, "apply": apply_step, "absent": forget, "settled": settle}
 
 
 def run(task: Task) -> Values:

@@ -24,7 +24,7 @@ NOBODY = ["ungrouped", "!ungrouped"]
 
 def read_director(variables: Variables, host: str, cluster: str) -> Director:
     """A director from its variables. Results of an earlier playbook in the same run have another token."""
-    state = variables.get("director_looked") or {}
+    state = variables.get("director_inspection") or {}
     if not state.get("standing"):
         return Director(cluster)
     results = {name: variables.get(f"lvs_{name}") or {} for name in ("turn", "settled", "reverted", "final")}
@@ -62,7 +62,7 @@ class Plan:
     def __init__(self, known: inventory.Inventory) -> None:
         self._known = known
         hosts = known.every_director()
-        states = [known.variables(host).get("director_looked") or {} for host in hosts]
+        states = [known.variables(host).get("director_inspection") or {} for host in hosts]
         self._progress = Progress(
             {host: read_director(known.variables(host), host, known.cluster_name(host)) for host in hosts},
             is_rollback=any(one.get("standing") and "settled" not in one for one in states),
@@ -107,7 +107,7 @@ class Plan:
         return [host for host in self._progress.plan_turns() if self._read_state(host).get("lacks_version")] or NOBODY
 
     def _read_state(self, host: str) -> Variables:
-        return self._known.variables(host).get("director_looked") or {}
+        return self._known.variables(host).get("director_inspection") or {}
 
     def turn(self, host: str) -> dict[str, Any]:
         """The option `change` of director_commit for this director's turn."""
@@ -117,7 +117,7 @@ class Plan:
         cluster = self._known.cluster_name(host)
         servers = variables["site_check"]["real_servers"]
         own = {name: [one for one in memberships if one["name"] == cluster] for name, memberships in servers.items()}
-        revision = variables["director_looked"].get("revision", "")
+        revision = variables["director_inspection"].get("revision", "")
         has_version = bool(
             self._read_state(host).get("lacks_version") and variables.get("lvs_unpacked", {}).get("version")
         )
@@ -155,7 +155,7 @@ class Plan:
             host
             for host in known.every_director()
             if host in (known.variables(host).get("site_check") or {}).get("local_nodes", ())
-            or (known.variables(host).get("director_looked") or {}).get("director", {}).get("real_server_of")
+            or (known.variables(host).get("director_inspection") or {}).get("director", {}).get("real_server_of")
             or self._is_absent(host)
         ]
         return [*known.groups.get(known.real_servers_group, ()), *local] or NOBODY

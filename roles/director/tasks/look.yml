@@ -18,4 +18,4 @@
     firewall: "{{ director_firewall }}"
     service_manager: "{{ director_service_manager }}"
     scripts: "{{ director_scripts }}"
-  register: director_looked
+  register: director_inspection

@@ -7,7 +7,7 @@
   loop_control:
     loop_var: director_step
   vars:
-    director_differs: "{{ director_looked.differs if director_change is defined else ['agent', 'announce'] }}"
+    director_differs: "{{ director_inspection.differs if director_change is defined else ['agent', 'announce'] }}"
     director_steps:
       keepalived: "{{ director_engine == 'keepalived' and 'agent' in director_differs }}"
       install: "{{ director_service_manager != 'systemd' }}"

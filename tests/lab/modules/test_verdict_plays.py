@@ -64,7 +64,7 @@ def test_check_mode_stops_at_an_interface_that_the_host_lacks(director, tmp_path
     status, output = play(director, tmp_path, PLAYBOOKS / "site.yml", "--check", interface="ens3")
     assert status == 2
     assert "d1: error[no-such-interface]: this host has no interface ens3" in output, output
-    assert "Look at the directors" not in output
+    assert "Inspect the directors" not in output
     assert "Gather the facts" not in output
 
 

@@ -138,7 +138,7 @@ def test_another_revision_is_noticed_and_an_unknown_one_is_not(pair) -> None:
 
 
 def test_nobody_there_is_not_waited_for(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lvs_agent.peers.returning.LOOK", 0.3)
+    monkeypatch.setattr("lvs_agent.peers.returning.FIRST_ANSWER_TIMEOUT", 0.3)
     loop, _serves, (returns, told, _kernel, other) = pair(0)
     returns.configure(other)
     returns.on_returning()
@@ -146,7 +146,7 @@ def test_nobody_there_is_not_waited_for(pair: Callable[..., Any], monkeypatch: p
 
 
 def test_another_key_is_nobody(pair: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lvs_agent.peers.returning.LOOK", 1.0)
+    monkeypatch.setattr("lvs_agent.peers.returning.FIRST_ANSWER_TIMEOUT", 1.0)
     loop, (serves, _told, _kernel, plan), (returns, told, _other, other) = pair(5, keys=(KEY, b"x" * 32))
     serves.on_states({"VI_1": "MASTER"})
     serves.configure(plan)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.peers.returning import LOOK, SILENCE, Peer, PeerState, takeover_blockers, wanted
+from lvs_agent.peers.returning import FIRST_ANSWER_TIMEOUT, SILENCE, Peer, PeerState, takeover_blockers, wanted
 
 HERE = PeerState(settled=True, services="s", syncid=7, returning=True)
 SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
@@ -16,8 +16,8 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
     ("here", "peer", "now", "expected"),
     [
         # nobody there, keepalived, an older agent: looked for, then as if there was no link
-        (HERE, Peer(), LOOK - 0.1, ("an answer from d2",)),
-        (HERE, Peer(), LOOK, ()),
+        (HERE, Peer(), FIRST_ANSWER_TIMEOUT - 0.1, ("an answer from d2",)),
+        (HERE, Peer(), FIRST_ANSWER_TIMEOUT, ()),
         (HERE, Peer(SERVES, heard=1.0), 1.0 + SILENCE, ()),
         # one that serves
         (HERE, Peer(SERVES, 1.0), 1.0, ("the connections of d2",)),

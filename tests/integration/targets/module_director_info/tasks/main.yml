@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A host on which no engine runs: the modules that look say so.
-- name: Look at the director
+- name: Inspect the director
   lvs.cluster.director_info:
   register: director_info_seen
 
