@@ -6,7 +6,7 @@
     engine: "{{ director_engine }}"
     host:
       scripts: "{{ director_scripts }}"
-      modules: "{{ director_kernel_modules | default(none) }}"
+      modules: "{{ director_kernel_modules | default(omit) }}"
       sysctls: "{{ director_sysctls }}"
       conn_tab_bits: "{{ director_conn_tab_bits | default(omit) }}"
       firewall: "{{ director_firewall }}"
