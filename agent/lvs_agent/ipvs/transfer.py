@@ -104,7 +104,7 @@ def records(connections: Iterable[Connection], ways: Ways) -> Iterator[sync.Reco
             one.destination,
             one.destination_port,
             flags,
-            0 if not one.client_port else _STATES.get((one.protocol, one.state), 0),
+            int(one.state == "ASSURED") if not one.client_port else _STATES.get((one.protocol, one.state), 0),
             way.mark,
             one.expires + 1,
             pe_name=one.pe_name,

@@ -55,6 +55,8 @@ class ChildKind:
     """The types of other children's messages that it gets. It gets the facts among them before it starts, too."""
     states_as: Callable[[Mapping[str, str]], Fact] | None = None
     """Makes a fact for other children of its states."""
+    stop_message: Message | None = None
+    """What others wait for from it during a stop. They get it from the parent if this child does not run any more."""
     advertises: bool = False
     """It holds the virtual addresses: it says Prepared and waits for Begin, and its addresses are removed if it ends
     badly."""

@@ -298,6 +298,9 @@ class Parent:
     def _reap(self) -> None:
         self.supervisor.reap()
         if self.stopping:
+            for child in self.children.values():
+                if child.kind.stop_message is not None and not child.pid:
+                    self.supervisor.pass_on(child.kind.stop_message)
             observers.stop_if_alone(self.children.values())
             if not any(child.pid for child in self.children.values()):
                 self.loop.stop()

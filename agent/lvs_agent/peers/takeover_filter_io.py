@@ -31,13 +31,13 @@ class Rules:
         """The programs that may have set rules."""
         self._failing: set[str] = set()
         """The programs that refused the rules while another one worked."""
-        self._warned = False
+        self._is_set = self._warned = False
 
     def set(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
         """Set the rules, and return whether that worked. If not, log once that young connections may break."""
         # a renewal leaves no moment without rules: nft replaces them in one transaction, and iptables' do not expire
         if self._by != ("nft",) or not wanted.addresses:
-            if self._by and wanted == self._wanted and not self._warned:
+            if self._is_set and wanted == self._wanted:
                 return True
             self.remove()
         self._wanted = wanted
@@ -46,7 +46,7 @@ class Rules:
             self._failing.clear()
             if not self._warned:
                 log.warning("neither nft nor iptables works here: connections that began in this moment may break")
-        self._warned = not worked
+        self._is_set, self._warned = worked, not worked
         return worked
 
     def _set_by_iptables(self, wanted: TakeoverFilter | PartitionGuard) -> bool:
@@ -66,6 +66,7 @@ class Rules:
 
     def remove(self) -> bool:
         """Remove the rules. Return False if a program took too long, so that some may be left."""
+        self._is_set = False
         if self._wanted is not None:
             self._by = tuple(program for program in self._by if _remove(program, self._wanted) is None)
         return not self._by

@@ -11,6 +11,7 @@ from __future__ import annotations
 import gc
 import logging
 import os
+import signal
 import time
 from collections.abc import Mapping
 from dataclasses import replace
@@ -34,7 +35,7 @@ from ..system import open_files_io
 from ..system.title_io import rename
 from . import problems, status
 from .leftovers_io import remove_objects
-from .planned_stop import hand_over
+from .planned_stop import PlannedStop
 from .routers import Routers
 from .shared_addresses import PlainService, SharedAddresses
 
@@ -75,11 +76,11 @@ def run(
     shared = SharedAddresses(loop, routers.routers, line, PlainService(routers.netlink, routers.pacer.announcer))
 
     stays = [keep]
-    progress: set[messages.Message] = set()
+    handover = PlannedStop(routers)
 
     def on_stop(message: messages.Stop) -> None:
         stays.append(message.keep)
-        progress.clear()  # of a peers process that has ended earlier
+        handover.on_stop()
 
     def begin(message: messages.Begin) -> None:
         routers.begin(handed=message.after_another)
@@ -98,8 +99,8 @@ def run(
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
             messages.Stop: on_stop,
-            messages.MayYield: progress.add,
-            messages.HandedOver: progress.add,
+            messages.MayYield: handover.on_progress,
+            messages.HandedOver: handover.on_progress,
             messages.Returned: lambda message: routers.returning.returned(
                 switch=message.switch, held_back=message.held_back
             ),
@@ -115,6 +116,7 @@ def run(
         problems=lambda: [*problems.find(routers), *routers.last_resort.list_problems()],
         without_parent=handover_file.make_orphan_handler(loop, channel.handover_path),
     )
+    loop.on_signal(signal.SIGTERM, handover.on_terminated)
     routers.start(plan, resume, plan.process.after_boot - time.clock_gettime(time.CLOCK_BOOTTIME))
     Supervision(loop, scripts, report_overdue)
     shared.configure(plan_shares.plan(document))
@@ -124,7 +126,7 @@ def run(
     channel.send(messages.Prepared())  # Begin follows when the previous process has ended and the IPVS table is set
     loop.run()  # an exception ends the process; the next one finds all addresses still set
     if not stays[-1]:
-        hand_over(routers, lambda: messages.MayYield() in progress, lambda: messages.HandedOver() in progress)
+        handover.run()
     routers.stop(keep=stays[-1])
     if not stays[-1]:
         shared.close()

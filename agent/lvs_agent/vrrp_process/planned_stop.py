@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Callable
 
+from ..ipc import messages
 from ..peers.takeover import STOP_FETCH_TIMEOUT, STOP_TIMEOUT
 from ..vrrp.planned import GRACE_INTERVALS
 from ..vrrp.router import OWNER, State
@@ -14,26 +15,51 @@ if TYPE_CHECKING:
     from .routers import Routers
 
 
-def hand_over(routers: Routers, may_yield: Callable[[], bool], is_handed_over: Callable[[], bool]) -> None:
-    """Run the loop until the masters have yielded, or no backup can be expected any more. Routers with active_active
-    have no addresses here: the peers process gives their clients away.
+class PlannedStop:
+    """Only a stop that the parent orders hands over. Otherwise nothing keeps the IPVS table and the link meanwhile."""
 
-    may_yield, is_handed_over: whether the peers process has sent MayYield and HandedOver.
-    """
-    loop = routers.loop
+    def __init__(self, routers: Routers) -> None:
+        self._routers = routers
+        self._is_ordered = self._is_terminated = False
+        self._progress: set[messages.Message] = set()
 
-    def find_masters() -> dict[str, float]:
+    def on_stop(self) -> None:
+        """The parent has ordered the stop."""
+        self._is_ordered = True
+        self._progress.clear()  # of a peers process that has ended earlier
+
+    def on_progress(self, message: messages.Message) -> None:
+        """Take MayYield or HandedOver."""
+        self._progress.add(message)
+
+    def on_terminated(self) -> None:
+        """SIGTERM came to this process, and so perhaps to the checker: stop at once, as keepalived does."""
+        self._is_terminated = True
+        self._routers.loop.stop()
+
+    def run(self) -> None:
+        """Run the loop until the masters have yielded, or no backup can be expected any more. Routers with
+        active_active have no addresses here: the peers process gives their clients away.
+        """
+        if not (self._is_ordered and self._routers.returning.wait and self._find_masters()):
+            return
+        self._wait(lambda: bool(self._progress) or not self._find_masters(), STOP_FETCH_TIMEOUT)
+        if self._is_terminated:
+            return
+        masters = self._find_masters()
+        self._routers.returning.yield_for_stop(masters)
+        timeout = min(GRACE_INTERVALS * max(masters.values(), default=0.0), STOP_TIMEOUT)
+        if self._wait(lambda: masters.keys().isdisjoint(self._find_masters()), timeout):
+            # the IPVS table goes when this process ends
+            self._wait(lambda: messages.HandedOver() in self._progress, STOP_FETCH_TIMEOUT)
+
+    def _wait(self, condition: Callable[[], bool], timeout: float) -> bool:
+        return self._routers.loop.run_until(lambda: self._is_terminated or condition(), timeout)
+
+    def _find_masters(self) -> dict[str, float]:
+        """By name, the advert interval of each master that can yield."""
         return {
             name: one.router.settings.advert_int
-            for name, one in routers.routers.items()
+            for name, one in self._routers.routers.items()
             if one.router.state is State.MASTER and one.router.settings.priority != OWNER and one.plan.addresses
         }
-
-    if not find_masters() or not routers.returning.wait:
-        return
-    loop.run_until(lambda: may_yield() or is_handed_over() or not find_masters(), STOP_FETCH_TIMEOUT)
-    masters = find_masters()
-    routers.returning.yield_for_stop(masters)
-    timeout = min(GRACE_INTERVALS * max(masters.values(), default=0.0), STOP_TIMEOUT)
-    if loop.run_until(lambda: masters.keys().isdisjoint(find_masters()), timeout):
-        loop.run_until(is_handed_over, STOP_FETCH_TIMEOUT)  # the IPVS table goes when this process ends

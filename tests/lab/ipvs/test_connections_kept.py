@@ -9,6 +9,8 @@ The director that returns knows nothing: it takes the address when the other one
 from __future__ import annotations
 
 import contextlib
+import os
+import signal
 import subprocess
 
 import pytest
@@ -73,3 +75,14 @@ def test_connections_that_only_the_link_carries_survive_a_stop(lab: Lab):
             assert wait(lambda: d1.program.poll() == 0, 20) is not None
             await_holder(lab, d2)
             assert downloads.find_broken() == {}
+
+
+def test_a_signal_to_all_processes_gives_the_address_up_at_once(lab: Lab):
+    """The checker removes the table, so a master that served on would refuse its clients."""
+    with lab.pair("DR", "agent") as (d1, d2):
+        assert wait(lambda: "are here" in d2.log(), 30, 0.2) is not None
+        processes = d1.status()["processes"]
+        for pid in (*(processes[name]["pid"] for name in ("vrrp", "peers", "checker")), d1.program.pid):
+            os.kill(pid, signal.SIGTERM)
+        assert wait(lambda: d1.program.poll() == 0 and d2.has(VIP), 20) is not None
+        assert "MASTER -> INIT: shutdown" in d1.log()

@@ -95,3 +95,18 @@ def test_a_renewal_leaves_no_moment_without_rules(monkeypatch: pytest.MonkeyPatc
         ran.clear()
         assert rules.set(wanted)
         assert set(ran) == expected
+
+
+def test_rules_are_set_again_after_a_removal_that_took_too_long(monkeypatch: pytest.MonkeyPatch) -> None:
+    ran = []
+
+    def run(words, text=""):
+        ran.append(text)
+        return words[0] != "nft" and ("-A" in text.split() or None)
+
+    monkeypatch.setattr(takeover_filter_io, "_run", run)
+    rules, wanted = takeover_filter_io.Rules(), TakeoverFilter(("192.0.2.80",))
+    assert rules.set(wanted)
+    assert not rules.remove()
+    assert rules.set(wanted)
+    assert ran.count(wanted.iptables(wide=False)) == 2
