@@ -22,10 +22,10 @@ class Section(NamedTuple):
 
 SECTIONS = (
     Section("planned-stop", 140, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
-    Section("large-table", 240, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
+    Section("large-table", 280, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
     Section(
         "large-table-new",
-        400,
+        230,
         "large_table.py --kernel new --sizes 1000,100000,1000000",
         "--sizes 20,200,2000 --rate 5",
     ),
@@ -33,8 +33,8 @@ SECTIONS = (
     Section("many-routers", 100, "vrrp_many.py --interfaces 256", "--interfaces 4"),
     Section("steady", 70, "vrrp_steady.py --minutes 0.2", "--minutes 0.02 --instances 4 --load 0"),
     Section("ipvs", 130, "ipvs_scale.py --sizes 1000,10000", "--sizes 20,40 --reloads 1 --deaths 1"),
-    Section("memory", 80, "memory_total.py --sizes 0,100,1000,10000", "--sizes 0,100"),
-    Section("failover", 130, "vrrp_failover.py --rounds 1", "--only v3-0.1 --times 1"),
+    Section("memory", 100, "memory_total.py --sizes 0,100,1000,10000", "--sizes 0,100"),
+    Section("failover", 170, "vrrp_failover.py --rounds 1", "--only v3-0.1 --times 1"),
     Section("takeover", 55, "vrrp_takeover.py --rounds 1 --times 4", "--times 1 --vips 2"),
     Section("checks", 35, "checks_tcp.py --servers 5000 --seconds 5 --rounds 1", "--servers 100 --seconds 2"),
     Section("shared-checks", 40, "checks_shared.py --seconds 5 --rounds 1", "--services 2 --seconds 1"),
