@@ -95,6 +95,9 @@
               standing: "{{ director_committed.standing | default(none) }}"
               rejection: "{{ ansible_failed_result.msg | default(ansible_failed_task.name, true) }}"
 
+        - name: Keep the director in the later plays # ansible-core 2.16 would count it as failed
+          ansible.builtin.meta: clear_host_errors
+
         - name: Change no further director
           ansible.builtin.meta: end_play
 

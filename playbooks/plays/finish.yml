@@ -33,6 +33,9 @@
             confirm_within: "{{ director_confirm_within | default(omit) }}"
           register: lvs_reverted
       rescue:
+        - name: Keep the director in the later plays # ansible-core 2.16 would count it as failed
+          ansible.builtin.meta: clear_host_errors
+
         - name: Revert no further director
           ansible.builtin.meta: end_play
 
