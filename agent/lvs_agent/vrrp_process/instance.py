@@ -396,6 +396,5 @@ class VirtualRouter:
             self.complaints[cause] = (last, suppressed + 1)
             return
         self.complaints[cause] = (now, 0)
-        log.warning(
-            "(%s) %s: %s%s", self.plan.name, text, cause, f" ({suppressed} more suppressed)" if suppressed else ""
-        )
+        suffix = f" ({suppressed} more suppressed)" if suppressed else ""
+        log.warning("(%s) %s: %s%s", self.plan.name, text, cause, suffix)
