@@ -43,15 +43,15 @@ def _server(text: str) -> tuple[str, int | None]:
         raise vol.Invalid(str(error)) from None
 
 
-# Unknown keys come from a newer command line and are ignored.
+# A query ignores unknown keys, which may come from a newer command line. A change refuses them: without the mistyped
+# `names` or `dry_run`, it would do more than was asked.
 _MASTERSHIP = vol.Schema(
     {
         vol.Optional("names", default=list): vol.All(
             [str], msg="names is a list of vrrp_instance and vrrp_sync_group names; without it all are meant"
         ),
         vol.Optional("seconds", default=DEFAULT_SECONDS): _duration("seconds"),
-    },
-    extra=vol.REMOVE_EXTRA,
+    }
 )
 _DRAIN_LIMITS = {
     "deadline": _duration("deadline"),
@@ -60,7 +60,7 @@ _DRAIN_LIMITS = {
     ),
 }
 _SERVER = vol.All(vol.All(str, msg=_SERVER_FORM), _server)
-_DRAIN = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
+_DRAIN = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRAIN_LIMITS})
 _DRAINS = vol.Schema({"server": _SERVER, **_DRAIN_LIMITS}, extra=vol.REMOVE_EXTRA)
 _WEIGHT_FORM = f"weight is a number from 1 to {MAX_WEIGHT}; to send a server no connections, drain it"
 _WEIGHT = vol.Schema(
@@ -70,14 +70,19 @@ _WEIGHT = vol.Schema(
             None, vol.All(int, _not_boolean, vol.Range(1, MAX_WEIGHT)), msg=_WEIGHT_FORM
         ),
         vol.Optional("dry_run", default=False): vol.All(bool, msg="dry_run is true or false"),
-    },
-    extra=vol.REMOVE_EXTRA,
+    }
 )
+_NO_KEYS = vol.Schema({})
 
 
 def _validate(schema: vol.Schema, request: Mapping[str, object]) -> Mapping[str, Any]:
     """The fields in their own types. A null for `server` or `deadline` is the same as none."""
     present = {key: value for key, value in request.items() if value is not None or key not in ("server", "deadline")}
+    present.pop("command", None)
+    keys = [str(key) for key in schema.schema]
+    unknown = [key for key in present if key not in keys]
+    if unknown and schema.extra == vol.PREVENT_EXTRA:
+        raise ValueError(f"unknown key {unknown[0]!r}; this command takes: {', '.join(keys) or 'no keys'}")
     try:
         fields: Mapping[str, Any] = schema(present)
     except vol.Invalid as error:
@@ -103,6 +108,11 @@ def _weight(request: Mapping[str, object]) -> Message:
     return "weight", ("weight", fields["server"], fields["weight"], fields["dry_run"])
 
 
+def _announce(kind: str, request: Mapping[str, object]) -> Message:
+    _validate(_NO_KEYS, request)
+    return "announce", (kind,)
+
+
 CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, object]], Message]]] = {
     "takeover": ("vrrp", functools.partial(_mastership, "takeover")),
     "standby": ("vrrp", functools.partial(_mastership, "standby")),
@@ -112,8 +122,8 @@ CHILDREN: dict[str, tuple[str, Callable[[Mapping[str, object]], Message]]] = {
     "drains": ("checker", functools.partial(_drain, "drains")),
     "weight": ("checker", _weight),
     "weights": ("checker", lambda _request: ("weight", ("weights", None, None, False))),
-    "announce": ("checker", lambda _request: ("announce", ("announce",))),
-    "withdraw": ("checker", lambda _request: ("announce", ("withdraw",))),
+    "announce": ("checker", functools.partial(_announce, "announce")),
+    "withdraw": ("checker", functools.partial(_announce, "withdraw")),
     "announced": ("checker", lambda _request: ("announce", ("announced",))),
 }
 """By command: the child that answers, and the reader for the request."""

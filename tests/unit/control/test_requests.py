@@ -62,7 +62,35 @@ def test_a_refused_drain_names_the_field_and_its_form(fields, message) -> None:
     assert str(refusal.value) == message
 
 
-def test_null_is_no_server_and_no_deadline_and_unknown_keys_are_ignored() -> None:
+@pytest.mark.parametrize(
+    ("request_", "message"),
+    [
+        ({"command": "standby", "name": "VI_1"}, "unknown key 'name'; this command takes: names, seconds"),
+        ({"command": "takeover", "for": 5}, "unknown key 'for'; this command takes: names, seconds"),
+        ({"command": "end", "name": "VI_1"}, "unknown key 'name'; this command takes: names, seconds"),
+        (
+            {"command": "drain", "server": "192.0.2.1", "port": 80},
+            "unknown key 'port'; this command takes: server, deadline, floor",
+        ),
+        (
+            {"command": "undrain", "sever": "192.0.2.1"},
+            "unknown key 'sever'; this command takes: server, deadline, floor",
+        ),
+        (
+            {"command": "weight", "server": "192.0.2.1", "weight": 5, "dryrun": True},
+            "unknown key 'dryrun'; this command takes: server, weight, dry_run",
+        ),
+        ({"command": "withdraw", "address": "192.0.2.80"}, "unknown key 'address'; this command takes: no keys"),
+        ({"command": "announce", "address": "192.0.2.80"}, "unknown key 'address'; this command takes: no keys"),
+    ],
+)
+def test_a_change_with_an_unknown_key_is_refused(request_, message) -> None:
+    with pytest.raises(ValueError) as refusal:
+        requests.CHILDREN[request_["command"]][1](request_)
+    assert str(refusal.value) == message
+
+
+def test_null_is_no_server_and_no_deadline_and_a_query_ignores_unknown_keys() -> None:
     request = {"command": "drains", "server": None, "deadline": None, "newer": 1}
     assert requests.CHILDREN["drains"][1](request) == ("drain", ("drains", "", None, None, 1))
 
