@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -20,9 +21,20 @@ def test_it():
     open("ran", "w").close()
     assert again, "the first failure"
 """
+WAITS = """
+import os, time, pytest
+@pytest.fixture
+def resource():
+    yield
+    time.sleep(0.5)
+    open("released", "w").close()
+def test_it(resource):
+    os.write(os.open("started", os.O_WRONLY), b"yes")
+    time.sleep(120)
+"""
 
 
-def run_tests(folder, file, text):
+def make_checkout(folder, file, text):
     (folder / "tools").mkdir()
     for name in ("run-tests", "results.py", "low-priority"):
         shutil.copy(TOOLS / name, folder / "tools")
@@ -37,7 +49,11 @@ def run_tests(folder, file, text):
     for name, content in files.items():
         (folder / "tests" / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / "tests" / name).write_text(content)
-    command = [sys.executable, "tools/run-tests", "unit", "unit39", "lab"]
+
+
+def run_tests(folder, file, text, parts=("unit", "unit39", "lab")):
+    make_checkout(folder, file, text)
+    command = [sys.executable, "tools/run-tests", *parts]
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 
 
@@ -50,6 +66,32 @@ def test_a_lab_test_that_passes_alone_is_green_and_named(tmp_path):
         "flaky, to be fixed: tests.lab.test_d::test_it",
         "4 passed, 0 failed, 0 skipped",
     ]
+
+
+def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(tmp_path):
+    make_checkout(tmp_path, "unit/test_d.py", WAITS)
+    os.mkfifo(tmp_path / "started")
+    with subprocess.Popen(
+        [sys.executable, "tools/run-tests", "unit", "lab"],
+        cwd=tmp_path,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # noqa: PLW1509 - a background job ignores it
+    ) as runner:
+        assert (tmp_path / "started").read_text() == "yes"
+        runner.send_signal(signal.SIGINT)
+        status, is_released = runner.wait(), (tmp_path / "released").exists()
+        output = runner.stdout.read()
+    assert (status, is_released, output.splitlines()[-1]) == (130, True, "run-tests: interrupted")
+    assert "real kernels" not in output
+
+
+@pytest.mark.parametrize(("word", "status"), [("vrp", 1), ("--help", 0)])
+def test_the_parts_are_listed_for_a_wrong_name_and_as_help(tmp_path, word, status):
+    done = run_tests(tmp_path, "unit/test_d.py", "", [word])
+    assert done.returncode == status
+    assert "  vrrp         several routers on a segment\n" in done.stdout + done.stderr
 
 
 def test_simulations_run_at_a_low_priority(tmp_path):
