@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The laws of the house that a program can hold: what may be imported where, and what a file's name may not be."""
+"""The design rules that a program can check: what may be imported where, and what a file's name may not be."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ PROCESSES = {
 """Where the packages of single subjects meet: the command line, the processes, and what makes documents and plans."""
 SUBJECTS = sorted(p.name for p in AGENT.iterdir() if (p / "__init__.py").exists() and p.name not in PROCESSES)
 
-WORLDLY = {"socket", "time", "subprocess", "select", "selectors", "asyncio", "threading", "pyroute2", "scapy", "ssl"}
+IO_MODULES = {"socket", "time", "subprocess", "select", "selectors", "asyncio", "threading", "pyroute2", "scapy", "ssl"}
 """Modules that know a clock, a socket, a process or a loop."""
 IO_FILES = {
     "loop.py",
@@ -83,12 +83,12 @@ def test_logic_has_no_clock_socket_or_loop(path: pathlib.Path) -> None:
     found: list[str] = []
     for module, names, line in imports(path):
         top = module.split(".")[0]
-        if top not in WORLDLY:
+        if top not in IO_MODULES:
             continue
         if top == "socket" and names and all(name.startswith(CONSTANTS) for name in names):
             continue
         found.append(f"line {line}: {module} {' '.join(names)}")
-    assert not found
+    assert not found, "pass the time as an argument, or move this to a *_io.py file (docs/DESIGN.md, rule 3)"
 
 
 @pytest.mark.parametrize("package", SUBJECTS)
@@ -101,7 +101,7 @@ def test_packages_never_import_one_another(package: str) -> None:
                 continue
             others = set(parts[1:2]) | (set(names) if len(parts) == 1 else set())
             found += [f"{path.name}:{line}: {other}" for other in others & set(SUBJECTS) - {package, "system"}]
-    assert not found
+    assert not found, "two subjects meet in a process's package or in plan/ (docs/DESIGN.md, rule 3)"
 
 
 @pytest.mark.parametrize("package", SUBJECTS)
@@ -115,28 +115,51 @@ def test_packages_do_not_know_the_language(package: str) -> None:
     assert not found
 
 
-def imported_files(path: pathlib.Path) -> Iterator[pathlib.Path]:
-    """The project's files that a file imports, also for typing only or inside a function."""
+def source_path(module: str) -> pathlib.Path | None:
+    """Where a module of the project lies, without `.py`; None for any other module."""
+    if module.startswith(COLLECTION):
+        return ROOT.joinpath(*module[len(COLLECTION) :].split("."))
+    return AGENT.parent.joinpath(*module.split(".")) if module.partition(".")[0] == AGENT.name else None
+
+
+def imported_files(path: pathlib.Path) -> Iterator[tuple[pathlib.Path, int]]:
+    """(file, line) for the project's files that a file imports, also for typing only or inside a function."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-        if not isinstance(node, ast.ImportFrom):
-            continue
-        module = node.module or ""
-        if node.level:
-            place = path.parents[node.level - 1].joinpath(*module.split("."))
-        elif module.startswith(COLLECTION):
-            place = ROOT.joinpath(*module[len(COLLECTION) :].split("."))
+        if isinstance(node, ast.Import):
+            places = [(source_path(name.name), "__init__") for name in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            module = node.module or ""
+            place = path.parents[node.level - 1].joinpath(*module.split(".")) if node.level else source_path(module)
+            places = [(place, name.name) for name in node.names]
         else:
             continue
-        for name in node.names:
-            candidates = (place / f"{name.name}.py", place / name.name / "__init__.py", place.with_suffix(".py"))
-            yield next((each for each in candidates if each.exists()), place / "__init__.py")
+        for place, name in places:
+            if place is not None:
+                candidates = (place / f"{name}.py", place / name / "__init__.py", place.with_suffix(".py"))
+                yield next((each for each in candidates if each.exists()), place / "__init__.py"), node.lineno
+
+
+def describe_import(path: pathlib.Path, line: int, other: pathlib.Path) -> str:
+    return f"{path.relative_to(ROOT)}:{line} imports {other.relative_to(ROOT)}"
+
+
+def assert_no_circle(graph: dict[object, dict[object, str]]) -> None:
+    """graph: by importer and imported, the description of one such import."""
+    circle = []
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        circle = error.args[1][::-1]
+    if circle:
+        steps = [graph[one][other] for one, other in zip(circle, circle[1:])]
+        pytest.fail("\n".join(["a circle of imports (docs/DESIGN.md, rule 3); remove one:", *steps]), pytrace=False)
 
 
 def test_no_files_import_one_another_in_a_circle() -> None:
     files = [*AGENT.rglob("*.py"), *(ROOT / "plugins").rglob("*.py")]
-    graph = {path: set(imported_files(path)) for path in files}
-    assert graph[AGENT / "parent" / "daemon.py"] >= {AGENT / "loop.py", AGENT / "ipc" / "messages.py"}
-    graphlib.TopologicalSorter(graph).prepare()  # raises CycleError with the files
+    graph = {path: {to: describe_import(path, line, to) for to, line in imported_files(path)} for path in files}
+    assert set(graph[AGENT / "parent" / "daemon.py"]) >= {AGENT / "loop.py", AGENT / "ipc" / "messages.py"}
+    assert_no_circle(graph)
 
 
 def package_of(path: pathlib.Path, folder: pathlib.Path) -> str:
@@ -150,19 +173,21 @@ def package_of(path: pathlib.Path, folder: pathlib.Path) -> str:
     ids=lambda folder: str(folder.relative_to(ROOT)),
 )
 def test_no_packages_import_one_another_in_a_circle(folder: pathlib.Path) -> None:
-    graph: dict[str, set[str]] = {}
+    graph: dict[object, dict[object, str]] = {}
     for path in folder.rglob("*.py"):
-        others = {package_of(other, folder) for other in imported_files(path) if folder in other.parents}
-        graph.setdefault(package_of(path, folder), set()).update(others - {package_of(path, folder), "__init__.py"})
-    assert any(graph.values())
-    graphlib.TopologicalSorter(graph).prepare()  # raises CycleError with the packages
+        package = package_of(path, folder)
+        for other, line in imported_files(path):
+            if folder in other.parents and package_of(other, folder) not in (package, "__init__.py"):
+                graph.setdefault(package, {})[package_of(other, folder)] = describe_import(path, line, other)
+    assert graph
+    assert_no_circle(graph)
 
 
 def test_scapy_is_never_in_the_agent() -> None:
     assert not [path for path in AGENT.rglob("*.py") for module, _n, _l in imports(path) if module.startswith("scapy")]
 
 
-def test_no_room_without_a_subject() -> None:
+def test_no_file_has_a_name_without_a_subject() -> None:
     code = [*(ROOT / "agent").rglob("*.py"), *(ROOT / "plugins").rglob("*.py"), *(ROOT / "tests").rglob("*.py")]
     assert not [path for path in code if path.name in BANNED_NAMES]
 
