@@ -49,7 +49,7 @@ virtual_server 192.0.2.1 80 {
 }
 """
 NOT_LINUX = """\
-import ctypes, fcntl, os, select, signal, socket, sys, time
+import ctypes.util, fcntl, os, select, signal, socket, sys, time
 sys.platform = "darwin"
 for module, prefixes in {
     socket: ("AF_NETLINK", "AF_PACKET", "NETLINK_", "PACKET_", "SO_BINDTO", "SO_MARK", "SO_PEERCRED", "SO_PRIORITY",

@@ -93,9 +93,10 @@ def test_the_helper_outlives_the_signals_that_end_its_owner(scripts: Scripts) ->
     scripts.start(Job(("/bin/true",), ident="before"))
     assert results(scripts, 1) == [("before", 0)]
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGUSR1, signal.SIGUSR2):
+        # One at a time: the frames of five overflow the signal stack that the fork inherits from pytest's faulthandler.
         os.kill(scripts.pid, number)
-    scripts.start(Job(("/bin/true",), ident="after"))
-    assert results(scripts, 1) == [("after", 0)]
+        scripts.start(Job(("/bin/true",), ident=number.name))
+        assert results(scripts, 1) == [(number.name, 0)]
 
 
 def test_a_script_runs_as_its_user(scripts: Scripts, tmp_path: pathlib.Path) -> None:
