@@ -10,7 +10,7 @@ import json
 import os
 import pathlib
 import tempfile
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import yaml
 from ansible import constants
@@ -18,6 +18,9 @@ from ansible.errors import AnsibleError, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import plan as drill_plan
+
+if TYPE_CHECKING:
+    from ansible.parsing.dataloader import DataLoader
 
 ROLE = pathlib.Path(__file__).parents[2] / "roles" / "drill"
 SPEC: dict[str, dict[str, object]] = {
@@ -42,7 +45,7 @@ class ActionModule(ActionBase):
         # Ansible searches a relative path in the folder of the playbook, which is not where the user typed the command.
         path = os.path.abspath(args["path"])
         try:
-            content = inventory.plain(self._loader.load_from_file(path))
+            content = load(self._loader, path)
             known = drill_plan.Catalogue(
                 options,
                 inventory.plain(args["scenarios"]),
@@ -90,6 +93,24 @@ class ActionModule(ActionBase):
         except AnsiblePromptNoninteractive:
             return False
         return True
+
+
+def load(loader: DataLoader, path: str) -> object:
+    """The content of a plan's file. Raises AnsibleError, which for a syntax error has file, line and column."""
+    try:
+        return inventory.plain(loader.load_from_file(path))
+    except AnsibleError as error:
+        cause: BaseException | None = error
+        while cause is not None and not isinstance(cause, yaml.MarkedYAMLError):
+            cause = cause.__cause__ or cause.__context__
+        if cause is None or cause.problem_mark is None:
+            raise
+        message = f"{path}:{cause.problem_mark.line + 1}:{cause.problem_mark.column + 1}: error[yaml-syntax]: "
+        message += str(cause.problem)
+        if cause.context and cause.context_mark:
+            message += f" ({cause.context} from line {cause.context_mark.line + 1})"
+    # Outside the handler, so that Ansible does not append the message of the first error.
+    raise AnsibleError(f"{message}\n  help: check the indentation (spaces, no tabs), quotes and brackets up to there")
 
 
 def _tasks(plan: drill_plan.Plan) -> str:

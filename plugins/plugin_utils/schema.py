@@ -21,7 +21,19 @@ wheels.load_library(wheels.VOLUPTUOUS)
 
 import voluptuous as vol
 
-__all__ = ["Explain", "Invalid", "Validator", "each", "expect", "expect_type", "keys", "reader", "validate", "vol"]
+__all__ = [
+    "Explain",
+    "Invalid",
+    "Validator",
+    "each",
+    "expect",
+    "expect_type",
+    "keys",
+    "reader",
+    "validate",
+    "vol",
+    "wrong_type",
+]
 
 Validator = Callable[[Any], object]
 """Returns the value in its own type, or raises vol.Invalid."""
@@ -52,7 +64,12 @@ def expect(rule: object, explain: Explain) -> Validator:
 
 def expect_type(kind: type, help_text: str) -> Validator:
     """A value of this type. The message names the type of another value, and never the value."""
-    return expect(kind, lambda item: InvalidValue(f"{shape_of(item)} does not belong here", help_text))
+    return expect(kind, lambda item: wrong_type(item, help_text))
+
+
+def wrong_type(item: object, help_text: str) -> InvalidValue:
+    """The error for a value of another type, or for a key without a value. help_text: what is expected."""
+    return InvalidValue("the value is missing" if item is None else f"{shape_of(item)} does not belong here", help_text)
 
 
 def reader(read: Validator) -> Validator:

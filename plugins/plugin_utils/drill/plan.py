@@ -11,12 +11,14 @@ that the plan does not set.
 
 from __future__ import annotations
 
+import ipaddress
 import re
 import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, InvalidValue
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks import PathFinding, join
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, text_of, unknown_key
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import instead_of_number, nearest
@@ -42,7 +44,13 @@ CONTROLLER = ("localhost", "127.0.0.1", "::1")
 """The names of the controller, which can be the probing host without being in the inventory."""
 _TOP = ("name", "drills")
 """The keys of a plan that are no options."""
-_WINDOW = re.compile(r"([01]\d|2[0-4]):[0-5]\d-([01]\d|2[0-4]):[0-5]\d\Z")
+_WINDOW = re.compile(r"([01]\d|2[0-3]):[0-5]\d-([01]\d|2[0-4]):[0-5]\d\Z")
+_EXPECTED = {
+    "scenario": "the scenario, as kill",
+    "address": "one IP address without brackets, as 192.0.2.80 or 2001:db8::80",
+    "window": 'start and end in quotes, as "02:00-04:00"',
+}
+"""The help for options whose type says too little."""
 
 
 class Catalogue(NamedTuple):
@@ -99,7 +107,8 @@ def _explain_drills(item: object) -> InvalidValue:
     return InvalidValue(message, "a list of drills, as - scenario: kill", code="missing-keyword")
 
 
-_PLAN = schema.expect_type(dict, "a mapping with the key drills")
+_PLAN_HELP = "a mapping with the key drills, as drills: [{scenario: kill}]"
+_PLAN = schema.expect_type(dict, _PLAN_HELP)
 _DRILLS = schema.expect(vol.All(list, vol.Length(min=1)), _explain_drills)
 _DRILL = schema.expect_type(dict, "a mapping, as scenario: kill")
 
@@ -112,7 +121,7 @@ class _Reader:
         self.errors: list[PathFinding] = []
         options = {name[len(PREFIX) :]: spec for name, spec in catalogue.options.items() if name.startswith(PREFIX)}
         options = {**{name: spec for name, spec in options.items() if name not in FORBIDDEN_OPTIONS}, **OWN}
-        self.fields = {name: _build_rule(spec) for name, spec in options.items()}
+        self.fields = {name: _build_rule(name, spec) for name, spec in options.items()}
 
     def _validate(self, rule: object, item: object, path: str) -> Any:
         """The converted value, or None after its errors were recorded."""
@@ -121,6 +130,9 @@ class _Reader:
         return value
 
     def read_plan(self, content: object) -> list[Drill]:
+        if content is None:
+            self.errors.append(PathFinding(ERROR, "missing-keyword", "the plan is empty", _PLAN_HELP, ""))
+            return []
         plan = self._validate(_PLAN, content, "")
         if plan is None:
             return []
@@ -178,21 +190,33 @@ class _Reader:
         return unknown_key(name, [*other_keys, *self.fields])
 
 
-def _build_rule(spec: Mapping[str, Any]) -> object:
+def _build_rule(name: str, spec: Mapping[str, Any]) -> object:
     """The schema of an option with this argument specification."""
-    kind, text = spec.get("type", "str"), schema.reader(text_of)
+    kind = spec.get("type", "str")
     if kind == "list":
-        return vol.All(lambda item: item if isinstance(item, list) else [item], schema.each(text))
+        return vol.All(
+            lambda item: item if isinstance(item, list) else [item], schema.each(_text("a name or a number"))
+        )
     if kind == "dict":
         return schema.expect_type(dict, "a mapping")
     if kind in ("int", "float"):
         return _build_number_rule(kind == "int")
     if "choices" not in spec:
-        return text
+        return _text(_EXPECTED.get(name, "a string or a number"))
     choices = spec["choices"]
+    text = _text(f"one of {', '.join(sorted(choices))}")
     return vol.All(
         text, schema.expect(vol.In(choices), lambda word: _unknown("unknown-value", "it cannot be", word, choices))
     )
+
+
+def _text(expected: str) -> schema.Validator:
+    def read_text(item: object) -> str:
+        if item is None or isinstance(item, (dict, list)):
+            raise schema.wrong_type(item, expected)
+        return text_of(item)
+
+    return schema.reader(read_text)
 
 
 def _build_number_rule(is_integer: bool) -> object:
@@ -200,7 +224,7 @@ def _build_number_rule(is_integer: bool) -> object:
 
     def explain_text(item: object) -> InvalidValue:
         if not isinstance(item, str):
-            return InvalidValue(f"{shape_of(item)} does not belong here", expected)
+            return schema.wrong_type(item, expected)
         help_text = instead_of_number(item, expected, 0 if is_integer else 1)
         return InvalidValue(f"'{item}' is no number", help_text, code="not-a-number")
 
@@ -249,7 +273,7 @@ def _mistakes(drill: Mapping[str, Any], catalogue: Catalogue) -> Mistakes:
     """What is wrong with the options of one drill, each with the name of the option."""
     scenario = catalogue.scenarios.get(drill.get("scenario", ""))
     if "scenario" not in drill:
-        yield "scenario", InvalidValue("it is missing", "the scenario, as kill", code="missing-keyword")
+        yield "scenario", InvalidValue("it is missing", _EXPECTED["scenario"], code="missing-keyword")
     elif scenario is None:
         yield "scenario", _unknown("unknown-value", "there is no scenario", drill["scenario"], catalogue.scenarios)
     elif drill["engine"] not in scenario.get("engines", [drill["engine"]]):
@@ -291,8 +315,30 @@ def _times(drill: Mapping[str, Any]) -> Mistakes:
     if total > MAX_DURATION:
         wrong = f"before, hold and after are {total:g} seconds together"
         yield "hold", InvalidValue(wrong, f"{MAX_DURATION} at most", code="out-of-range")
-    if drill.get("window") and not _WINDOW.match(drill["window"]):
-        yield "window", InvalidValue(f"'{drill['window']}' is no time of day", "write it as 02:00-04:00")
+    if drill.get("window"):
+        yield from _window(drill["window"])
+
+
+def _window(text: str) -> Mistakes:
+    start, _dash, end = text.partition("-")
+    if re.fullmatch(r"[0-9]{2,4}", text) and 60 <= (minutes := int(text)) <= 24 * 60:
+        wrong = f"YAML reads {minutes // 60}:{minutes % 60:02} as the number {minutes}"
+        yield "window", InvalidValue(wrong, f"write {_EXPECTED['window']}")
+    elif not _WINDOW.match(text):
+        yield "window", InvalidValue(f"'{text}' is no time of day", f"write {_EXPECTED['window']}")
+    elif start >= end:  # the role compares the time with both in the same way
+        help_text = f'an end after the start on the same day, as "{start}-24:00"'
+        yield "window", InvalidValue(f"the window {text} never opens", help_text, code="contradiction")
+
+
+def _address_help(text: str) -> str:
+    """The remedy for a text that is no IP address."""
+    bare, port = habits.split_endpoint(text.partition("/")[0])
+    try:
+        ipaddress.ip_address(bare)
+    except ValueError:
+        return _EXPECTED["address"]
+    return f"write address: {bare}, and port: {port}" if port else f"write {bare}, without prefix length or brackets"
 
 
 def _probe(drill: Mapping[str, Any]) -> Mistakes:
@@ -305,7 +351,8 @@ def _probe(drill: Mapping[str, Any]) -> Mistakes:
     probe_settings = settings.Settings(log="", limit=1, **{name: drill[name] for name in names if name in drill})
     for problem in settings.problems(probe_settings):
         name, _colon, words = problem.partition(": ")
-        yield name.partition(" ")[0], InvalidValue(words)  # "path and virtualhost" is one problem
+        help_text = _address_help(drill["address"]) if name == "address" else ""
+        yield name.partition(" ")[0], InvalidValue(words, help_text)  # "path and virtualhost" is one problem
 
 
 def _limit(drill: Mapping[str, Any]) -> Mistakes:

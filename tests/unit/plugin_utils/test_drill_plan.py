@@ -9,6 +9,9 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.lvs.cluster.plugins.action import drill_plan as action
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import plan as drill_plan
 
 ROLE = Path(__file__).parents[3] / "roles" / "drill"
@@ -82,11 +85,24 @@ def test_the_file_names_a_plan_without_a_name():
         ("{scenario: kill, hold: 5s}", "drills[0].hold", "'5s' is no number", "write 5, without a unit"),
         ("{scenario: kill, hold: [5]}", "drills[0].hold", "a list does not belong here", "a number of seconds"),
         ("{scenario: kill, hold: yes}", "drills[0].hold", "a truth value does not belong here", "a number of seconds"),
-        ("{scenario: kill, hold: null}", "drills[0].hold", "nothing does not belong here", "a number of seconds"),
+        ("{scenario: kill, hold: null}", "drills[0].hold", "the value is missing", "a number of seconds"),
+        ("{scenario: }", "drills[0].scenario", "the value is missing", "as kill"),
+        ("{scenario: kill, protocol: }", "drills[0].protocol", "the value is missing", "one of http, tcp"),
+        ("{scenario: kill, gateways: }", "drills[0].gateways", "the value is missing", "a mapping"),
+        ("{scenario: kill, directors: }", "drills[0].directors[0]", "the value is missing", "a name"),
+        ("", "drills[0]", "the value is missing", "scenario: kill"),
+        ("{scenario: kill, address: '192.0.2.80:81'}", "drills[0].address", "no IP address", "192.0.2.80, and port: 81"),
+        ("{scenario: kill, address: '[2001:db8::80]:81'}", "drills[0].address", "no IP address", "::80, and port: 81"),
+        ("{scenario: kill, address: '2001:db8::80/64'}", "drills[0].address", "no IP address", "write 2001:db8::80,"),
+        ("{scenario: kill, address: '[2001:db8::80]'}", "drills[0].address", "no IP address", "write 2001:db8::80,"),
+        ("{scenario: kill, address: [2001:db8::80]}", "drills[0].address", "a list does not", "without brackets"),
+        ("{scenario: kill, window: 22:00}", "drills[0].window", "YAML reads 22:00 as the number 1320", "in quotes"),
+        ("{scenario: kill, window: '24:59-24:30'}", "drills[0].window", "is no time of day", "02:00-04:00"),
+        ("{scenario: kill, window: '22:00-02:00'}", "drills[0].window", "never opens", "22:00-24:00"),
         ("{scenario: kill, hold: .nan}", "drills[0].hold", "nan is not possible", "0 or more"),
         ("{scenario: kill, port: .inf}", "drills[0].port", "inf is not possible", "0 or more"),
         ("{scenario: kill, gateways: r1}", "drills[0].gateways", "a string does not belong here", "a mapping"),
-        ("{scenario: kill, confirmed_by: [a, {}]}", "drills[0].confirmed_by[1]", "a mapping does not", "a string"),
+        ("{scenario: kill, confirmed_by: [a, {}]}", "drills[0].confirmed_by[1]", "a mapping does not", "a name"),
         ("{scenario: kill, hold: 0}", "drills[0].hold", "0 is too short", "more than 0 seconds"),
         ("{scenario: kill, before: 2}", "drills[0].before", "2 is too short", "more than 2 seconds"),
         ("{scenario: kill, hold: 3400}", "drills[0].hold", "3411 seconds together", "3300 at most"),
@@ -120,6 +136,7 @@ def test_a_mistake_in_a_drill(drill, path, message, help_text):
     ("said", "shown"),
     [
         ("- scenario: kill", "the whole: error[bad-value]: a list does not belong here\n  help: a mapping with the key drills"),
+        ("", "the whole: error[missing-keyword]: the plan is empty\n  help: a mapping with the key drills"),
         ("name: x", "drills: error[missing-keyword]: it is missing"),
         ("drills: {scenario: kill}", "drills: error[missing-keyword]: a mapping does not belong here"),
         ("drils: []", "drils: error[unknown-option]: there is no 'drils' here\n  help: did you mean 'drills'?"),
@@ -156,3 +173,19 @@ def test_all_mistakes_at_once():
 def test_what_the_inventory_gives_counts_too(variables, path):
     (error,) = read("drills: [{scenario: takeover}]", **variables).errors
     assert error.path == path
+
+
+@pytest.mark.parametrize("window", ["", "02:00-04:00", "22:00-24:00", "00:00-24:59"])
+def test_a_window_that_opens(window):
+    assert read(f"drills: [{{scenario: kill, window: '{window}'}}]").errors == []
+
+
+@pytest.mark.parametrize(
+    ("text", "place"),
+    [("drills:\n  - scenario: kill\n   hold: 5\n", "3:4"), ("drills:\n\t- scenario: kill\n", "2:1")],
+)
+def test_a_syntax_error_has_file_line_and_column(text, place, tmp_path):
+    path = tmp_path / "plan.yml"
+    path.write_text(text)
+    with pytest.raises(AnsibleError, match=re.escape(f"{path}:{place}: error[yaml-syntax]: ")):
+        action.load(DataLoader(), str(path))
