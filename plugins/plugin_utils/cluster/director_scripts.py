@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import posixpath
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import InvalidValue
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import shape_of, unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import DEFAULTS
 from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
 from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
 
@@ -29,19 +31,49 @@ def list_errors(scripts: object, path: str = "director_scripts") -> list[PathFin
 def _text(help_text: str) -> object:
     def validator(item: object) -> str:
         if isinstance(item, (bool, dict, list)):
-            raise schema.Invalid(InvalidValue(f"{shape_of(item)} does not belong here", help_text))
+            raise schema.Invalid(schema.wrong_type(item, help_text))
         return str(item)  # a value of ansible-vault is no str
 
     return validator
 
 
+def _is_sensible(mode: int) -> bool:
+    """Whether the owner can read the file, and nobody has a right that the owner lacks."""
+    owner, group, others = mode >> 6 & 7, mode >> 3 & 7, mode & 7
+    return mode <= 0o7777 and bool(owner & 4) and not (group | others) & ~owner
+
+
+def _is_usual(mode: int) -> bool:
+    """Whether the mode is sensible, and all who can write the file can also read it."""
+    return _is_sensible(mode) and not {mode >> 3 & 7, mode & 7} & {2, 3}
+
+
 def _unambiguous_mode(mode: object) -> object:
-    """YAML reads 0644 as the number 420. As a mode, 420 would give the group a right that the owner lacks."""
-    if isinstance(mode, int) and not isinstance(mode, bool) and 0 <= mode <= 0o777:
-        owner, group, others = (int(digit) for digit in f"{mode:03}")
-        if not owner & 4 or (group | others) & ~owner:
-            raise schema.Invalid(InvalidValue(f"YAML reads {mode:04o} as the number {mode}", f'write "{mode:04o}"'))
+    """The digits of a number are installed as its mode, but YAML reads 0770 as the number 504.
+
+    The source text is not known here, so a number is refused if it can stand for a usual mode with a leading zero.
+    """
+    if isinstance(mode, bool) or not isinstance(mode, int) or not 0 <= mode <= 0o7777:
+        return mode
+    by_digits = not set(str(mode)) & set("89") and _is_sensible(int(str(mode), 8))
+    sticky_only = mode >> 9 == 1  # 512 to 1023: that bit means nothing on a file, so the digits are meant
+    if _is_usual(mode) or not (by_digits or sticky_only):
+        help_text = f'write "0{mode:03o}" in quotes' + (f', or "0{mode}" if that is meant' if by_digits else "")
+        raise schema.Invalid(InvalidValue(f"YAML reads 0{mode:03o} as the number {mode}", help_text))
     return mode
+
+
+def _content(item: object) -> object:
+    if isinstance(item, (dict, list)):
+        help_text = "the text of the file; to write data, use the filter to_json or to_yaml"
+        raise schema.Invalid(schema.wrong_type(item, help_text))
+    return item
+
+
+def _names_file(dest: str) -> str:
+    if posixpath.basename(dest) in ("", ".", ".."):
+        raise schema.Invalid(InvalidValue(f"'{dest}' is a folder", "add the name of the file"))
+    return dest
 
 
 def _without_unset(script: Mapping[str, object]) -> dict[str, object]:
@@ -53,18 +85,47 @@ def _complete(script: Mapping[str, object]) -> Mapping[str, object]:
         raise schema.Invalid(InvalidValue("a script needs src or content", "src: a file on the controller"))
     if not script.get("src") and "dest" not in script:
         raise schema.Invalid(InvalidValue("a script with content needs dest", "dest: its path on the director"))
+    if script.get("src") and script.get("content"):
+        raise schema.Invalid(InvalidValue("a script has both src and content", "remove one of them"))
     return script
+
+
+def _target(script: Mapping[str, object]) -> tuple[str, dict[str, object]]:
+    """The path on the director, and what decides the state of that file, in a form that can be compared."""
+    options = {**DEFAULTS, **script}
+    src = posixpath.normpath(str(options["src"])) if options.get("src") else None
+    dest = options.get("dest") or f"/etc/keepalived/{posixpath.basename(src or '')}"
+    return posixpath.normpath(str(dest)), {
+        "src": src,
+        "content": None if src else str(options["content"]),
+        "mode": int(str(options["mode"]), 8),
+        **{key: "root" if options[key] == "0" else options[key] for key in ("owner", "group")},
+    }
+
+
+def _one_for_each_file(scripts: Sequence[Mapping[str, object]]) -> Sequence[Mapping[str, object]]:
+    earliest: dict[str, tuple[int, dict[str, object]]] = {}
+    conflicts: list[vol.Invalid] = []
+    for index, (dest, state) in enumerate(map(_target, scripts)):
+        first, other = earliest.setdefault(dest, (index, state))
+        if differing := ", ".join(key for key in state if state[key] != other[key]):
+            message = f"the scripts [{first}] and [{index}] both go to {dest}, and differ in {differing}"
+            conflicts.append(schema.Invalid(InvalidValue(message, "remove one, or give it another dest"), index))
+    if conflicts:
+        raise vol.MultipleInvalid(conflicts)
+    return scripts
 
 
 _FIELDS: Mapping[str, object] = {
     "src": _text("the path of a file on the controller"),
-    "content": object,
+    "content": _content,
     "dest": vol.All(
         _text("the path on the director"),
         schema.expect(  # Ansible expands ~ and $ on the director
             vol.Match(r"[/~$]"),
             lambda dest: InvalidValue(f"'{dest}' is no absolute path", "a path such as /etc/keepalived/check.sh"),
         ),
+        _names_file,
     ),
     "owner": _text("the name or number of a user"),
     "group": _text("the name or number of a group"),
@@ -80,4 +141,6 @@ _SCRIPT = vol.All(
     schema.keys(_FIELDS, lambda key: unknown_key(key, _FIELDS)),
     _complete,
 )
-_SCRIPTS = vol.All(schema.expect_type(list, "a list of scripts, as - src: check.sh"), schema.each(_SCRIPT))
+_SCRIPTS = vol.All(
+    schema.expect_type(list, "a list of scripts, as - src: check.sh"), schema.each(_SCRIPT), _one_for_each_file
+)

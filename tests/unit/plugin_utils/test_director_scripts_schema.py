@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_scripts import list_errors
@@ -18,6 +20,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.director_scrip
         "[{src: check.sh, dest: ~/check.sh, owner: 0, group: adm, mode: '0750'}]",
         "[{content: '', dest: /etc/keepalived/key, mode: 400}, {src: a, mode: 755}, {src: b, mode: '4755'}]",
         "[{src: check.sh, content: null, owner: null, mode: __omit_place_holder__0123}]",
+        "[{src: a, content: ''}, {src: '', content: b, dest: /b}]",
+        "[{src: a}, {src: ./a, dest: /etc/keepalived/a, mode: 755, owner: 0, group: root}]",
     ],
 )
 def test_accepted(text) -> None:
@@ -39,6 +43,14 @@ def test_accepted(text) -> None:
         ("[{src: a, mode: 0755}]", "[0].mode", "YAML reads 0755 as the number 493", 'write "0755"'),
         ("[{src: a, mode: 0644}]", "[0].mode", "YAML reads 0644 as the number 420", 'write "0644"'),
         ("[{src: a, mode: 0500}]", "[0].mode", "YAML reads 0500 as the number 320", 'write "0500"'),
+        ("[{src: a, mode: 0770}]", "[0].mode", "YAML reads 0770 as the number 504", 'write "0770"'),
+        ("[{src: a, mode: 04755}]", "[0].mode", "YAML reads 04755 as the number 2541", 'write "04755"'),
+        ("[{src: a, mode: 500}]", "[0].mode", "YAML reads 0764 as the number 500", 'or "0500"'),
+        ("[{src: a, mode: 789}]", "[0].mode", "'789' is no mode", '"0755"'),
+        ("[{src: a, content: secret}]", "[0]", "a script has both src and content", "remove one"),
+        ("[{content: {a: secret}, dest: /a}]", "[0].content", "a mapping does not belong here", "to_json"),
+        ("[{src: a, dest: /etc/}]", "[0].dest", "'/etc/' is a folder", "name of the file"),
+        ("[null]", "[0]", "the value is missing", "src: check.sh"),
     ],
 )
 def test_an_error_has_place_reason_and_remedy(text, path, message, help_text) -> None:
@@ -51,3 +63,34 @@ def test_an_error_has_place_reason_and_remedy(text, path, message, help_text) ->
 def test_the_errors_of_all_scripts_come_at_once() -> None:
     errors = list_errors([{"src": "a", "mode": "x", "dest": "y"}, {"src": "b", "mode": "z"}], "")
     assert [error.path for error in errors] == ["[0].mode", "[0].dest", "[1].mode"]
+
+
+def test_no_usual_octal_mode_passes_as_another() -> None:
+    rights = (0, 1, 4, 5, 6, 7)
+    for special, owner, group, others in itertools.product(range(8), (4, 5, 6, 7), rights, rights):
+        if not (group | others) & ~owner:
+            text = f"[{{src: a, mode: 0{special}{owner}{group}{others}}}]"
+            assert list_errors(yaml.safe_load(text)), text
+
+
+@pytest.mark.parametrize(
+    "mode", [400, 440, 444, 550, 555, 600, 640, 644, 655, 660, 664, 700, 750, 770, 777, 2755, 4755]
+)
+def test_a_number_with_one_sensible_reading_is_a_mode(mode) -> None:
+    assert list_errors([{"src": "a", "mode": mode}]) == []
+
+
+@pytest.mark.parametrize(
+    ("other", "differs"),
+    [
+        ("{src: b/a}", "src"),
+        ("{src: a, mode: '0700'}", "mode"),
+        ("{src: a, owner: adm}", "owner"),
+        ("{content: secret, dest: /etc/keepalived//a}", "src, content"),
+    ],
+)
+def test_two_scripts_for_one_file(other, differs) -> None:
+    (error,) = list_errors(yaml.safe_load(f"[{{src: a}}, {{src: b}}, {other}]"))
+    assert error.path == "director_scripts[2]"
+    assert error.message == f"the scripts [0] and [2] both go to /etc/keepalived/a, and differ in {differs}"
+    assert "dest" in error.help
