@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io, install_io, undo, watch
@@ -113,6 +114,49 @@ def test_the_script_brings_back_the_other_files_of_the_revision(place):
     undo.arm(text, None, "/lock", others)
     subprocess.run(["sh", undo.SCRIPT], check=True)
     assert (changed.read_bytes(), changed.stat().st_mode & 0o777, new.exists()) == (OLD, 0o750, False)
+
+
+def test_a_file_that_was_a_link_is_a_link_again(place):
+    path = place / "a key"
+    path.write_text("new")
+    others = {str(path): File(None, True)._replace(link="the key")}
+    text = undo.script(str(place / "a.conf"), False, "agent", "agent", None, str(place / "state"), others)
+    undo.arm(text, None, "/lock", others)
+    subprocess.run(["sh", undo.SCRIPT], check=True)
+    assert os.readlink(path) == "the key"
+
+
+def test_a_new_unit_stays_so_that_it_can_be_stopped(place):
+    unit = place / "units" / AGENT
+    others = {str(unit): File(None, True)}
+    text = undo.script(str(place / "a.conf"), False, "agent", None, None, str(place / "state"), others)
+    undo.arm(text, None, "/lock", others)
+    unit.write_text("new")
+    subprocess.run(["sh", undo.SCRIPT], check=True)
+    assert unit.exists()
+    assert f"disable --now {AGENT}" in told(place)
+
+
+def test_what_an_earlier_change_left_does_not_keep_the_next_from_being_armed(place):
+    undo.arm("first", None, "/lock")
+    undo.arm("second", None, "/lock")
+    assert (place / "lib" / "lvs-cluster" / "unconfirmed" / "take-back").read_text() == "second"
+
+
+def test_a_revert_is_one_line_in_the_journal(monkeypatch):
+    logged = []
+    monkeypatch.setattr(undo, "run", lambda words, text: logged.append((words[0], text)))
+    undo.log_revert("worse:\n  - no server\n")
+    assert logged == [("logger", f"{undo.LOG_PREFIX}worse: - no server")]
+
+
+def test_the_wait_for_an_engine_that_never_starts_ends(monkeypatch):
+    monkeypatch.setattr(undo, "run", lambda _words: (0, f"1 {AGENT} start running", ""))
+    monkeypatch.setattr(undo, "armed", lambda: False)
+    clock = iter((0.0, undo.TIMEOUT - 1, undo.TIMEOUT + 1))
+    monkeypatch.setattr(undo, "time", SimpleNamespace(monotonic=clock.__next__, sleep=lambda _seconds: None))
+    undo.take_back()
+    assert list(clock) == []
 
 
 def test_what_the_guard_said_of_a_change_that_it_took_back_itself_stays(place):

@@ -88,3 +88,11 @@ def test_the_preflight_refuses_by_the_log_of_keepalived():
         problems = preflight.check_cluster(cluster.survey(), {"d1": "agent", "d2": "agent"})
         assert [one.finding.code for one in problems] == codes
     assert preflight.check_cluster(cluster.survey(), {"d1": "keepalived", "d2": "agent"}) == []
+
+
+def test_a_fault_that_the_holder_has_too_does_not_stop_the_handover():
+    cluster = running("keepalived", "agent")
+    healthy = plan_handover(cluster.survey(), "d1", "agent")
+    for host in cluster.directors:
+        DEFECTS["has a fault: closed"](cluster, host)
+    assert plan_handover(cluster.survey(), "d1", "agent") == healthy
