@@ -226,3 +226,15 @@ def test_an_end_on_purpose_is_no_failure_and_a_failure_after_it_is() -> None:
     link.alive.discard("b")
     link.run(26)
     assert (link.sessions["a"].state, link.sessions["a"].excused) == (State.DOWN, False)
+
+
+def test_a_neighbour_that_is_administratively_down_changes_nothing_in_a_session_that_is_down() -> None:
+    """RFC 5880 6.8.6: the diagnostic is set only if the state is not Down, so it keeps the first cause."""
+    link = Link()
+    link.run(5.0)
+    link.alive.remove("b")
+    link.run(10.0)
+    before = link.sessions["a"]
+    assert (before.state, before.diagnostic) == (State.DOWN, 1)  # Control Detection Time Expired
+    after, sent = session.on_packet(before, Control(State.ADMIN_DOWN, 2, 0, 1_000_000, 10_000, 3), 10.0)
+    assert (after.state, after.diagnostic, sent) == (State.DOWN, 1, ())

@@ -129,6 +129,11 @@ WEB = "-A -t 192.0.2.1:80 -s wrr\n"
         ("-A -f 1\n-a -f 1 -r 10.0.0.1", errno.ESRCH, "its service is not in the kernel"),
         ("-A -f 1\n-a -f 1 -r 10.0.0.1", errno.ENOENT, "somebody else has removed"),
         ("-A -f 1\n-a -f 1 -r 10.0.0.1 -x 1 -y 2", errno.ERANGE, "lower threshold"),
+        ("-A -f 1 -6", errno.EAFNOSUPPORT, "built without this address family"),
+        (WEB, errno.EPROTONOSUPPORT, "address family or protocol"),
+        (WEB, errno.EINVAL, "the netmask"),
+        (WEB, errno.ENOMEM, "no memory"),
+        (WEB, errno.ERANGE, "not expected"),  # a service has no weight
     ],
 )
 def test_failures_say_how_to_mend(want, number, words):
@@ -137,3 +142,13 @@ def test_failures_say_how_to_mend(want, number, words):
     assert found.text.startswith(change.describe())
     assert errno.errorcode[number] in found.text
     assert words in found.text
+
+
+def test_empty_lines_between_connections_are_skipped():
+    assert list(connections.read(vectors.text("ip_vs_conn").replace("\n", "\n\n \n").splitlines())) == CONNECTIONS
+
+
+@pytest.mark.parametrize("text", ["2001:0db8:0000", "2001:0db8:0000:0000:0000:0000:0000:000g"])
+def test_a_damaged_ipv6_address_is_a_value_error(text):
+    with pytest.raises(ValueError, match=f"no address: '{text}'"):
+        list(connections.read([f"TCP {text} 9384 C0000201 0050 0A000001 0050 NONE 4"]))

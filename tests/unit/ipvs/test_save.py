@@ -134,3 +134,10 @@ def test_a_destination_twice():
 def test_thresholds_are_saved():
     line = "-a -t 192.0.2.1:80 -r 10.0.0.1:80 -g -w 1 -x 9 -y 3"
     assert save.write(read(f"-A -t 192.0.2.1:80 -s rr\n{line}")).splitlines()[1] == line
+
+
+@pytest.mark.parametrize("server", ["10.0.0.1:80", "10.0.0.2:65536"], ids=["twice", "no port"])
+def test_a_later_server_of_a_service_is_checked_like_the_first(server):
+    lines = ["-A -t 192.0.2.1:80 -s rr", *(f"-a -t 192.0.2.1:80 -r {each} -m -w 1" for each in ("10.0.0.1:80", server))]
+    with pytest.raises(SaveError, match=r"^3:23: "):
+        read("\n".join(lines))

@@ -97,3 +97,9 @@ def test_lengths() -> None:
     assert "longer" in refused(called, (LONGEST + 1).to_bytes(4, "big"))
     with pytest.raises(ValueError, match="before the other side"):
         Session(KEY, opening(b"a" * NAME, b"1" * NUMBER), caller=True).seal(b"early")
+
+
+@pytest.mark.parametrize(("name", "number"), [(NAME - 1, NUMBER), (NAME, 0), (NAME + 1, NUMBER - 1)])
+def test_an_opening_has_fields_of_fixed_length(name: int, number: int) -> None:
+    with pytest.raises(ValueError, match="another length"):
+        opening(b"a" * name, b"1" * number)

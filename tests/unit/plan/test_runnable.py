@@ -108,3 +108,11 @@ def test_nothing_refused_changes_nothing():
     document = read(TEXT.replace("killall", "/bin/kill").replace("/gone", "/bin"), "k.conf").document
     assert runnable.filter_runnable(document, Made()) == (document, ())
     assert runnable.filter_runnable(document, Made())[0] is document
+
+
+def test_a_backup_server_loses_its_refused_script_too():
+    backup = "backup_real_server 10.0.0.4 80 {\nnotify_down /gone/down\n}"
+    text = f"virtual_server 10.0.0.9 80 {{\nprotocol TCP\nreal_server 10.0.0.2 80 {{\n}}\n{backup}\n}}\n"
+    left, (refused,) = runnable.filter_runnable(read(text, "k.conf").document, Made())
+    assert [each.notify_down for each in left.virtual_servers[0].backup_real_servers] == [None]
+    assert "notify_down /gone/down: gone" in refused

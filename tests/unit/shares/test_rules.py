@@ -9,7 +9,7 @@ import re
 import pytest
 
 from lvs_agent.shares import lease
-from lvs_agent.shares.rules import Rules
+from lvs_agent.shares.rules import LEASE, Rules
 from lvs_agent.system import netlink
 
 RULES = Rules(51, "eth0", ("10.0.0.100", "10.0.0.101"))
@@ -57,3 +57,35 @@ def test_the_kernel_s_answer(number: int, wanted: tuple[int, ...]) -> None:
     )
     assert lease.outcome(answer) == wanted
     assert lease.outcome(answer * 2) == wanted * 2
+
+
+def replaced_set(transaction: bytes) -> tuple[str, list[bytes]]:
+    """The set that is emptied, as nft names it, and the attributes of the elements that it gets."""
+    _begin, flush, *additions, _end = netlink.messages(transaction)
+    names = netlink.attributes(flush.body[4:])
+    table, name = (bytes(names[kind]).rstrip(b"\0").decode() for kind in (1, 2))
+    family = {3: "arp", 5: "netdev"}[flush.body[0]]
+    return f"{family} {table} {name}", [bytes(netlink.attributes(each.body[4:])[3]) for each in additions]
+
+
+PACKED = (bytes((10, 0, 0, 100)), bytes((10, 0, 0, 101)))
+
+
+@pytest.mark.parametrize(("own", "count"), [(True, 1), (False, 0)])
+def test_all_addresses_or_none_are_answered_with_the_own_mac_address(own: bool, count: int) -> None:
+    name, elements = replaced_set(RULES.select_mac(own=own))
+    assert f"add set {name} {{ type ipv4_addr; }}" in RULES.commands()
+    assert f"arp saddr ip != @{name.split()[-1]} arp saddr ether set" in RULES.commands()
+    assert [b"".join(elements).count(address) for address in PACKED] == [count, count]
+
+
+def test_each_address_is_renewed_for_one_lease() -> None:
+    name, (elements,) = replaced_set(RULES.renew())
+    assert f"add set {name} {{ type ipv4_addr; flags timeout; }}" in RULES.commands()
+    assert [elements.count(address) for address in PACKED] == [1, 1]
+    assert elements.count(round(1000 * LEASE).to_bytes(8, "big")) == 2
+
+
+def test_the_rules_are_counted_by_family() -> None:
+    families = [line.split()[2] for line in RULES.commands().splitlines() if line.split()[1] == "rule"]
+    assert RULES.count_rules() == {5: families.count("netdev"), 3: 1}  # NFPROTO_NETDEV, NFPROTO_ARP

@@ -152,3 +152,8 @@ def test_keys_change_without_a_gap() -> None:  # X03: old and new are both known
 )
 def test_the_next_sequence(last: int, now: float, window: int | None, following: int) -> None:
     assert trailer.next_sequence(last, now, window) == following
+
+
+def test_nothing_is_signed_with_another_key_than_the_active_one() -> None:
+    with pytest.raises(KeyError, match="3"):
+        trailer.sign(replace(KEYS, active=3), V4, 3, SOURCE4, SEQUENCE)
