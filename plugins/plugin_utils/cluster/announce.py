@@ -15,15 +15,14 @@ hold_time, bfd and password can stand beside `as`, and then apply to every route
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import InvalidValue
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import WARNING, InvalidValue
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding, habits
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
 from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
 from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
-
-if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import PathFinding
 
 TABLE = 9651
 """The routing table for announcements, unless global_defs.announce_table names another."""
@@ -55,8 +54,54 @@ def read(settings: object, path: str) -> tuple[Announce | None, list[PathFinding
     return schema.validate(_ANNOUNCE, settings, path)
 
 
+def unannounced(settings: Announce, services: Iterable[object], path: str) -> list[PathFinding]:
+    """A warning if virtual servers have an address of a family that no router has. path: the place of `announce`."""
+    families = {_family(router.address) for router in settings.routers}
+    for service in services:
+        address = habits.split_endpoint(str(service.get("address")))[0] if isinstance(service, dict) else ""
+        if (family := _family(address)) and family not in families:
+            message = f"there is no IPv{family} router, so {address} is not announced"
+            help_text = f"add the IPv{family} address of a router: a session carries only addresses of its own family"
+            return [PathFinding(WARNING, "announced-family", message, help_text, f"{path}.routers")]
+    return []
+
+
+def _family(address: str) -> int | None:
+    try:
+        return ipaddress.ip_address(address).version
+    except ValueError:
+        return None
+
+
 def _value(rule: object, help_text: str) -> schema.Validator:
-    return schema.expect(rule, lambda item: InvalidValue(f"{item!r} does not belong here", help_text))
+    return schema.expect(rule, lambda item: _refusal(item, help_text))
+
+
+def _refusal(item: object, help_text: str) -> InvalidValue:
+    if item is None:
+        return schema.wrong_type(item, help_text)
+    return InvalidValue(f"{item!r} does not belong here", help_text)
+
+
+def _explain_address(item: object) -> InvalidValue:
+    if "%" in str(item):
+        return _refusal(item, "an address of the router that is not link-local, without % and an interface")
+    bare = habits.split_endpoint(str(item).partition("/")[0])[0]
+    if _family(bare):
+        return _refusal(item, f"write {bare}, without prefix length, port or brackets")
+    return _refusal(item, _ADDRESS_HELP)
+
+
+def _explain_password(secret: object) -> InvalidValue:
+    help_text = "up to 80 printable ASCII characters without quotation marks"
+    if secret is None:
+        return schema.wrong_type(secret, help_text)
+    return InvalidValue("the password does not belong here", help_text)
+
+
+def _explain_routers(item: object) -> InvalidValue:
+    help_text = "a list with the address and AS number of each router, as - {address: 192.0.2.1, as: 65000}"
+    return schema.wrong_type(item, help_text) if item else InvalidValue("announce has no routers", help_text)
 
 
 def _whole_number(minimum: int, maximum: int) -> object:
@@ -64,10 +109,10 @@ def _whole_number(minimum: int, maximum: int) -> object:
 
 
 def _mapping(name: str, example: str, fields: Mapping[Any, object]) -> object:
-    help_text = f"there are {', '.join(map(str, fields))}"
+    names = [str(field) for field in fields]
     return vol.All(
         schema.expect(dict, lambda _item: InvalidValue(f"{name} is a mapping", example)),
-        schema.keys(fields, lambda key: InvalidValue(f"{key!r} is not known here", help_text)),
+        schema.keys(fields, lambda key: unknown_key(key, names)),
     )
 
 
@@ -103,22 +148,19 @@ _COMMON = {
     "bfd": _value(bool, "true or false"),
     "password": schema.expect(
         vol.All(vol.Any(str, int), _not_boolean, vol.Coerce(str), vol.Match(r"[ !#-~]{1,80}\Z")),
-        lambda _secret: InvalidValue(
-            "the password does not belong here", "up to 80 printable ASCII characters without quotation marks"
-        ),
+        _explain_password,
     ),
 }
-_ADDRESS = _value(vol.All(vol.Coerce(str), vol.Match(r"[^%]*\Z"), ipaddress.ip_address, vol.Coerce(str)), _ADDRESS_HELP)
+_ADDRESS = schema.expect(
+    vol.All(vol.Coerce(str), vol.Match(r"[^%]*\Z"), ipaddress.ip_address, vol.Coerce(str)), _explain_address
+)
 _ROUTER = _mapping(
     "a router",
     "{address: 192.0.2.1, as: 65000}",
     {vol.Required("address", description=_ADDRESS_HELP): _ADDRESS, **_AS, **_COMMON},
 )
 _ROUTERS = vol.All(
-    schema.expect(
-        vol.All(vol.Any(list, tuple), vol.Length(min=1)),
-        lambda _item: InvalidValue("announce has no routers", "a list with the address and AS number of each router"),
-    ),
+    schema.expect(vol.All(vol.Any(list, tuple), vol.Length(min=1)), _explain_routers),
     schema.each(_ROUTER),
     _distinct,
 )

@@ -114,13 +114,15 @@ class _Deriving:
     def _announce(self, config: Block, path: str) -> None:
         """Let the agent write the announcements, and give virtual servers the scheduler with which every director
         chooses the same real server for a connection."""
-        _read, findings = announce.read(config.pop("announce"), f"{path}.announce")
+        settings, findings = announce.read(config.pop("announce"), f"{path}.announce")
         self.findings.extend(findings)
         if isinstance(config["global_defs"], dict):
             config["global_defs"].setdefault("announce_table", announce.TABLE)
         for word in ("virtual_server", "virtual_servers"):
             if isinstance(config.get(word), (list, tuple)):
                 config[word] = [self._hashed(one) for one in config[word]]
+                if settings is not None:
+                    self.findings.extend(announce.unannounced(settings, config[word], f"{path}.announce"))
 
     @staticmethod
     def _hashed(service: object) -> Any:

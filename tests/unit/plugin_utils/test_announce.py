@@ -31,7 +31,7 @@ def text(said=SAID, addresses=("192.0.2.11",)):
         ({**SAID, "as": 0}, "announce.as", "0 does not belong here"),
         ({**SAID, "as": True}, "announce.as", "True does not belong here"),
         ({**SAID, "hold_time": 2}, "announce.hold_time", "2 does not belong here"),
-        ({**SAID, "router": []}, "announce.router", "'router' is not known here"),
+        ({**SAID, "router": []}, "announce.router", "there is no 'router' here"),
         ({**SAID, "routers": [{"as": 1}]}, "announce.routers[0]", "address is missing"),
         ({**SAID, "routers": ["192.0.2.1"]}, "announce.routers[0]", "a router is a mapping"),
         ({**SAID, "routers": [{"address": "r1", "as": 1}]}, "announce.routers[0].address", "'r1' does not belong here"),
@@ -116,3 +116,30 @@ def test_a_scheduler_that_was_chosen_stays() -> None:
 def test_the_file_of_somebody_else_stays(data, free, monkeypatch) -> None:
     monkeypatch.setattr(shutil, "which", lambda _name: None)
     assert is_free(lambda _words: (1, "", ""), "/etc/bird/bird.conf", data) is free
+
+
+@pytest.mark.parametrize(
+    ("changed", "message", "help_text"),
+    [
+        ({"as": None}, "the value is missing", "an AS number"),
+        ({"password": None}, "the value is missing", "printable"),
+        ({"holdtime": 5}, "there is no 'holdtime' here", "did you mean 'hold_time'?"),
+        ({"routers": ROUTERS[0]}, "a mapping does not belong here", "a list"),
+        ({"routers": [{"adress": "192.0.2.2", "as": 1}]}, "there is no 'adress' here", "did you mean 'address'?"),
+        ({"routers": [{"address": None, "as": 1}]}, "the value is missing", "the address of the router"),
+        ({"routers": [{"address": "192.0.2.2/24", "as": 1}]}, "does not belong here", "write 192.0.2.2, without"),
+        ({"routers": [{"address": "fe80::1%eth0", "as": 1}]}, "does not belong here", "not link-local"),
+    ],
+)
+def test_the_remedy_fits_the_mistake(changed, message, help_text) -> None:
+    first = announce.read({**SAID, **changed}, "announce")[1][0]
+    assert message in first.message
+    assert help_text in first.help
+
+
+@pytest.mark.parametrize(("routers", "warned"), [(ROUTERS, False), (ROUTERS[:1], False), (ROUTERS[1:], True)])
+def test_a_service_needs_a_router_of_its_family(routers, warned) -> None:
+    description = {"announce": {**SAID, "routers": routers}, "virtual_servers": [SERVICE]}
+    outcome = check.check_all(inventory(description))
+    assert outcome.errors == []
+    assert any("announced-family" in one and "no IPv4 router" in one for one in check.fold_warnings(outcome)) == warned
