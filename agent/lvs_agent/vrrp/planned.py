@@ -113,7 +113,7 @@ def _master_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
 
 def _master_stand_by(router: Router, _event: PlannedStandBy, now: float) -> Step:
     if router.farewells is not None:
-        return replace(router, planned=STANDBY), ()
+        return replace(router, planned=STANDBY, priority=STANDBY), ()
     return _yield(replace(router, planned=STANDBY, priority=STANDBY), now)
 
 

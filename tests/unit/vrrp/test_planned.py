@@ -173,3 +173,11 @@ def test_a_takeover_is_handed_back_where_the_file_would_preempt(preempt, heard, 
 def test_a_takeover_of_nobody_is_kept() -> None:
     router, _ = steps(machine.step(create(V2), Startup(), T)[0], PlannedTakeOver())
     assert machine.step(router, PlannedEnd(), T + 60)[1] == ()
+
+
+def test_a_standby_during_a_hand_back_lasts() -> None:
+    router, _ = steps(backup(150), PlannedTakeOver(), PlannedEnd(), PlannedStandBy())
+    for second in range(1, 10):
+        router, _ = steps(router, AdvertReceived(90, 1.0, LOW), now=T + second)
+        router, _ = steps(router, TimerExpired(), now=T + second + 0.9)
+        assert router.state is State.BACKUP
