@@ -355,15 +355,18 @@ def _settings(
         garp_lower_prio_delay=float(garp.lower_prio_delay),
         garp_extra=float(extra.interval or 0) if extra is not None else 0.0,
         garp_extra_addresses=plan_garp.select_extra(block, addresses, own, extra) if extra is not None else (),
-        late_stands_by=_late_stands_by(block, priority),
+        late_stands_by=block.timer_expired_backup is not None and effective.nopreempt(block),
+        other_skew=_other_skew(document, block),
         linked=bool(glob.peers and glob.peer_key),
     )
 
 
-def _late_stands_by(block: model.VrrpInstance, priority: int) -> bool:
-    """timer_expired_backup: without a number for every nopreempt instance, else for those below this priority."""
-    below = block.timer_expired_backup
-    return below is not None and effective.nopreempt(block) and (below == 0 or priority < below)
+def _other_skew(document: model.Document, block: model.VrrpInstance) -> float:
+    """The skew time in seconds for the number of timer_expired_backup, the others' highest priority; 0 without one."""
+    if not block.timer_expired_backup:
+        return 0.0
+    unit = 1.0 if effective.version(document, block) == 2 else effective.advert_int(document, block)
+    return (256 - block.timer_expired_backup) / 256 * unit
 
 
 def _scripts(block: model.VrrpInstance | model.VrrpSyncGroup) -> Scripts:

@@ -235,7 +235,7 @@ def _master_timer(router: Router, _event: TimerExpired, now: float) -> Step:
 
 def _blocked_too_long(router: Router, now: float) -> bool:
     """timer_expired_backup: whether this MASTER has to step down after a silence."""
-    return router.settings.late_stands_by and _was_silent(router, now)
+    return router.settings.late_stands_by and _was_silent(router, now - router.settings.other_skew)
 
 
 def _was_silent(router: Router, now: float) -> bool:

@@ -46,7 +46,8 @@ class Settings:
     and returned in effects. `start_master` is keepalived's `state MASTER`: the first wait is one interval, not three.
     `sync`: a sync group decides when this router may become MASTER. `garp_extra_addresses` are announced every
     `garp_extra` seconds. `late_stands_by`: a MASTER that was blocked so long that another may have taken over becomes
-    BACKUP. `linked`: the file names other directors that run the agent, so a preemption is make before break.
+    BACKUP; `other_skew` is the shortest skew time of the others, if the file gives their priority. `linked`: the file
+    names other directors that run the agent, so a preemption is make before break.
     """
 
     name: str
@@ -72,6 +73,7 @@ class Settings:
     garp_extra: float = 0.0
     garp_extra_addresses: tuple[Hashable, ...] = ()
     late_stands_by: bool = False
+    other_skew: float = 0.0
     linked: bool = False
 
 

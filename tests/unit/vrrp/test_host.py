@@ -332,7 +332,7 @@ def test_a_process_counts_after_its_delays() -> None:
         ("nopreempt\ntimer_expired_backup", "late_stands_by", True),
         ("timer_expired_backup", "late_stands_by", False),
         ("nopreempt\ntimer_expired_backup 101", "late_stands_by", True),
-        ("nopreempt\ntimer_expired_backup 100", "late_stands_by", False),
+        ("nopreempt\ntimer_expired_backup 100", "late_stands_by", True),
         ("garp_extra_if 60", "garp_extra", 60.0),
         ("garp_extra_if 60", "garp_extra_addresses", ()),
         ("garp_extra_if all 60", "garp_extra_addresses", (Address(ip("10.0.0.2"), 32, "eth1"),)),

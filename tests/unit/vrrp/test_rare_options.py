@@ -56,6 +56,8 @@ def master(instance) -> Router:
         ("timer_expired_backup", 1.9, State.MASTER),
         ("timer_expired_backup", 2.0, State.BACKUP),  # three intervals since the last advert
         ("timer_expired_backup", 60.0, State.BACKUP),
+        ("timer_expired_backup 64", 2.7, State.MASTER),  # a router with priority 64 waits 0.75 s longer
+        ("timer_expired_backup 64", 2.8, State.BACKUP),
         ("", 60.0, State.MASTER),
     ],
 )

@@ -203,7 +203,7 @@ class VrrpInstance(Declared):
     down_timer_adverts: int | None = key(Int(1, 100), "missed adverts before a takeover")
     timer_expired_backup: int | None = key(
         Int(1, 254, bare=0),
-        "a late MASTER with nopreempt steps down (bare, or below this priority)",
+        "a late MASTER with nopreempt steps down (number: the others' highest priority)",
         since="2.2.8",
         legacy=("thread_timer_expired",),
     )
