@@ -174,20 +174,26 @@ encap = st.one_of(
     st.builds(model.Encap, st.just("ip6"), dst=maybe(ipv6), src=maybe(ipv6), tc=maybe(plain), hoplimit=maybe(plain)),
 )
 metric = st.builds(model.Metric, u32.map(str), st.booleans())
-nexthop = st.builds(
-    model.Nexthop, maybe(ipv4), maybe(interface), maybe(st.integers(1, 256)), st.booleans(), maybe(encap), maybe(plain)
-)
 
 
 def route(kind: routes.RouteLines) -> st.SearchStrategy[model.Route]:
+    return st.one_of(route_of_family(kind, ipv4, is_ipv6=False), route_of_family(kind, ipv6, is_ipv6=True))
+
+
+def route_of_family(kind: routes.RouteLines, address, *, is_ipv6: bool) -> st.SearchStrategy[model.Route]:
+    own_network = network.filter(lambda text: (":" in text) is is_ipv6)
+    hop_weight = maybe(st.integers(1, 256))
+    nexthop = st.builds(
+        model.Nexthop, maybe(address), maybe(interface), hop_weight, st.booleans(), maybe(encap), maybe(plain)
+    )
     known = {
-        "to": st.one_of(network, st.just("default")),
+        "to": st.one_of(own_network, st.just("default")),
         "family": maybe(st.sampled_from(["inet", "inet6"])),
         "type": maybe(st.sampled_from(["blackhole", "unreachable", "throw"])),
         "src": maybe(address),
         "via": maybe(address),
         "or_via": st.none(),
-        "from_": maybe(network),
+        "from_": maybe(own_network),
         "onlink": st.booleans(),
         "encap": maybe(encap),
         "hoplimit": maybe(st.integers(0, 255)),

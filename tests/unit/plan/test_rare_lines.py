@@ -42,7 +42,7 @@ def service(text):
         (("unicast_src_ip 192.0.2.1", "unicast_peer {\n192.0.2.2\n}", ADDRESS), "error", "needs its `dev`"),
         (("interface eth0", "use_ipvlan ipv0 2001:db8::1", ADDRESS), "error", "2001:db8::1 is of another family"),
         (
-            ("interface eth0", ADDRESS, "virtual_routes {\n2001:db8:1::/64 src 10.0.0.1 dev eth0\n}"),
+            ("interface eth0", ADDRESS, "virtual_routes {\ninet6 default src 10.0.0.1 dev eth0\n}"),
             "error",
             "src 10.0.0.1 is of another family",
         ),

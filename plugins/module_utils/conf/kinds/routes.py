@@ -146,6 +146,17 @@ def table_of(options: tuple[Option, ...]) -> dict[str, Option]:
     return {word: option for option in options for word in option.words}
 
 
+def _check_families(route: Route, words: Sequence[str]) -> None:
+    """keepalived skips a route with addresses of both families."""
+    texts = (route.to, route.via, route.or_via, route.src, route.from_, *(hop.via for hop in route.nexthops))
+    addresses = [text for text in texts if text and (":" in text or text[0].isdigit())]
+    for other in addresses:
+        if (":" in other) != (":" in addresses[0]):
+            message = f"{other} is of another family than {addresses[0]}"
+            word = words.index(other) if other in words else 0
+            raise InvalidValue(message, "IPv4 or IPv6 for the whole route", code="family-mismatch", word=word)
+
+
 class RouteLines(Lines):
     """[inet|inet6] [TYPE] [to] NETWORK options, and nexthop ... for multipath."""
 
@@ -175,6 +186,7 @@ class RouteLines(Lines):
                 "a route needs a destination", "an address/length, or default", code="missing-value", word=0
             )
         value = Route(**parts)
+        _check_families(value, words)
         if old:
             old.value = value
             raise old
