@@ -21,10 +21,14 @@ def with_content(action: ActionBase, scripts: Any, variables: Mapping[str, Any])
     if errors := director_scripts.list_errors(scripts):
         raise AnsibleError("\n".join(error.render() for error in errors))
     completed = []
-    for script in scripts or ():
+    for index, script in enumerate(scripts or ()):
         if isinstance(script, dict) and script.get("src"):
-            path = _find(action, str(script["src"]), variables.get("inventory_dir"))
-            text = path.read_bytes().decode("utf-8", "surrogateescape")
+            try:
+                path = _find(action, str(script["src"]), variables.get("inventory_dir"))
+                text = path.read_bytes().decode("utf-8", "surrogateescape")
+            except (AnsibleError, OSError) as error:
+                help_text = "name a file in files/ beside the inventory, or give its absolute path"
+                raise AnsibleError(f"director_scripts[{index}].src: {error}\n  help: {help_text}") from None
             completed.append({"dest": f"/etc/keepalived/{path.name}", **script, "content": text})
         else:
             completed.append(script)
