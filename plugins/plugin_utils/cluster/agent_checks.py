@@ -8,21 +8,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.track_scripts import KEEPALIVED_ONLY
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.keepalived_only import identify_server
 
 _CHECK_WORDS = ("http2", "proxy_protocol")
 _URL_WORDS = ("method", "header", "username", "body")
 _PLAIN = (None, (), "GET")
 
 
-def list_refusals(document: model.Document, text: str, file: str) -> list[str]:
-    """An error for each kind of check that keepalived would make differently, or not at all. text: the file of the
-    document. A file with checks that only keepalived reads has its own replacement.
+def list_refusals(document: model.Document, replaced: frozenset[str], file: str) -> list[str]:
+    """An error for each kind of check that keepalived would make differently, or not at all.
+
+    replaced: the servers that have a check for keepalived in its place.
     """
-    replacements = [[KEEPALIVED_ONLY, check.keyword] for check in model.CHECKS]
-    if KEEPALIVED_ONLY in text and any(line.split()[:2] in replacements for line in text.splitlines()):
-        return []
-    first_server = {fault: real.address for real in reversed(_servers(document)) for fault in _faults(real)}
+    servers = [
+        real
+        for service in document.virtual_servers
+        for real in service.real_servers
+        if identify_server(service, real) not in replaced
+    ]
+    first_server = {fault: real.address for real in reversed(servers) for fault in _faults(real)}
     return [
         f"{file}: error[agent-only]: real_server {address}: keepalived {fault}\n"
         "  help: use director_engine: agent, or a MISC_CHECK that runs curl or grpc_health_probe"

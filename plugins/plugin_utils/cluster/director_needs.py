@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     bird_config,
     endpoints,
     firewall_needs,
+    keepalived_only,
     track_scripts,
 )
 
@@ -73,9 +74,10 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
         rendered = show(finding) if show else finding.render()
         by_level[finding.level].append(output.masked_as_in(rendered, text))
     if engine == "keepalived" and not by_level["error"]:
-        by_level["error"] += track_scripts.list_refusals(reading.document, text, file)
+        replaced = keepalived_only.find_replacements(text, file, config_id)
+        by_level["error"] += track_scripts.list_refusals(reading.document, replaced.instances, file)
         by_level["error"] += _refuse_backup_pools(reading.document, file)
-        by_level["error"] += agent_checks.list_refusals(reading.document, text, file)
+        by_level["error"] += agent_checks.list_refusals(reading.document, replaced.servers, file)
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
     # The servers of a description share their check, so one mistake has the same place for each of them.
     errors, warnings = (list(dict.fromkeys(by_level[level])) for level in ("error", "warning"))

@@ -11,18 +11,19 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
 
-KEEPALIVED_ONLY = "@^lvs_agent"
-"""The prefix of lines that only keepalived reads. A file with such a track_script has its own replacement."""
 
-
-def list_refusals(document: model.Document, text: str, file: str) -> list[str]:
-    """An error for each tracked check. text: the file of the document."""
-    if any(line.split()[:2] == [KEEPALIVED_ONLY, "track_script"] for line in text.splitlines()):
-        return []
+def list_refusals(document: model.Document, replaced: frozenset[str], file: str) -> list[str]:
+    """An error for each tracked check. replaced: the instances that have a script for keepalived in its place."""
+    lines = [line for block in document.vrrp_instances if block.name not in replaced for line in block.track_check]
+    for group in document.vrrp_sync_groups:
+        if not replaced.issuperset(group.group or ()):
+            lines += group.track_check
+    names = {line.name for line in lines}
     return [
         f"{file}: error[agent-only]: keepalived does not run vrrp_track_check {block.name}, so the address would stay"
         f" on a host whose service is dead\n  help: use director_engine: agent, or track_script with {_remedy(block)}"
         for block in track_check.tracked(document)
+        if block.name in names
     ]
 
 

@@ -182,6 +182,33 @@ def test_keepalived_may_run_a_file_that_gives_it_a_script_in_place_of_the_check(
     assert check_for_keepalived("unit nginx", "vrrp_script own {\nscript /bin/true\n}\n", tracking) == []
 
 
+OWN_SCRIPT = "@^lvs_agent track_script {\n@^lvs_agent own\n@^lvs_agent }\n"
+
+
+@pytest.mark.parametrize(
+    ("in_other", "group", "errors"),
+    [
+        (OWN_SCRIPT, "", 1),
+        (OWN_SCRIPT, "vrrp_sync_group G {\ngroup {\nV\nW\n}\n}\n", 0),
+        ("", f"vrrp_sync_group G {{\ngroup {{\nV\nW\n}}\n{OWN_SCRIPT}}}\n", 0),
+        ("", "vrrp_sync_group G {\ngroup {\nV\nW\n}\ntrack_script {\nown\n}\n}\n", 1),
+    ],
+)
+def test_a_script_for_keepalived_counts_only_where_it_moves_the_address(in_other, group, errors):
+    other = f"vrrp_instance W {{\ninterface eth0\nvirtual_router_id 6\nvirtual_ipaddress {{\n{R1}\n}}\n{in_other}}}\n"
+    found = check_for_keepalived("unit nginx", "vrrp_script own {\nscript /bin/true\n}\n" + other + group)
+    assert ["agent-only" in error for error in found] == [True] * errors
+
+
+def test_a_check_for_keepalived_counts_only_for_its_server():
+    grpc = "@lvs_agent GRPC_CHECK {\n@lvs_agent }\n"
+    servers = f"real_server {R1} 80 {{\n{grpc}@^lvs_agent TCP_CHECK {{\n@^lvs_agent }}\n}}\n"
+    servers += f"real_server 192.0.2.12 80 {{\n{grpc}}}\n"
+    text = f"virtual_server {VIP} 80 {{\nprotocol TCP\n{servers}}}\n"
+    (error,) = director_needs.check(text, "f", "d1", "keepalived").errors
+    assert "real_server 192.0.2.12: keepalived does not run GRPC_CHECK" in error
+
+
 def test_a_gre_tunnel_without_a_checksum_asks_for_none():
     document = read({**CLUSTER, "virtual_servers": [{**SERVICE, "lvs_method": "TUN type gre"}]})
     (service,) = real_server_plan.services(document, [R1])
