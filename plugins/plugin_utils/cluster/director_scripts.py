@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 _OMITTED = "__omit_place_holder__"
 """How a value of `omit` begins in a host's variables, before ansible-core 2.19."""
 _MODE_HELP = 'octal digits in quotes, as "0755"'
+_MODES_BY_DIGITS = (500, 510)
+"""Inventories have these as modes. They are also 0764 and 0776, which then get fewer rights and never more."""
 
 
 def list_errors(scripts: object, path: str = "director_scripts") -> list[PathFinding]:
@@ -53,7 +55,7 @@ def _unambiguous_mode(mode: object) -> object:
 
     The source text is not known here, so a number is refused if it can stand for a usual mode with a leading zero.
     """
-    if isinstance(mode, bool) or not isinstance(mode, int) or not 0 <= mode <= 0o7777:
+    if isinstance(mode, bool) or not isinstance(mode, int) or not 0 <= mode <= 0o7777 or mode in _MODES_BY_DIGITS:
         return mode
     by_digits = not set(str(mode)) & set("89") and _is_sensible(int(str(mode), 8))
     sticky_only = mode >> 9 == 1  # 512 to 1023: that bit means nothing on a file, so the digits are meant

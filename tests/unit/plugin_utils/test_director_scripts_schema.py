@@ -45,7 +45,6 @@ def test_accepted(text) -> None:
         ("[{src: a, mode: 0500}]", "[0].mode", "YAML reads 0500 as the number 320", 'write "0500"'),
         ("[{src: a, mode: 0770}]", "[0].mode", "YAML reads 0770 as the number 504", 'write "0770"'),
         ("[{src: a, mode: 04755}]", "[0].mode", "YAML reads 04755 as the number 2541", 'write "04755"'),
-        ("[{src: a, mode: 500}]", "[0].mode", "YAML reads 0764 as the number 500", 'or "0500"'),
         ("[{src: a, mode: 789}]", "[0].mode", "'789' is no mode", '"0755"'),
         ("[{src: a, content: secret}]", "[0]", "a script has both src and content", "remove one"),
         ("[{content: {a: secret}, dest: /a}]", "[0].content", "a mapping does not belong here", "to_json"),
@@ -66,15 +65,16 @@ def test_the_errors_of_all_scripts_come_at_once() -> None:
 
 
 def test_no_usual_octal_mode_passes_as_another() -> None:
+    """Except 0764 and 0776: as numbers they are the modes 500 and 510, which earlier versions installed."""
     rights = (0, 1, 4, 5, 6, 7)
     for special, owner, group, others in itertools.product(range(8), (4, 5, 6, 7), rights, rights):
-        if not (group | others) & ~owner:
+        if not (group | others) & ~owner and f"{special}{owner}{group}{others}" not in ("0764", "0776"):
             text = f"[{{src: a, mode: 0{special}{owner}{group}{others}}}]"
             assert list_errors(yaml.safe_load(text)), text
 
 
 @pytest.mark.parametrize(
-    "mode", [400, 440, 444, 550, 555, 600, 640, 644, 655, 660, 664, 700, 750, 770, 777, 2755, 4755]
+    "mode", [400, 440, 444, 500, 510, 550, 555, 600, 640, 644, 655, 660, 664, 700, 750, 770, 777, 2755, 4755]
 )
 def test_a_number_with_one_sensible_reading_is_a_mode(mode) -> None:
     assert list_errors([{"src": "a", "mode": mode}]) == []
