@@ -6,11 +6,15 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.lvs.cluster.plugins.action import drill_plan as action
 
 PLAYBOOK = Path(__file__).parents[2] / "playbooks" / "drill.yml"
 NOWHERE = {"ansible_connection": "local", "ansible_python_interpreter": "/nowhere"}
@@ -54,3 +58,14 @@ def test_a_plan_without_mistakes_comes_to_its_first_drill(tmp_path):
     assert "Observe the segment" in said
     assert "The plan ended at drill 1" in said
     assert len(list(tmp_path.glob("drill-reports/game-day-*/report.html"))) == 1
+
+
+@pytest.mark.parametrize(
+    ("text", "place"),
+    [("drills:\n  - scenario: kill\n   hold: 5\n", "3:4"), ("drills:\n\t- scenario: kill\n", "2:1")],
+)
+def test_a_syntax_error_has_file_line_and_column(text, place, tmp_path):
+    path = tmp_path / "plan.yml"
+    path.write_text(text)
+    with pytest.raises(AnsibleError, match=re.escape(f"{path}:{place}: error[yaml-syntax]: ")):
+        action.load(DataLoader(), str(path))

@@ -9,9 +9,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible.errors import AnsibleError
-from ansible.parsing.dataloader import DataLoader
-from ansible_collections.lvs.cluster.plugins.action import drill_plan as action
 from ansible_collections.lvs.cluster.plugins.plugin_utils.drill import plan as drill_plan
 
 ROLE = Path(__file__).parents[3] / "roles" / "drill"
@@ -178,14 +175,3 @@ def test_what_the_inventory_gives_counts_too(variables, path):
 @pytest.mark.parametrize("window", ["", "02:00-04:00", "22:00-24:00", "00:00-24:59"])
 def test_a_window_that_opens(window):
     assert read(f"drills: [{{scenario: kill, window: '{window}'}}]").errors == []
-
-
-@pytest.mark.parametrize(
-    ("text", "place"),
-    [("drills:\n  - scenario: kill\n   hold: 5\n", "3:4"), ("drills:\n\t- scenario: kill\n", "2:1")],
-)
-def test_a_syntax_error_has_file_line_and_column(text, place, tmp_path):
-    path = tmp_path / "plan.yml"
-    path.write_text(text)
-    with pytest.raises(AnsibleError, match=re.escape(f"{path}:{place}: error[yaml-syntax]: ")):
-        action.load(DataLoader(), str(path))
