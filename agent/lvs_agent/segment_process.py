@@ -118,7 +118,7 @@ class Watcher:
         if failed and failed != self.failed:
             log.error("the segment check failed: %s", failed)
         self.failed = failed
-        period = plan_segment.period(self.document) or 60.0
+        period = plan_segment.check_interval(self.document) or 60.0
         if findings is None:
             self._schedule(period)
             return
@@ -154,8 +154,8 @@ def _key(row: Row) -> tuple[str, str, str]:
 def check_segments(document: model.Document, seconds: float = CHECK_DURATION) -> list[Row]:
     """Check every segment, one after the other. Raises ObserveError, OSError."""
     findings: list[Row] = []
-    real_servers = plan_segment.servers(document)
-    for interface, routers in plan_segment.routers(document).items():
+    real_servers = plan_segment.list_server_addresses(document)
+    for interface, routers in plan_segment.group_routers(document).items():
         addresses = [address for router in routers for address in (*router.addresses, *router.others)]
         view = observe(_run, interface, addresses, seconds, REQUEST_INTERVAL)
         near = [

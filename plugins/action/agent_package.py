@@ -36,7 +36,7 @@ class ActionModule(ActionBase):
         if answer.pop("wants_archive", False):
             args["_archive"] = self._send(archive.compress())
             answer = self._execute_module(module_args=args, task_vars=task_vars)
-        result.update(old_python.explained(answer))
+        result.update(old_python.explain_failure(answer))
         return result
 
     def _send(self, data: bytes) -> str:

@@ -21,7 +21,7 @@ class ActionModule(ActionBase):
         args, variables = dict(self._task.args), task_vars or {}
         if not args.get("interface"):
             try:
-                args = segment_interface.completed(
+                args = segment_interface.complete_options(
                     args, str(variables["inventory_hostname"]), inventory.of_task(variables)
                 )
             except ValueError as error:

@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
                     out.errors.append(str(error))
         else:
             rendered = {
-                host: render.described(inventory.plain(config), "director_config")
+                host: render.render_description(inventory.plain(config), "director_config")
                 for host, config in args["directors"].items()
             }
             out = check.check(rendered, args["engines"])

@@ -38,7 +38,7 @@ class ActionModule(ActionBase):
         answer = self._execute_module("lvs.cluster.real_server_probe", options, task_vars=task_vars)
         if "unchanged" in answer:
             answer["unchanged"] = {"options": settings, "result": answer["unchanged"]}
-        return old_python.explained(answer)
+        return old_python.explain_failure(answer)
 
 
 def _is_no_director(args: dict[str, Any]) -> bool:

@@ -21,7 +21,7 @@ class ActionModule(KeepalivedConfig):
         args, variables = dict(self._task.args), task_vars or {}
         description = inventory.plain(args.get("description"))
         if args.get("state", "present") == "present" and isinstance(description, dict) and "announce" in description:
-            rendered = self._described(args, variables)
+            rendered = self._render_text(args, variables)
             host, known = str(variables["inventory_hostname"]), inventory.of_task(variables)
             checked = director_needs.check(
                 rendered.text or "", PATH, host.split(".", 1)[0], "agent", rendered.render_finding

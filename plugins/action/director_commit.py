@@ -16,7 +16,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import PATH, without_texts
 from ansible_collections.lvs.cluster.plugins.action.keepalived_config import ActionModule as KeepalivedConfig
 from ansible_collections.lvs.cluster.plugins.module_utils.change import state_io
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.scripts import split_contents
@@ -66,7 +66,7 @@ class ActionModule(KeepalivedConfig):
 
     def _install(self, args: Values, earlier: Values | None) -> Values:
         """Check the description, and add to the options what follows from it. earlier: a preview of director_look."""
-        rendered, engine = self._described(args, self._variables), str(args.get("engine", "agent"))
+        rendered, engine = self._render_text(args, self._variables), str(args.get("engine", "agent"))
         if rendered.text is None:
             return {"failed": True, "msg": "\n".join([*rendered.errors, *rendered.notes])}
         known, passed = self._check(rendered, str(args.get("path") or PATH), engine, self._variables)
@@ -147,14 +147,14 @@ class ActionModule(KeepalivedConfig):
         """The options that say what to watch, and for how long."""
         engine, limit = preview["_engine"] or "", int(args.get("watch", 20))
         if wanted is None:
-            return {"watch": 1, "_expected": {**Expected(engine).as_json(), "listen": []}}
+            return {"watch": 1, "_expected": {**ExpectedState(engine).as_json(), "listen": []}}
         others = bool(preview["_diffs"]) or old == wanted
         seconds, warning = guard.watch_time(old, wanted, restarts=bool(preview["_anew"]), limit=limit, others=others)
         self._warnings += [warning] if warning else []
-        expected = guard.expected(wanted, engine)
+        expected = guard.build_expected_state(wanted, engine)
         if not preview["_anew"] and not others and guard.changes_only_services(old, wanted):
             expected = replace(expected, routers=())
-        listen = guard.expected(old, engine).interfaces if old else ()
+        listen = guard.build_expected_state(old, engine).interfaces if old else ()
         return {"watch": int(seconds + 0.999), "_expected": {**expected.as_json(), "listen": list(listen)}}
 
     def _apply(self, args: Values, text: str | None, preview: Values) -> Values:
@@ -224,4 +224,4 @@ class ActionModule(KeepalivedConfig):
         answer.pop("invocation", None)
         warnings: Any = answer.pop("warnings", ())
         self._warnings += [one for one in warnings if one not in self._warnings]
-        return old_python.explained(answer)
+        return old_python.explain_failure(answer)

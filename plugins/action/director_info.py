@@ -18,6 +18,6 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, object]:
         """See the documentation of the module."""
         result: dict[str, object] = super().run(tmp, task_vars)
-        result.update(old_python.explained(self._execute_module(task_vars=task_vars)))
+        result.update(old_python.explain_failure(self._execute_module(task_vars=task_vars)))
         result["token"] = secrets.token_hex(8)  # tells the results of this play from those of an earlier one
         return result

@@ -30,7 +30,7 @@ class ActionModule(KeepalivedConfig):
         result: dict[str, Any] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args, variables = dict(self._task.args), task_vars or {}
         if args.get("description") is not None:
-            rendered = self._described(args, variables)
+            rendered = self._render_text(args, variables)
             if rendered.text is None:
                 result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes]))
                 return result

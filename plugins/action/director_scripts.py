@@ -21,7 +21,7 @@ class ActionModule(KeepalivedConfig):
         result: dict[str, object] = super(KeepalivedConfig, self).run(tmp, task_vars)
         args = dict(self._task.args)
         if args.get("description") is not None:
-            rendered = self._described(args, task_vars or {})
+            rendered = self._render_text(args, task_vars or {})
             if rendered.text:  # the task that writes the file reports its mistakes
                 args["config"] = self._bring(rendered.text)
         args.pop("description", None)

@@ -52,7 +52,7 @@ class ActionModule(ActionBase):
             with open(args["log"], encoding="utf-8") as lines:
                 parsed, broken = records.parse(lines)
             seen = timeline(parsed)
-            document = report.report(seen, *_asked(args, seen, texts, hold_time), names)
+            document = report.report(seen, *_read_request(args, seen, texts, hold_time), names)
             comparison = None
             if args["previous"]:
                 with open(args["previous"], encoding="utf-8") as file:
@@ -80,7 +80,7 @@ class ActionModule(ActionBase):
         return result
 
 
-def _asked(
+def _read_request(
     args: dict[str, Any], seen: Timeline, texts: dict[str, str], hold_time: float | None
 ) -> tuple[report.Scenario, Bound, report.Limits]:
     scenario = report.Scenario(

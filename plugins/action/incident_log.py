@@ -27,7 +27,7 @@ class ActionModule(ActionBase):
             result.update(failed=True, msg=str(error))
             return result
         args.update(times.on_host(since, until, clock.offset))
-        result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
+        result.update(old_python.explain_failure(self._execute_module(module_args=args, task_vars=task_vars)))
         result.pop("invocation", None)
         result.update(clock=clock._asdict(), since=since, until=until)
         return result

@@ -37,7 +37,7 @@ class ActionModule(ActionBase):
         path = str(args.get("path") or PATH)
         text = ""
         if args.get("state", "present") == "present":
-            rendered = self._described(args, task_vars or {})
+            rendered = self._render_text(args, task_vars or {})
             if rendered.text is None:
                 result.update(failed=True, msg="\n".join([*rendered.errors, *rendered.notes]))
                 return result
@@ -82,13 +82,13 @@ class ActionModule(ActionBase):
         return path
 
     @staticmethod
-    def _described(args: dict[str, object], task_vars: dict[str, Any]) -> render.Described:
+    def _render_text(args: dict[str, object], task_vars: dict[str, Any]) -> render.Rendering:
         """The text from `content`, `config` or `description`. Removes `config` and `description` from the arguments."""
         content = args.get("content")
         config, whole = args.pop("config", None), args.pop("description", None)
         if [content, config, whole].count(None) != 2:
             error = "state=present needs exactly one of content, config and description"
-            return render.Described(None, [error], [])
+            return render.Rendering(None, [error], [])
         if whole is not None:
             host, known = str(task_vars["inventory_hostname"]), inventory.of_task(task_vars)
             name = "director_config" if "director_config" in task_vars else "lvs_cluster"
@@ -96,12 +96,12 @@ class ActionModule(ActionBase):
             # Before ansible-core 2.19, only the variable has the positions, not an argument that refers to it.
             sources = [(name, whole), (name, task_vars.get(name))]
         else:
-            rendered = render.described(inventory.plain(content if config is None else config), "config")
+            rendered = render.render_description(inventory.plain(content if config is None else config), "config")
             sources = [("config", config)]
         return rendered._replace(notes=[*rendered.notes, *yaml_numbers_io.find_changed_numbers(sources)])
 
     def _check(
-        self, rendered: render.Described, path: str, engine: str, task_vars: dict[str, Any]
+        self, rendered: render.Rendering, path: str, engine: str, task_vars: dict[str, Any]
     ) -> tuple[dict[str, Any], bool]:
         config_id = str(task_vars.get("inventory_hostname", "")).split(".", 1)[0]
         checked = director_needs.check(rendered.text or "", path, config_id, engine, rendered.render_finding)

@@ -24,7 +24,7 @@ class ActionModule(ActionBase):
         unchanged = args.pop("unchanged", None)
         if unchanged and unchanged["options"] == real_server_options.add_defaults(args):
             return {**result, **unchanged["result"], "changed": False}
-        result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
+        result.update(old_python.explain_failure(self._execute_module(module_args=args, task_vars=task_vars)))
         if result.get("failed"):
             result.pop("clusters", None)  # it would bury the reason
         return result

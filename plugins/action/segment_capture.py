@@ -28,12 +28,12 @@ class ActionModule(ActionBase):
         host = str(variables.get("inventory_hostname", ""))
         try:
             if not args.get("interface"):
-                args = segment_interface.completed(args, host, inventory.of_task(variables))
+                args = segment_interface.complete_options(args, host, inventory.of_task(variables))
             clock = clock_io.measure(lambda words: self._low_level_execute_command(words, sudoable=False))
         except ValueError as error:
             result.update(failed=True, msg=str(error))
             return result
-        result.update(old_python.explained(self._execute_module(module_args=args, task_vars=task_vars)))
+        result.update(old_python.explain_failure(self._execute_module(module_args=args, task_vars=task_vars)))
         result.pop("invocation", None)
         packed = result.pop("capture", None)
         if not isinstance(packed, str) or result.get("failed"):

@@ -99,7 +99,7 @@ def reload_units(module: AnsibleModule) -> None:
 def install(module: AnsibleModule) -> None:
     """Install the version and the small files. If the archive is needed but missing, ask the action plugin for it."""
     digest, archive = module.params["_digest"], module.params["_archive"]
-    previous = install_io.installed()
+    previous = install_io.read_installed_digest()
     systemd = module.params["service_manager"] == "systemd"
     files = install_io.small_files(sys.executable, module.params["config_file"], systemd=systemd)
     diffs = install_io.differing(files)

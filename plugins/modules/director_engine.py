@@ -90,7 +90,7 @@ def orders_for(module: AnsibleModule, units: dict[str, commands.Unit]) -> tuple[
     if options["state"] == "restored":
         # In a normal run, an earlier task would have stopped it.
         rests = units["keepalived"]._replace(active="inactive", enabled="disabled")
-        return commands.restored(rests if module.check_mode else units["keepalived"], *was) if was else ()
+        return commands.restore_commands(rests if module.check_mode else units["keepalived"], *was) if was else ()
     if options["state"] == "absent":
         mine = {name: unit for name, unit in units.items() if was or name != "keepalived"}
         return commands.plan_commands(mine, None, reload=False, restart=False)

@@ -100,7 +100,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.director_files import 
 )
 
 
-def wanted(module: AnsibleModule) -> list[scripts.Script]:
+def read_scripts(module: AnsibleModule) -> list[scripts.Script]:
     """The scripts from the options. The module fails if one of them is not valid."""
     result = []
     for options in module.params["scripts"]:
@@ -116,7 +116,7 @@ def wanted(module: AnsibleModule) -> list[scripts.Script]:
 
 
 def bring(module: AnsibleModule) -> None:
-    new = [script for script in wanted(module) if not script.settled]
+    new = [script for script in read_scripts(module) if not script.settled]
     paths = [script.path for script in new]
     before = [(path, original_state.read_file_state(path)) for path in paths]
     diff = [output.diff_file(script.path, was, script.file) for script, (_path, was) in zip(new, before)]

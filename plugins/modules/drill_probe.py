@@ -245,8 +245,8 @@ def with_proof(module: AnsibleModule, settings: Settings) -> Settings:
     neither is possible.
     """
     address = settings.address
-    way = observe.route(module.run_command, address)
-    if proof.routed(way) or (way and way["dev"] != "lo" and os.geteuid() != 0):
+    way = observe.find_route(module.run_command, address)
+    if proof.uses_router(way) or (way and way["dev"] != "lo" and os.geteuid() != 0):
         waiting = replace(settings, waits=True)
         if problems(waiting):
             where = f"is behind the router {way['via']}" if way["via"] else "can be looked for as root only"

@@ -114,7 +114,7 @@ BOOT = "/proc/sys/kernel/random/boot_id"
 def own_addresses(module: AnsibleModule) -> list[str]:
     """This host's addresses, so that its name can be shown for them in captures."""
     try:
-        return [address for address, _interface in observe.own_addresses(module.run_command)]
+        return [address for address, _interface in observe.list_own_addresses(module.run_command)]
     except observe.ObserveError:
         return []
 

@@ -170,7 +170,7 @@ def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> No
 
 def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
-    rows, record, held, state = table(), records_io.weights(), records_io.held(), module.params["state"]
+    rows, record, held, state = table(), records_io.weights(), records_io.read_hold_records(), module.params["state"]
     document = records_io.document(module.params["path"])
     pool_entries = list(hold.pool_entries(document)) if document else []
     places = [*(entry.place for entry in pool_entries), *((row.service, row.destination) for row in rows)]
@@ -184,7 +184,7 @@ def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
     else:
         planned = plan.drain(rows, matching, record, module.params["floor"])
         if state == "maintenance" and document:
-            numbers = hold.numbers(pool_entries, hold.followed(document), target)
+            numbers = hold.numbers(pool_entries, hold.list_vrrp_files(document), target)
             files = {path: (records_io.text(path), f"{number}\n") for path, number in numbers.items()}
         for line in hold.list_warnings(pool_entries, set(files), matching, target, persistent=state == "maintenance"):
             module.warn(line)

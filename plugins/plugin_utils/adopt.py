@@ -44,7 +44,7 @@ CONNECTION = (
 _LOCAL = ("127.0.0.1", "::1")
 
 
-class Adopted(NamedTuple):
+class Adoption(NamedTuple):
     """files: texts by their paths below the folder. findings: what the operator has to know or to do. tables: by
     director, what the new description would change in the kernel's current IPVS table; empty if it changes nothing.
     """
@@ -71,7 +71,7 @@ class _Cluster(NamedTuple):
     peers: frozenset[str] = frozenset()
 
 
-def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any]]) -> Adopted:
+def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any]]) -> Adoption:
     """The inventory for these hosts. views: the results of cluster_host_info, by host.
 
     Raises ValueError if none of the hosts is a director, or if the directors' files cannot be converted.
@@ -127,7 +127,7 @@ def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any
         host: _changes(cluster.documents[host], views[host]["table"]) for host in directors if host in cluster.documents
     }
     yaml_files = {path: f"---\n{text}" for path, text in files.items() if text}
-    return Adopted({**yaml_files, **cluster.files}, findings, tables, directors, real_servers)
+    return Adoption({**yaml_files, **cluster.files}, findings, tables, directors, real_servers)
 
 
 def _changes(document: model.Document, table: str) -> list[str]:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import Expected, RouterKey
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import ExpectedState, RouterKey
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
@@ -39,7 +39,7 @@ def document(text: str, file: str, config_id: str) -> model.Document | None:
     return None if reading.errors or not text else reading.document
 
 
-def expected(new: model.Document, engine: str) -> Expected:
+def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     """The addresses, virtual routers and services that the director should have when `engine` runs `new`."""
     addresses: dict[str, None] = {}
     routers: dict[RouterKey, None] = {}
@@ -73,7 +73,7 @@ def expected(new: model.Document, engine: str) -> Expected:
         for key in (place.key for place in service.services)
         if key.protocol == socket.IPPROTO_TCP and key.port
     }
-    return Expected(
+    return ExpectedState(
         engine,
         tuple(addresses),
         tuple(routers),
@@ -111,15 +111,17 @@ def watch_time(
     """
     before = None if old is None else bridge.checks.plan(old)
     old_checks = {} if before is None or restarts else before.checks
-    needs = [3 * expected(new, "").advert_int + 2 if new.vrrp_instances else 0.0, MIN_WATCH_TIME]
+    needs = [3 * build_expected_state(new, "").advert_int + 2 if new.vrrp_instances else 0.0, MIN_WATCH_TIME]
     if not restarts and not others and changes_only_services(old, new):
         needs = [MIN_WATCH_TIME_FOR_SERVICES]
     for script in new.vrrp_scripts if old is not None else ():
         if restarts or others or (old is not None and script not in old.vrrp_scripts):
             needs.append((script.interval or 1.0) * (script.fall or 1) + effective.script_timeout(script) + 1.0)
     if old is not None:
-        unchanged = [] if restarts or others else track_check.tracked(old)
-        needs += [_failure_time(block) + 1.0 for block in track_check.tracked(new) if block not in unchanged]
+        unchanged = [] if restarts or others else track_check.list_tracked_checks(old)
+        needs += [
+            _failure_time(block) + 1.0 for block in track_check.list_tracked_checks(new) if block not in unchanged
+        ]
     longest = 0.0
     for key, (schedule, check) in bridge.checks.plan(new).checks.items():
         is_new = old_checks.get(key) != (schedule, check) or (others and isinstance(check, bridge.MiscCheck))
@@ -203,7 +205,7 @@ def may_cut_connections(new: model.Document, counts: Mapping[str, Sequence[int]]
     busy = {name for name, (active, _inactive) in counts.items() if active}
     if busy and any(server.backup_real_servers for server in new.virtual_servers):
         return True  # which of two pools gets clients follows from the table
-    servers = expected(new, "").servers if busy else {}
+    servers = build_expected_state(new, "").servers if busy else {}
     return bool(busy - {f"{service} -> {server}" for service, names in servers.items() for server in names})
 
 

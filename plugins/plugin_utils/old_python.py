@@ -13,7 +13,7 @@ MESSAGE = (
 _SIGNS = ("future feature annotations is not defined", "requires a minimum of Python")
 
 
-def explained(answer: dict[str, object]) -> dict[str, object]:
+def explain_failure(answer: dict[str, object]) -> dict[str, object]:
     """The result of a module. If it failed because of an old Python, its message is MESSAGE."""
     output = " ".join(str(answer.get(key, "")) for key in ("module_stderr", "module_stdout", "msg", "exception"))
     if answer.get("failed") and any(sign in output for sign in _SIGNS):

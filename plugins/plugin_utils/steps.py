@@ -54,7 +54,7 @@ def run_reading(
     """
     answer = run_installed(action, step, args.get("version"), args, extra)
     if answer is None or answer.get("failed"):
-        return old_python.explained(action._execute_module(module_args=args, task_vars=variables))  # noqa: SLF001
+        return old_python.explain_failure(action._execute_module(module_args=args, task_vars=variables))  # noqa: SLF001
     return answer
 
 

@@ -155,7 +155,7 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
     ),
     "R24": _one(PACKET, "elif datagram.destination != expect.group:", "elif False:"),
     "R25": STRANGERS,
-    "R26": _one(INSTANCE, "self.discards[heard.value] += 1", 'self.discards["refused"] += 1'),
+    "R26": _one(INSTANCE, "self.discards[received.value] += 1", 'self.discards["refused"] += 1'),
     "R27": _one(PACKET, "start, total = (packet[0] & 15) * 4,", "start, total = 20,"),
     "S01": ((MACHINE, OWNER_START, "if False:"), (MACHINE, OWNER_WAIT, "    if False:\n        wait = 0.0")),
     "S02": _one(MACHINE, "    wait = active_down_interval(router)\n", "    wait = settings.advert_int\n"),
@@ -235,7 +235,9 @@ BREAKS: dict[str, tuple[Edit, ...]] = {
         PACKET, "if len(payload) < 8:\n        return Discard.TRUNCATED", "if False:\n        return Discard.TRUNCATED"
     ),
     "X08": _one(
-        INSTANCE, "self.discards[heard.value] += 1", 'self.discards[heard.value] += 1; __import__("time").sleep(0.005)'
+        INSTANCE,
+        "self.discards[received.value] += 1",
+        'self.discards[received.value] += 1; __import__("time").sleep(0.005)',
     ),
 }
 

@@ -37,7 +37,9 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
     sessions = BfdSessions(loop, lambda _name, _up: None, settled)
 
     def configure(new_document: model.Document, *, presumed: bool) -> None:
-        sessions.configure(plan_bfd.bfd_sessions(new_document, plan_bfd.checked(new_document)), presumed=presumed)
+        sessions.configure(
+            plan_bfd.bfd_sessions(new_document, plan_bfd.list_checked_sessions(new_document)), presumed=presumed
+        )
 
     follow_parent(
         channel,

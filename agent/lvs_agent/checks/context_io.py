@@ -18,7 +18,7 @@ from .protocols.http import HttpCheck
 from .protocols.tcp import ACCEPTED
 from .scheduler import State
 from .slots import Slots
-from .tls_settings import Secured
+from .tls_settings import TlsCheck
 
 if TYPE_CHECKING:
     import ssl
@@ -82,7 +82,7 @@ class Context:
         if step >= check.steps:
             return ACCEPTED
         conversation: Conversation = check.converse(step)
-        if not isinstance(check, (Secured, HttpCheck)) or check.tls is None:
+        if not isinstance(check, (TlsCheck, HttpCheck)) or check.tls is None:
             return conversation
         tls = check.tls
         from .tls_io import TlsConversation, create_context  # noqa: PLC0415 - ssl takes time at the start, and memory

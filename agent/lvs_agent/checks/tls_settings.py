@@ -29,7 +29,7 @@ class Tls:
     alpn: str | None = None
 
 
-class Secured:
+class TlsCheck:
     """A check that can use TLS with one server name."""
 
     tls: Tls | None

@@ -34,7 +34,7 @@ refused: clients that get no server. Then each server's share of the clients, be
 class Prediction(NamedTuple):
     """One virtual server: its change, and the effect with each scheduler."""
 
-    changed: simulated.Changed
+    changed: simulated.ServiceChange
     outcomes: Mapping[str, Outcome]
 
 
@@ -172,7 +172,7 @@ def _explain_no_effect(event: simulated.Event, file: str, services: Sequence[pla
 
 
 def _print_predictions(
-    options: argparse.Namespace, changes: Sequence[simulated.Changed], names: Mapping[str, str]
+    options: argparse.Namespace, changes: Sequence[simulated.ServiceChange], names: Mapping[str, str]
 ) -> None:
     rows = []
     for changed in changes:

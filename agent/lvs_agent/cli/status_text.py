@@ -77,7 +77,7 @@ def render(status: Status, *, colour: bool) -> str:
             lines += ["", screen.paint("Drained", "head"), *screen.table([_drain(row) for row in drains])]
         weights = [[row["server"], f"weight {row['weight']}"] for row in checker.get("weights", ())]
         lines += ["", screen.paint("Weights set at run time", "head"), *screen.table(weights)] if weights else []
-        lines += _announced(screen, checker.get("announced"))
+        lines += _format_announcements(screen, checker.get("announced"))
         lines += _table(screen, checker) if checker.get("counters") else []
     watchers = status.get("watchers") or {}
     if watchers:
@@ -177,7 +177,7 @@ def _drain(row: Drain) -> list[object]:
     return [row["server"], words, end]
 
 
-def _announced(screen: Screen, announced: Announced | None) -> list[str]:
+def _format_announcements(screen: Screen, announced: Announced | None) -> list[str]:
     """The addresses that the routers know from this director."""
     if not announced:
         return []

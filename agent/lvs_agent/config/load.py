@@ -91,7 +91,7 @@ class Config:
         return [finding.render(colour=False) for finding in conf.fold(self.findings) if finding.level == level]
 
 
-class Supported:
+class SupportCache:
     """The virtual servers in which the last reading found nothing unsupported. A reload keeps the objects of unchanged
     ones (conf/cache.py), and need not search them again.
     """
@@ -116,7 +116,7 @@ def load(
     config_id: str | None = None,
     cache: Cache | None = None,
     planner: Planner = planning.plans,
-    supported: Supported | None = None,
+    supported: SupportCache | None = None,
 ) -> Config:
     """Read, check and plan one file with its includes. Raises Unreadable. cache, supported: reuse unchanged parts."""
     try:
@@ -126,7 +126,7 @@ def load(
 
 
 def _load(
-    path: str, config_id: str | None, cache: Cache | None, planner: Planner, supported: Supported | None
+    path: str, config_id: str | None, cache: Cache | None, planner: Planner, supported: SupportCache | None
 ) -> Config:
     try:
         text = files_io.read_text(path)
@@ -165,7 +165,7 @@ def _record_input(inputs: dict[str, str], kind: str, path: str, content: str | S
         inputs["wildcards in folders, or variables of the environment"] = prepared_table.NEVER
 
 
-def unsupported(document: model.Document, path: str, supported: Supported | None = None) -> list[conf.Finding]:
+def unsupported(document: model.Document, path: str, supported: SupportCache | None = None) -> list[conf.Finding]:
     """Findings for settings of a valid document that this agent does not support."""
     findings: list[conf.Finding] = []
     if any(getattr(document, word) for word in VRRP_PARTS):

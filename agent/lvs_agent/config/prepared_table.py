@@ -38,11 +38,11 @@ NEVER = "?"
 _DIGEST_SIZE = 32
 
 
-class Damaged(ValueError):  # noqa: N818 - reads well in `raise` and `except`
+class DamagedTableError(ValueError):
     """The file is not as this program writes it. The text says how."""
 
 
-class Prepared:
+class PreparedTable:
     """identity: program, host and command line. inputs: the answer by question. left, report: the path and content of
     the handover file that tells the checker that the services are its own and new (ipc/handover_file.py). batches: the
     messages to the kernel.
@@ -64,7 +64,7 @@ def listing(names: Iterable[str]) -> str:
     return digest("\0".join(sorted(names)).encode("utf-8", "surrogateescape"))
 
 
-def pack(prepared: Prepared) -> bytes:
+def pack(prepared: PreparedTable) -> bytes:
     """The content of the file: format, digest of the rest, and each part with its length."""
     inputs = "\0".join(text for pair in prepared.inputs.items() for text in pair)
     texts = (prepared.identity, inputs, prepared.left, prepared.report)
@@ -73,13 +73,13 @@ def pack(prepared: Prepared) -> bytes:
     return FORMAT + bytes(sha256(body).digest()) + body
 
 
-def unpack(data: bytes) -> Prepared:
-    """Read the content of the file. Raises Damaged."""
+def unpack(data: bytes) -> PreparedTable:
+    """Read the content of the file. Raises DamagedTableError."""
     if not data.startswith(FORMAT):
-        raise Damaged("it has another format")
+        raise DamagedTableError("it has another format")
     start = len(FORMAT) + _DIGEST_SIZE
     if sha256(data[start:]).digest() != data[len(FORMAT) : start]:
-        raise Damaged("its digest is wrong")
+        raise DamagedTableError("its digest is wrong")
     parts, at = [], start
     while at < len(data):
         size = int.from_bytes(data[at : at + 4], "little")
@@ -87,7 +87,7 @@ def unpack(data: bytes) -> Prepared:
         at += 4 + size
     identity, inputs, left, report = (part.decode("utf-8", "surrogateescape") for part in parts[:4])
     words = inputs.split("\0")
-    return Prepared(identity, dict(zip(words[::2], words[1::2])), left, report, parts[4:])
+    return PreparedTable(identity, dict(zip(words[::2], words[1::2])), left, report, parts[4:])
 
 
 def prepare(
@@ -100,7 +100,7 @@ def prepare(
 
     from ..ipvs.diff import diff  # noqa: PLC0415
     from ..ipvs.netlink_io import batches  # noqa: PLC0415
-    from ..plan.checks import desired, starting_states  # noqa: PLC0415
+    from ..plan.checks import build_table, starting_states  # noqa: PLC0415
 
     if _depends_on_more(document, planned, inputs):
         return None
@@ -109,7 +109,7 @@ def prepare(
     keys = [tuple(vars(key).values()) for service in planned.services.values() for key in service.keys]
     states = {"services": json.dumps(keys), "prepared": "yes"}
     report = json.dumps({"parent": 0, "born": 0, "sha256": "", "children": {"checker": [0, -1, states]}})
-    return all_inputs, report, batches(diff({}, desired(planned, starting_states(planned))))
+    return all_inputs, report, batches(diff({}, build_table(planned, starting_states(planned))))
 
 
 def _depends_on_more(document: model.Document, planned: Plan, inputs: Mapping[str, str]) -> bool:

@@ -16,7 +16,7 @@ from .. import __version__
 from ..atomic_io import replace_file
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
 from ..paths import AGENT_STATE, PID_FILE
-from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, Damaged, Prepared, digest, listing, pack, unpack
+from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, DamagedTableError, PreparedTable, digest, listing, pack, unpack
 
 TYPE_CHECKING = False
 
@@ -127,26 +127,26 @@ def _is_running(pid_file: str) -> bool:
 
 
 def _read(path: str) -> bytes:
-    """The content of a file that only the user of this process can have written. Raises OSError, Damaged."""
+    """The content of a file that only the user of this process can have written. Raises OSError, DamagedTableError."""
     descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
     with open(descriptor, "rb") as file:
         status = os.fstat(descriptor)
         if (
             status.st_mode & 0o170077 != 0o100000 or status.st_uid != os.geteuid()
         ):  # a regular file, for its owner alone
-            raise Damaged("others than root may have written it")
+            raise DamagedTableError("others than root may have written it")
         if status.st_size > MAX_FILE_SIZE:
-            raise Damaged(f"it is larger than {MAX_FILE_SIZE >> 20} MiB")
+            raise DamagedTableError(f"it is larger than {MAX_FILE_SIZE >> 20} MiB")
         return file.read(status.st_size)
 
 
-def write(path: str, prepared: Prepared) -> None:
+def write(path: str, prepared: PreparedTable) -> None:
     """Write the table for the next start, if it differs from the one that is there. Raises OSError."""
     data = pack(prepared)
     try:
         if _read(path) == data:
             return
-    except (OSError, Damaged):
+    except (OSError, DamagedTableError):
         pass  # it is replaced
     os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
     _write(path, data)

@@ -47,8 +47,8 @@ def plans(
         if glob.segment_watch is not None:
             from ..plan import segment as plan_segment  # noqa: PLC0415 - as above
 
-            plan_segment.routers(document)
-            plan_segment.servers(document)
+            plan_segment.group_routers(document)
+            plan_segment.list_server_addresses(document)
     if document.vrrp_track_checks:
         from ..plan import track_checks  # noqa: PLC0415 - as above
 

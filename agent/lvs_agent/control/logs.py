@@ -34,7 +34,7 @@ _ATOMIC_WRITE_SIZE = select.PIPE_BUF
 """Bytes that a pipe accepts without blocking when poll(2) reports it writable."""
 
 
-class _Prefixed(logging.Formatter):
+class _PriorityFormatter(logging.Formatter):
     """Prepends the syslog priority as `<N>` to each line (sd-daemon(3))."""
 
     def format(self, record: logging.LogRecord) -> str:
@@ -240,7 +240,7 @@ def _default_handler(*, console: bool, facility: int | None) -> logging.Handler:
         handler.setFormatter(logging.Formatter("%(message)s"))
     elif facility is not None and os.environ.get("JOURNAL_STREAM"):
         handler = _stderr()
-        handler.setFormatter(_Prefixed("%(message)s"))
+        handler.setFormatter(_PriorityFormatter("%(message)s"))
     elif console or facility is None or not os.path.exists("/dev/log"):
         handler = _stderr()
         handler.setFormatter(logging.Formatter(_DATED))

@@ -60,9 +60,9 @@ class Connection:
         except (OSError, ValueError) as error:
             self.give_up(str(error) if isinstance(error, ValueError) else error.strerror or str(error))
             return
-        self._loop.watch(self._socket.fileno(), select.EPOLLOUT, self._connected)
+        self._loop.watch(self._socket.fileno(), select.EPOLLOUT, self._on_connected)
 
-    def _connected(self, _events: int) -> None:
+    def _on_connected(self, _events: int) -> None:
         if self._socket is None:
             return
         refused = self._socket.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)

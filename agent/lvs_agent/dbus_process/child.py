@@ -68,7 +68,9 @@ class Service:
 
     def __init__(self, loop: Loop, send: messages.Send) -> None:
         self._send_to_parent = send
-        self._connection = reconnecting.Connection(loop, "D-Bus", connect, self._connected, self._on_data, self._lost)
+        self._connection = reconnecting.Connection(
+            loop, "D-Bus", connect, self._on_connected, self._on_data, self._on_lost
+        )
         self._objects = objects.Objects("", {})
         self._name = ""
         self._states: dict[str, str] = {}
@@ -95,11 +97,11 @@ class Service:
 
     # -- the bus -------------------------------------------------------------------
 
-    def _connected(self) -> None:
+    def _on_connected(self) -> None:
         self._authenticator, self._parser, self._serial = Authenticator(), Parser(), 0
         self._connection.send(self._authenticator.data_to_send() or b"")
 
-    def _lost(self) -> None:
+    def _on_lost(self) -> None:
         self._serves, self._authenticator = False, None
         self._pending_calls.clear()
         self._waiting.clear()

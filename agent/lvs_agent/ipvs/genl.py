@@ -36,7 +36,7 @@ def family_id(body: memoryview) -> int:
     return int.from_bytes(attributes(body[GENL_HEADER.size :])[CTRL_ATTR_FAMILY_ID], sys.byteorder)
 
 
-def addressed(batch: bytes, family: int) -> tuple[bytes, int]:
+def address_batch(batch: bytes, family: int) -> tuple[bytes, int]:
     """The messages of a batch, addressed to this family, whose id differs from boot to boot; and their number."""
     changed, at, number = bytearray(batch), 0, 0
     while at < len(changed):

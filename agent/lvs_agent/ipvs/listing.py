@@ -82,20 +82,20 @@ def persistent(services: Iterable[ServiceStats]) -> Iterator[str]:
 
 def stats(services: Iterable[ServiceStats], *, exact: bool = False) -> Iterator[str]:
     """The output of ``ipvsadm -Ln --stats`` (``--exact``) after its first line: totals since the last reset."""
-    return _counted(services, _STATS_TITLE, lambda counters: counters[:5], exact=exact)
+    return _format_counters(services, _STATS_TITLE, lambda counters: counters[:5], exact=exact)
 
 
 def rate(services: Iterable[ServiceStats], *, exact: bool = False) -> Iterator[str]:
     """The output of ``ipvsadm -Ln --rate`` after its first line: values per second."""
-    return _counted(services, _RATES_TITLE, lambda counters: counters[5:], exact=exact)
+    return _format_counters(services, _RATES_TITLE, lambda counters: counters[5:], exact=exact)
 
 
-def _counted(
+def _format_counters(
     services: Iterable[ServiceStats], title: Sequence[str], which: Callable[[Counters], Sequence[int]], *, exact: bool
 ) -> Iterator[str]:
     yield f"{'Prot LocalAddress:Port':<33}" + "".join(f" {word:>8}" for word in title)
     yield "  -> RemoteAddress:Port"
-    for entry in _sorted(services):
+    for entry in _sort_services(services):
         yield f"{service_name(entry.service.key):<33}" + _numbers(which(entry.counters), exact=exact)
         for row in _sorted_rows(entry):
             yield f"  -> {_remote(row):<28}" + _numbers(which(row.counters), exact=exact)
@@ -115,7 +115,7 @@ def large(value: int) -> str:
     return f"{value // 10**12:>8}T"
 
 
-def _sorted(services: Iterable[ServiceStats]) -> list[ServiceStats]:
+def _sort_services(services: Iterable[ServiceStats]) -> list[ServiceStats]:
     return sorted(services, key=lambda entry: save.service_order(entry.service.key))
 
 
@@ -130,7 +130,7 @@ def _remote(row: DestinationStats) -> str:
 def _rows(
     services: Iterable[ServiceStats], head: Callable[[ServiceStats], str], tail: Callable[[DestinationStats], str]
 ) -> Iterator[str]:
-    for entry in _sorted(services):
+    for entry in _sort_services(services):
         yield head(entry)
         for row in _sorted_rows(entry):
             yield f"  -> {_remote(row):<28} {tail(row)}"
@@ -195,7 +195,7 @@ def as_json(services: Iterable[ServiceStats]) -> list[dict[str, object]]:
             "stats": _counters(entry.counters),
             "destinations": [_row_as_json(row) for row in _sorted_rows(entry)],
         }
-        for entry in _sorted(services)
+        for entry in _sort_services(services)
     ]
 
 

@@ -88,7 +88,7 @@ class IpvsSocket:
         """Send encoded batches (netlink_io.batches); return how many changes the kernel refused."""
         refused = 0
         for batch in batches:
-            messages, number = genl.addressed(batch, self.family)
+            messages, number = genl.address_batch(batch, self.family)
             self._socket.send(messages)
             refused += sum(1 for _failure in self._failures_until(1, number))
         return refused

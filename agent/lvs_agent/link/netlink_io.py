@@ -250,7 +250,7 @@ def _messages_of(kind: int, body: bytes) -> list[LinkEvent]:
     return [event] if event else []
 
 
-def _decoded(message: Any, kind: int, body: bytes) -> Any:
+def _decode_message(message: Any, kind: int, body: bytes) -> Any:
     decoder = message(netlink.frame(kind, 0, 0, body))
     decoder.decode()
     return decoder
@@ -266,7 +266,7 @@ def link_message_class() -> Any:
 def _link(kind: int, body: bytes) -> LinkEvent | None:
     if body[0] != socket.AF_UNSPEC:  # bridge ports are reported a second time with AF_BRIDGE
         return None
-    message = _decoded(link_message_class(), kind, body)
+    message = _decode_message(link_message_class(), kind, body)
     index = message["index"]
     if kind == RTM_DELLINK:
         return LinkGone(index)
@@ -285,7 +285,7 @@ def _link(kind: int, body: bytes) -> LinkEvent | None:
 
 
 def _address(kind: int, body: bytes) -> LinkEvent | None:
-    message = _decoded(ifaddrmsg, kind, body)
+    message = _decode_message(ifaddrmsg, kind, body)
     text = message.get_attr("IFA_LOCAL") or message.get_attr("IFA_ADDRESS")
     if text is None:
         return None

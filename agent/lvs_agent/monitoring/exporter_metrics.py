@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from .dumps import vrrp
-from .metrics import escaped
+from .metrics import escape_label
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -39,12 +39,12 @@ Samples = list[tuple[dict[str, str], int]]
 def render(document: model.Document, status: Status, cluster: str = "") -> str:
     """Metrics in the text format, to append to the agent's own. cluster: a label for every sample."""
     lines = []
-    first = f'cluster="{escaped(cluster)}",' if cluster else ""
+    first = f'cluster="{escape_label(cluster)}",' if cluster else ""
     for name, (kind, text, samples) in _families(document, status).items():
         if samples:
             lines += [f"# HELP keepalived_{name} {text}", f"# TYPE keepalived_{name} {kind}"]
             for labels, value in samples:
-                inside = first + ",".join(f'{label}="{escaped(part)}"' for label, part in labels.items())
+                inside = first + ",".join(f'{label}="{escape_label(part)}"' for label, part in labels.items())
                 lines.append(f"keepalived_{name}{{{inside}}} {value}" if inside else f"keepalived_{name} {value}")
     return "".join(f"{line}\n" for line in lines)
 

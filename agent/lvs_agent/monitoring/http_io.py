@@ -70,7 +70,7 @@ class _Client:
     def __init__(self, listener: Listener, sock: socket.socket) -> None:
         sock.setblocking(False)
         self.listener, self.sock = listener, sock
-        self.inbox, self.asked, self.is_reader, self.wants_body = bytearray(), False, False, True
+        self.inbox, self.has_request, self.is_reader, self.wants_body = bytearray(), False, False, True
         self.outbox: list[memoryview] = []
         self.sent_at = 0.0
 
@@ -91,7 +91,7 @@ class _Client:
             self.request(bytes(self.inbox).split(b"\n", 1)[0].split())
 
     def request(self, words: list[bytes]) -> None:
-        self.asked = True
+        self.has_request = True
         self.listener.loop.watch(self.sock.fileno(), select.EPOLLHUP, self.ready)
         if len(words) != 3 or not words[2].startswith(b"HTTP/1."):
             self.answer(make_text_response(400, "this is no request"))
@@ -187,7 +187,7 @@ class Listener:
             client.refuse(make_text_response(403, f"{_parse_peer(peer[0])} is not in metrics_allow"))
             return
         if len(self.clients) >= CLIENTS:
-            silent = next((each for each in self.clients.values() if not each.asked), None)
+            silent = next((each for each in self.clients.values() if not each.has_request), None)
             if silent is None:
                 client.refuse(_BUSY)
                 return

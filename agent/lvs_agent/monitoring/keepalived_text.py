@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from ..status_types import Server
 
 
-class Shown(NamedTuple):
+class AddressEntry(NamedTuple):
     """A line of the file, its address for the kernel, and the interface below the address's own (else the same)."""
 
     line: model.VirtualAddress
@@ -33,13 +33,13 @@ def interface(own: devices.Own, block: model.VrrpInstance) -> str:
     return dict(own.by_place).get((base, 0), base)
 
 
-def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) -> list[Shown]:
+def addresses(own: devices.Own, block: model.VrrpInstance, *, excluded: bool) -> list[AddressEntry]:
     """The advertised or the excluded addresses of a virtual router."""
     base = block.interface or block.vrf or ""
     lines = []
     for line in block.virtual_ipaddress_excluded if excluded else block.virtual_ipaddress:
         planned = devices.place_address(own, line, base)
-        lines.append(Shown(line, planned, line.dev or base))
+        lines.append(AddressEntry(line, planned, line.dev or base))
     return lines
 
 

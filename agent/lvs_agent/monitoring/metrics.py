@@ -69,7 +69,7 @@ def _instance(
     return lambda status: (((name,), float(each[key])) for name, each in read_instances(status).items())
 
 
-def _counted(key: Literal["counters", "discards"]) -> Callable[[Status], Iterator[Sample]]:
+def _sample_counter(key: Literal["counters", "discards"]) -> Callable[[Status], Iterator[Sample]]:
     return lambda status: (
         ((name, what), float(count))
         for name, each in read_instances(status).items()
@@ -77,7 +77,7 @@ def _counted(key: Literal["counters", "discards"]) -> Callable[[Status], Iterato
     )
 
 
-def _tracked(read: Callable[[Tracked], float]) -> Callable[[Status], Iterator[Sample]]:
+def _sample_tracking(read: Callable[[Tracked], float]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
         for name, instance in read_instances(status).items():
             yield from {
@@ -196,14 +196,14 @@ def _mastership_requests(status: Status) -> Iterator[Sample]:
         yield (name, request["asked"]), float(request["seconds_left"])
 
 
-def _drained(status: Status) -> Iterator[Sample]:
+def _sample_drains(status: Status) -> Iterator[Sample]:
     checker = status.get("checker")
     rows = (checker.get("drains") if checker else None) or []
     for server, by in dict.fromkeys((row["server"], "file" if "maintenance" in row else "request") for row in rows):
         yield (server, by), 1.0
 
 
-def _announced(status: Status) -> Iterator[Sample]:
+def _sample_announcements(status: Status) -> Iterator[Sample]:
     announced = read_announced(status)
     addresses = (announced.get("addresses") if announced else None) or {}
     for address, word in addresses.items():
@@ -313,7 +313,9 @@ FAMILIES: tuple[Family, ...] = (
         _instance("effective_priority"),
     ),
     *(
-        Family(f"vrrp_tracked_{name}", "gauge", text, ("vrrp_instance", "kind", "name"), _tracked(itemgetter(name)))
+        Family(
+            f"vrrp_tracked_{name}", "gauge", text, ("vrrp_instance", "kind", "name"), _sample_tracking(itemgetter(name))
+        )
         for name, text in (
             ("failing", "1 while the tracked object causes a fault or a lower priority."),
             ("weight", "The weight of the tracked object; with 0 its failure is a fault."),
@@ -328,13 +330,19 @@ FAMILIES: tuple[Family, ...] = (
         ("vrrp_instance", "kind", "name", "state", "last", "output"),
         _tracked_results,
     ),
-    Family("vrrp_events_total", "counter", "What happened, by kind.", ("vrrp_instance", "event"), _counted("counters")),
+    Family(
+        "vrrp_events_total",
+        "counter",
+        "What happened, by kind.",
+        ("vrrp_instance", "event"),
+        _sample_counter("counters"),
+    ),
     Family(
         "vrrp_discards_total",
         "counter",
         "Adverts that were not heard, by cause.",
         ("vrrp_instance", "cause"),
-        _counted("discards"),
+        _sample_counter("discards"),
     ),
     Family(
         "vrrp_request_seconds_left",
@@ -435,7 +443,7 @@ FAMILIES: tuple[Family, ...] = (
         _SERVER,
         _servers(lambda r: None if "load" not in r else 0.0 if r["load"]["drained"] else r["load"]["share"] / 100),
     ),
-    Family("real_server_drained", "gauge", "1 for who is taken out.", ("real_server", "by"), _drained),
+    Family("real_server_drained", "gauge", "1 for who is taken out.", ("real_server", "by"), _sample_drains),
     Family("check_up", "gauge", "1 while the check succeeds.", _CHECK, _checks(lambda c: float(c["up"]))),
     Family("check_duration_seconds", "gauge", "How long its last run took.", _CHECK, _checks(lambda c: c.get("took"))),
     Family("checks_total", "counter", "Runs of all checks.", (), _one(_checker("checks"))),
@@ -444,7 +452,7 @@ FAMILIES: tuple[Family, ...] = (
         "gauge",
         "1 while the address is announced to the routers, 0.5 as a last resort, 0 while it is withdrawn.",
         ("address",),
-        _announced,
+        _sample_announcements,
     ),
     Family(
         "router_session_up",
@@ -493,7 +501,7 @@ BY_NAME: dict[str, Family] = {family.full: family for family in FAMILIES}
 def render(status: Status, cluster: str = "") -> str:
     """All metrics as text. cluster: a label for every sample, if the file sets one."""
     lines: list[str] = []
-    first = f'cluster="{escaped(cluster)}",' if cluster else ""
+    first = f'cluster="{escape_label(cluster)}",' if cluster else ""
     known: dict[tuple[str, ...], dict[tuple[str, ...], str]] = {}
     """Formatted labels by their names and values, cached because 10,000 servers each have the same in 20 families."""
     for family in FAMILIES:
@@ -506,12 +514,12 @@ def render(status: Status, cluster: str = "") -> str:
         for values, number in samples:
             inside = braces.get(values)
             if inside is None:
-                labels = first + ",".join(f'{name}="{escaped(value)}"' for name, value in zip(names, values))
+                labels = first + ",".join(f'{name}="{escape_label(value)}"' for name, value in zip(names, values))
                 inside = braces[values] = f"{{{labels}}} " if labels else " "
             lines.append(f"{full}{inside}{number!r}")
     return "\n".join(lines) + "\n"
 
 
-def escaped(value: str) -> str:
+def escape_label(value: str) -> str:
     """Escape a label's value for the text format."""
     return printable(value).replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")

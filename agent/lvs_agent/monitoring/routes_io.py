@@ -107,11 +107,11 @@ class Routes:
         self._probe = _Query(loop, lambda then: status(then, "vrrp", PROBE_TIMEOUT), _read_probe, PROBE_PAUSE)
         self._has_page, self._has_secrets = False, False
         self._secrets: frozenset[str] = frozenset()
-        self._kept: Answers | None = None
+        self._cached_answers: Answers | None = None
 
     def configure(self, document: model.Document, *, has_page: bool) -> None:
         """Serve for this document from now on."""
-        self._document, self._has_page, self._kept, self._has_secrets = document, has_page, None, False
+        self._document, self._has_page, self._cached_answers, self._has_secrets = document, has_page, None, False
 
     def serve(self, request: Request, reply: Reply) -> None:
         """Answer one request, at once or later."""
@@ -123,8 +123,8 @@ class Routes:
             reply(make_text_response(404, "there are /metrics and /master/NAME"))
         elif request.path not in ("/", "/status.json"):
             reply(make_text_response(404, "there are /, /status.json, /metrics and /master/NAME"))
-        elif self._kept is not None:
-            reply(_guard(self._kept, request))
+        elif self._cached_answers is not None:
+            reply(_guard(self._cached_answers, request))
         else:
             self._page.add(request, reply)
 
@@ -153,7 +153,7 @@ class Routes:
             return Response(200, as_json(), "application/json")
 
         reuse = min(MAX_REUSE, max(MIN_REUSE, REUSE_FACTOR * (self._loop.now() - self._page.began_at)))
-        self._kept = answer
+        self._cached_answers = answer
         self._loop.wake(self, read_at + reuse, self._forget)
         return answer
 
@@ -165,7 +165,7 @@ class Routes:
         return self._secrets
 
     def _forget(self, _now: float) -> None:
-        self._kept = None
+        self._cached_answers = None
 
 
 def _read_probe(status: Status) -> Answers:

@@ -17,35 +17,35 @@ if TYPE_CHECKING:
     from ..status_types import Status
 
 
-class Counted(NamedTuple):
+class TableCounters(NamedTuple):
     """The counters of the services and of their destinations."""
 
     services: Mapping[ServiceKey, Counters]
     destinations: Mapping[tuple[ServiceKey, tuple[str, int]], DestinationStats]
 
 
-def counted(table: Iterable[ServiceStats]) -> Counted:
+def index_counters(table: Iterable[ServiceStats]) -> TableCounters:
     """Index the kernel's counters by service and destination."""
     services, destinations = {}, {}
     for each in table:
         key = each.service.key
         services[key] = each.counters
         destinations.update({(key, one.destination.key): one for one in each.destinations})
-    return Counted(services, destinations)
+    return TableCounters(services, destinations)
 
 
-def summed(counters: Iterable[Counters]) -> Counters:
+def sum_counters(counters: Iterable[Counters]) -> Counters:
     """The sum of several counters, for kernel services or servers that are one in the file."""
     return Counters(*(sum(column) for column in zip(*counters, Counters())))
 
 
-def of_service(table: Counted, service: Service) -> Counters:
+def of_service(table: TableCounters, service: Service) -> Counters:
     """The counters of a virtual server."""
     counters = (table.services.get(place.key) for place in service.services)
-    return summed(each for each in counters if each is not None)
+    return sum_counters(each for each in counters if each is not None)
 
 
-def of_server(table: Counted, service: Service, server: str) -> tuple[Counters, int, int, int]:
+def of_server(table: TableCounters, service: Service, server: str) -> tuple[Counters, int, int, int]:
     """The counters of a real server, and its active, inactive and persistent connections."""
     wanted = service.destinations.get(server)
     if wanted is None:
@@ -53,14 +53,14 @@ def of_server(table: Counted, service: Service, server: str) -> tuple[Counters, 
     rows = (table.destinations.get((place.key, wanted.key)) for place in service.services)
     counters = [each for each in rows if each is not None]
     return (
-        summed(each.counters for each in counters),
+        sum_counters(each.counters for each in counters),
         sum(each.active for each in counters),
         sum(each.inactive for each in counters),
         sum(each.persistent for each in counters),
     )
 
 
-def add(status: Status, services: Mapping[str, Service], table: Counted) -> None:
+def add(status: Status, services: Mapping[str, Service], table: TableCounters) -> None:
     """Add `traffic` to each virtual and real server in a status: ipvs.stats' counters, and a server's connections."""
     for reported in read_services(status):
         service = services.get(reported["name"])

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..ipvs.netlink_io import Ipvs
 from ..system.namespaces_io import inside
-from .traffic import Counted, counted
+from .traffic import TableCounters, index_counters
 
 
 class Statistics:
@@ -16,9 +16,9 @@ class Statistics:
         self._ipvs: Ipvs | None = None
         self._namespace: str | None = None
         self._at = float("-inf")
-        self._counters = Counted({}, {})
+        self._counters = TableCounters({}, {})
 
-    def read_counters(self, namespace: str | None, now: float = 0.0, oldest: float = 0.0) -> Counted:
+    def read_counters(self, namespace: str | None, now: float = 0.0, oldest: float = 0.0) -> TableCounters:
         """Counters at most `oldest` seconds old. now: from any monotonic clock. Empty if IPVS cannot be accessed."""
         if now - self._at < oldest and namespace == self._namespace:
             return self._counters
@@ -27,10 +27,10 @@ class Statistics:
                 self.close()
                 with inside(namespace):
                     self._ipvs = Ipvs()
-            self._counters = counted(self._ipvs.stats())
+            self._counters = index_counters(self._ipvs.stats())
         except OSError:
             self.close()
-            self._counters = Counted({}, {})
+            self._counters = TableCounters({}, {})
         self._namespace, self._at = namespace, now
         return self._counters
 

@@ -37,7 +37,7 @@ __all__ = ["DEFAULT_USER", "NOT_STARTED", "TIMED_OUT", "Job", "Scripts"]
 
 
 @dataclass
-class Awaited:
+class PendingScript:
     """A script whose result is awaited, and the seconds until its timeout."""
 
     program: str
@@ -60,7 +60,7 @@ class Scripts:
         """Whether supervision.py watches the helper."""
         self.pongs = 0
         """Counts the helper's answers to pings, and its replacements."""
-        self.awaited: dict[str, Awaited] = {}
+        self.awaited: dict[str, PendingScript] = {}
         self.outputs: dict[str, str] = {}
         """By ident: what the jobs with `capture` printed, for the last call of `results`."""
         self._pinged = False
@@ -131,7 +131,7 @@ class Scripts:
             error = f"with its words it has {len(data)} bytes, {MAX_MESSAGE_SIZE} are the most"
             data = pickle.dumps(replace(job, argv=job.argv[:1], error=error))
         if job.ident and job.timeout:
-            self.awaited[job.ident] = Awaited(job.argv[0], job.timeout)
+            self.awaited[job.ident] = PendingScript(job.argv[0], job.timeout)
         self._waiting.append((data, bool(job.ident)))
         if len(self._waiting) > MAX_WAITING:
             self._drop_one()

@@ -152,7 +152,7 @@ def _has_bfd_alone(document: model.Document, options: Options) -> bool:
 
 
 def _has_track_checks(document: model.Document, options: Options) -> bool:
-    return options.vrrp and bool(track_check.tracked(document))
+    return options.vrrp and bool(track_check.list_tracked_checks(document))
 
 
 def _has_peers(document: model.Document, options: Options) -> bool:

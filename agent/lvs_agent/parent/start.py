@@ -20,7 +20,7 @@ from .. import __version__
 from ..checker_process import notices as checker_notices
 from ..config import prepared_table, prepared_table_io
 from ..config import trial_plans as planning
-from ..config.load import Config, Supported, Unreadable, load
+from ..config.load import Config, SupportCache, Unreadable, load
 from ..ipc import handover_file
 from ..monitoring import traffic, traffic_io
 from ..paths import find_weights_journal
@@ -61,7 +61,7 @@ def serve(options: SimpleNamespace) -> int:
         path = getattr(options, name)
         if path:
             setattr(options, name, os.path.abspath(path))
-    cache, planner, supported = Cache(), _Planner(), Supported()
+    cache, planner, supported = Cache(), _Planner(), SupportCache()
     show = _dump if options.dump_conf else _dump_nothing
     gc.disable()  # until the parent serves: objects made now are kept, and collecting would double the time
     try:
@@ -196,7 +196,7 @@ def _preparing(identity: str, daemon_options: Options, planner: _Planner) -> Cal
         if prepared is not None:
             all_inputs, report, batches = prepared
             try:
-                prepared_table_io.write(path, prepared_table.Prepared(identity, all_inputs, left, report, batches))
+                prepared_table_io.write(path, prepared_table.PreparedTable(identity, all_inputs, left, report, batches))
             except OSError as error:
                 log.warning("%s cannot be written: %s; the next start sets the table later", path, error.strerror)
 

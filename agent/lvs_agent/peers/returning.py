@@ -35,20 +35,20 @@ class PeerState:
 
 @dataclass(frozen=True)
 class Peer:
-    """The state of another director. `heard`: when its last message came; `given`: whether its connections have
-    arrived; `refused`: why it does not send them; `served_at`: when it last reported that it serves.
+    """The state of another director. `heard_at`: when its last message came; `has_sent_connections`: whether they have
+    all arrived; `refused`: why it does not send them; `served_at`: when it last reported that it serves.
     """
 
     state: PeerState = PeerState()
-    heard: float = float("-inf")
-    given: bool = False
+    heard_at: float = float("-inf")
+    has_sent_connections: bool = False
     refused: str = ""
     served_at: float = float("-inf")
 
 
 def is_alive(peer: Peer, now: float) -> bool:
     """Whether a director answers."""
-    return now - peer.heard < SILENCE
+    return now - peer.heard_at < SILENCE
 
 
 def takeover_blockers(
@@ -66,7 +66,7 @@ def takeover_blockers(
         elif peer.state.master:
             if peer.state.services != here.services:
                 blockers.append(f"the same virtual services as {name} has")
-            elif not peer.given and not peer.refused and here.syncid >= 0:
+            elif not peer.has_sent_connections and not peer.refused and here.syncid >= 0:
                 blockers.append(f"the connections of {name}")
         elif not (serving or here.master or peer.state.returning):
             blockers.append("the election of a MASTER")
@@ -79,7 +79,7 @@ def takeover_blockers(
     return tuple(dict.fromkeys(blockers))
 
 
-def wanted(here: PeerState, peer: Peer, now: float) -> bool:
+def needs_connections(here: PeerState, peer: Peer, now: float) -> bool:
     """Whether to request the peer's connections now."""
     same = is_alive(peer, now) and peer.state.master and peer.state.services == here.services
-    return same and here.syncid >= 0 and not peer.given and not peer.refused
+    return same and here.syncid >= 0 and not peer.has_sent_connections and not peer.refused

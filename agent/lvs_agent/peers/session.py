@@ -49,7 +49,7 @@ class Session:
         self._key, self._ours, self._caller = key, ours, caller
         self._secret = b""
         self._inbox = bytearray()
-        self._sent = self._heard = 0
+        self._sent = self._received = 0
 
     @property
     def open(self) -> bool:
@@ -84,9 +84,9 @@ class Session:
             if len(self._inbox) < end:
                 break
             body = bytes(self._inbox[_LENGTH.size : _LENGTH.size + size])
-            self._heard += 1
+            self._received += 1
             if not hmac.compare_digest(
-                self._tag(not self._caller, self._heard, body), bytes(self._inbox[end - _TAG : end])
+                self._tag(not self._caller, self._received, body), bytes(self._inbox[end - _TAG : end])
             ):
                 raise RefusedError("a message was changed on the way" if self.proved else "it has not got our key")
             self.proved = True

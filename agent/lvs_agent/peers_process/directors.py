@@ -106,7 +106,7 @@ class Directors:
             self._send_reports()
             self.sharing.forget_others()
             cluster.peers = {
-                name: Peer(heard=min(peer.heard, self.loop.now() - returning.SILENCE))
+                name: Peer(heard_at=min(peer.heard_at, self.loop.now() - returning.SILENCE))
                 for name, peer in cluster.peers.items()
             }
         cluster.plan = plan
@@ -211,7 +211,7 @@ class Directors:
 
     def _check_partition(self, now: float) -> None:
         peers = self.cluster.peers
-        silent_at = {name: self._expect_report(name) for name, peer in peers.items() if peer.heard > -math.inf}
+        silent_at = {name: self._expect_report(name) for name, peer in peers.items() if peer.heard_at > -math.inf}
         self._silent = {name for name, when in silent_at.items() if when <= now or name in self._silent}
         rivals = any(two_masters.lasting(self.both_master.get(name, {}), now) for name in self._find_answering())
         self.handover.check_partition(isolated=rivals or bool(self._silent))
@@ -239,7 +239,7 @@ class Directors:
 
     def _expect_report(self, name: str) -> float:
         """When a director's silence becomes an interruption."""
-        return max(self.cluster.peers[name].heard, self._started_at) + INTERRUPTION
+        return max(self.cluster.peers[name].heard_at, self._started_at) + INTERRUPTION
 
     def _compare_reach(self, now: float) -> None:
         """Check whether another director reaches more ping nodes."""
@@ -296,7 +296,7 @@ class Directors:
             self.fetches.add((name, message.number))
         elif isinstance(message, wire.Datagram):
             exchange.receive(name, message.data, returning=is_returning)
-        elif isinstance(message, wire.Given):
+        elif isinstance(message, wire.EndOfConnections):
             exchange.complete(name, message.count, returning=is_returning)
         elif isinstance(message, wire.Sample):
             self.missing.compare_later(message.keys)
@@ -325,7 +325,7 @@ class Directors:
         now, before = self.loop.now(), self.cluster.peers[name]
         interrupted = name in self._silent or now >= self._expect_report(name)
         served_at = now if report.state.master else before.served_at
-        self.cluster.peers[name] = replace(before, state=report.state, heard=now, served_at=served_at)
+        self.cluster.peers[name] = replace(before, state=report.state, heard_at=now, served_at=served_at)
         since = self.revision_differs.pop(name, now)
         if len({report.state.revision, self.cluster.here.revision} - {""}) > 1:
             self.revision_differs[name] = since

@@ -56,17 +56,17 @@ class Exchange:
         self.on_answered: Callable[[str, bool], None] = lambda _name, _complete: None
         self.namespace: str | None = None
         """The network namespace of the IPVS table."""
-        self.taken: dict[str, TransferProgress] = {}
-        self.taker: ConnectionReceiver | None = None
+        self.transfers: dict[str, TransferProgress] = {}
+        self.receiver: ConnectionReceiver | None = None
         self.givers: dict[Stream, ConnectionSender] = {}
         self._daemon: Daemon | None = None
         self._index = 0
-        """Of the interface to which `taker` sends."""
+        """Of the interface to which `receiver` sends."""
 
     def close(self) -> None:
         """Pass no more connections to the kernel."""
-        if self.taker is not None:
-            self.taker.close()
+        if self.receiver is not None:
+            self.receiver.close()
 
     def find_daemon(self) -> int:
         """Find this kernel's backup sync daemon, which accepts connections. Returns its syncid, or -1."""
@@ -86,32 +86,32 @@ class Exchange:
         index = find_index(daemon.interface)
         if (daemon, index) == (self._daemon, self._index):
             return
-        if self.taker is not None:
-            self.taker.close()
-            for taken in self.taken.values():  # the end of an answer that it was passing on never comes
-                taken.asking = False
-        self.taker, self._index = ConnectionReceiver(self._loop, daemon, self.connections), index
+        if self.receiver is not None:
+            self.receiver.close()
+            for transfer in self.transfers.values():  # the end of an answer that it was passing on never comes
+                transfer.asking = False
+        self.receiver, self._index = ConnectionReceiver(self._loop, daemon, self.connections), index
 
     def ask(self, name: str, stream: Stream | None, *, last: bool, whole: bool) -> None:
         """Request the connections that a director has not sent yet, unless a request is under way."""
-        taken = self.taken.setdefault(name, TransferProgress())
-        if taken.asking or stream is None or self._daemon is None:
+        transfer = self.transfers.setdefault(name, TransferProgress())
+        if transfer.asking or stream is None or self._daemon is None:
             return
-        taken.asking, taken.last, taken.asked_at = True, last, self._loop.now()
+        transfer.asking, transfer.last, transfer.asked_at = True, last, self._loop.now()
         stream.send(wire.encode(wire.AskConnections(self._daemon.syncid, whole)))
 
     def restart(self) -> None:
         """Count anew, for another return. Requests that are under way are still answered."""
-        self.taken = {
+        self.transfers = {
             name: TransferProgress(taken.datagrams, asking=True, asked_at=taken.asked_at)
-            for name, taken in self.taken.items()
+            for name, taken in self.transfers.items()
             if taken.asking
         }
 
     def cancel(self, name: str) -> None:
         """The request to a director will not be answered."""
-        if name in self.taken:
-            self.taken[name].asking, self.taken[name].datagrams = False, []
+        if name in self.transfers:
+            self.transfers[name].asking, self.transfers[name].datagrams = False, []
 
     def forget(self, stream: Stream) -> None:
         """An accepted connection has ended."""
@@ -119,44 +119,44 @@ class Exchange:
 
     def is_progressing(self, since: float) -> bool:
         """Whether connections were received, passed to the kernel or compared with its table since that time."""
-        return self.taker is not None and self.taker.active_at >= since
+        return self.receiver is not None and self.receiver.active_at >= since
 
     def receive(self, name: str, datagram: bytes, *, returning: bool) -> None:
         """Take a part of an answer. Only the kernel of a returning director gets it before the comparison."""
-        if self.taker is not None:
-            self.taken.setdefault(name, TransferProgress()).datagrams.append(datagram)
-            self.taker.active_at = self._loop.now()
+        if self.receiver is not None:
+            self.transfers.setdefault(name, TransferProgress()).datagrams.append(datagram)
+            self.receiver.active_at = self._loop.now()
             if returning:
-                self.taker.take(datagram)
+                self.receiver.take(datagram)
 
     def complete(self, name: str, count: int, *, returning: bool) -> None:
         """Handle the end of an answer: compare the kernel's table with the connections received."""
-        taken, taker = self.taken.setdefault(name, TransferProgress()), self.taker
-        datagrams, taken.datagrams = taken.datagrams, []
-        taken.rounds, taken.connections = taken.rounds + 1, taken.connections + count
+        transfer, receiver = self.transfers.setdefault(name, TransferProgress()), self.receiver
+        datagrams, transfer.datagrams = transfer.datagrams, []
+        transfer.rounds, transfer.connections = transfer.rounds + 1, transfer.connections + count
 
         def compared(lacking: int) -> None:
-            taken = self.taken.setdefault(name, TransferProgress())  # `restart` may have replaced it meanwhile
-            taken.lacking, taken.asking = lacking, False
-            slow = self._loop.now() - taken.asked_at > SLOW
-            taken.last = taken.last or slow
-            self.on_answered(name, count <= FEW or taken.rounds >= ROUNDS or slow)
+            transfer = self.transfers.setdefault(name, TransferProgress())  # `restart` may have replaced it meanwhile
+            transfer.lacking, transfer.asking = lacking, False
+            slow = self._loop.now() - transfer.asked_at > SLOW
+            transfer.last = transfer.last or slow
+            self.on_answered(name, count <= FEW or transfer.rounds >= ROUNDS or slow)
 
-        if taker is None:
-            taken.asking = False
-        elif returning and taken.last:  # no time to compare: new ones are requested again soon
-            taker.when_in(functools.partial(compared, taken.lacking))
+        if receiver is None:
+            transfer.asking = False
+        elif returning and transfer.last:  # no time to compare: new ones are requested again soon
+            receiver.when_in(functools.partial(compared, transfer.lacking))
         else:
-            taker.when_in(lambda: taker.compare(iter(datagrams), compared))
+            receiver.when_in(lambda: receiver.compare(iter(datagrams), compared))
 
     def give(self, stream: Stream, syncid: int, *, whole: bool) -> None:
         """Answer a request. whole: miss no connection, which takes twice as long."""
-        giver = self.givers.setdefault(stream, ConnectionSender(self._loop, stream))
+        sender = self.givers.setdefault(stream, ConnectionSender(self._loop, stream))
         try:
             with self._inside(), Ipvs() as ipvs:
                 table = ipvs.dump()
             files = [self.unbuffered() for _each in range(2 if whole else 1)]
-            giver.give(syncid, table, files, lambda count: stream.send(wire.encode(wire.Given(count))))
+            sender.give(syncid, table, files, lambda count: stream.send(wire.encode(wire.EndOfConnections(count))))
         except OSError as error:
             stream.send(wire.encode(wire.Refused(f"its table is out of reach: {error}")))
 

@@ -95,7 +95,9 @@ class Handover:
         if self._is_permitting or self._step_gate(gate.Event.HELD) is not gate.Effect.BEGIN:
             return False
         self._exchange.restart()
-        cluster.peers = {name: replace(peer, given=False, refused="") for name, peer in cluster.peers.items()}
+        cluster.peers = {
+            name: replace(peer, has_sent_connections=False, refused="") for name, peer in cluster.peers.items()
+        }
         for name in cluster.peers.keys() - cluster.find_answering(now):
             self._streams.reconnect(name)
         return True
@@ -106,7 +108,7 @@ class Handover:
         if not self.gate.is_closed:
             return
         for name, peer in cluster.peers.items():
-            if returning.wanted(cluster.here, peer, now):
+            if returning.needs_connections(cluster.here, peer, now):
                 self._ask(name)
         waits = returning.takeover_blockers(
             cluster.here, cluster.peers, self.gate.since, now, syncs=cluster.plan.syncs, pings=pings
@@ -114,12 +116,14 @@ class Handover:
         if waits and waits != self.waits:
             log.info("before it takes over, this director waits for %s", ", ".join(waits))
         serving = cluster.find_serving(now)
-        late = [name for name in serving if cluster.peers[name].given and not self._has_last_answer(name)]
+        late = [
+            name for name in serving if cluster.peers[name].has_sent_connections and not self._has_last_answer(name)
+        ]
         self.waits = waits or tuple(f"the newest connections of {name}" for name in late)
         effect = self._step_gate(gate.Event.BLOCKED if waits else gate.Event.NEARLY_READY if late else gate.Event.READY)
         if effect is gate.Effect.REPEAT_LAST:
-            for taken in self._exchange.taken.values():
-                taken.last = False
+            for transfer in self._exchange.transfers.values():
+                transfer.last = False
         elif effect is gate.Effect.ASK_LAST:
             for name in late:
                 self._ask(name, last=True)
@@ -135,8 +139,8 @@ class Handover:
         return effect
 
     def _has_last_answer(self, name: str) -> bool:
-        taken = self._exchange.taken.get(name, TransferProgress())
-        return bool(self._cluster.peers[name].refused) or (taken.last and not taken.asking)
+        transfer = self._exchange.transfers.get(name, TransferProgress())
+        return bool(self._cluster.peers[name].refused) or (transfer.last and not transfer.asking)
 
     def _extend(self, now: float) -> None:
         """Ask for more time while that helps."""
@@ -152,9 +156,14 @@ class Handover:
     def _permit(self, serving: list[str]) -> None:
         """With a planned switch if another director serves, else as without the link."""
         for name in serving:
-            taken, refused = self._exchange.taken.get(name, TransferProgress()), self._cluster.peers[name].refused
-            lacking = f", {taken.lacking} did not arrive" if taken.lacking else ""
-            log.info("%d connections of %s are here%s%s", taken.connections, name, lacking, refused and f"; {refused}")
+            transfer, refused = (
+                self._exchange.transfers.get(name, TransferProgress()),
+                self._cluster.peers[name].refused,
+            )
+            lacking = f", {transfer.lacking} did not arrive" if transfer.lacking else ""
+            log.info(
+                "%d connections of %s are here%s%s", transfer.connections, name, lacking, refused and f"; {refused}"
+            )
         if serving:
             self._switch(serving)
             self._is_permitting = True
@@ -260,17 +269,19 @@ class Handover:
     # requests
 
     def _ask(self, name: str, _now: float = 0.0, *, last: bool = False) -> None:
-        first = self.gate.is_closed and not self._exchange.taken.get(name, TransferProgress()).rounds
+        first = self.gate.is_closed and not self._exchange.transfers.get(name, TransferProgress()).rounds
         self._exchange.ask(name, self._streams.find_stream(name), last=last, whole=first or name in self.outdated)
 
     def on_answered(self, name: str, *, complete: bool = False, refused: str = "") -> None:
         """A request is answered. complete: all connections of that director are here."""
         peers = self._cluster.peers
         if name in peers and (complete or refused):
-            peers[name] = replace(peers[name], given=peers[name].given or complete, refused=refused)
+            peers[name] = replace(
+                peers[name], has_sent_connections=peers[name].has_sent_connections or complete, refused=refused
+            )
             self.outdated.discard(name)
         if name in self._stopping:
-            if refused or self._exchange.taken[name].asked_at >= self._stopping[name][0]:
+            if refused or self._exchange.transfers[name].asked_at >= self._stopping[name][0]:
                 self._stopping.pop(name)[1]()
             else:
                 self._ask(name)

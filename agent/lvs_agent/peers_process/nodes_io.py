@@ -31,7 +31,7 @@ class Nodes:
         self._loop = loop
         self._nodes: tuple[tuple[str, ...], ...] = ()
         self._sockets: dict[int, socket.socket] = {}
-        self._asked: dict[str, Exchange] = {}
+        self._exchanges: dict[str, Exchange] = {}
         self._answered: dict[str, float] = {}
         self._token = 0
         self.since = 0.0
@@ -56,7 +56,7 @@ class Nodes:
         for address in {each for node in self._nodes for each in node}:
             check = PingCheck(Endpoint(address, 0))
             self._token += 1
-            self._asked[address] = exchange = check.exchange(self._token)
+            self._exchanges[address] = exchange = check.exchange(self._token)
             with contextlib.suppress(OSError):  # without a route it counts as not answering
                 self._socket(check.endpoint.family, check.protocol).sendto(exchange.request(), (address, 0))
         self._loop.wake(self, now + EVERY, self._ask)
@@ -73,7 +73,7 @@ class Nodes:
             data, where = sock.recvfrom(2048)
         except OSError:
             return
-        exchange = self._asked.get(where[0].partition("%")[0])
+        exchange = self._exchanges.get(where[0].partition("%")[0])
         if exchange is None:
             return
         outcome = exchange.received(data)

@@ -15,7 +15,7 @@ from ..shares.agreement import CELLS
 
 if TYPE_CHECKING:
     from ..link.state import Address
-    from ..plan.shares import Shared
+    from ..plan.shares import SharedRouter
     from .sharing_io import Kernel
 
 log = logging.getLogger("peers")
@@ -45,13 +45,13 @@ class ShareRules:
         self.cells: frozenset[int] = frozenset()
         self.has_own_mac = False
         """Whether ARP replies name this director's own MAC address."""
-        self._began_at, self._filled_at = math.inf, -math.inf
+        self._install_started_at, self._filled_at = math.inf, -math.inf
 
     def is_slow(self, now: float) -> bool:
         """Whether nft has been running for SLOW_INSTALLATION."""
-        return now - self._began_at >= SLOW_INSTALLATION
+        return now - self._install_started_at >= SLOW_INSTALLATION
 
-    def apply(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool, own_mac: bool) -> str:
+    def apply(self, plan: SharedRouter, cells: frozenset[int], now: float, *, renew: bool, own_mac: bool) -> str:
         """Accept exactly these cells, or none while the rules are being installed. Return an error, or ''."""
         if self.state in (State.INSTALLED, State.WORKING):
             error = self._select_mac(plan, own=own_mac) or self._fill(
@@ -66,39 +66,39 @@ class ShareRules:
                 self.remove(plan, ())
         if self.state is State.ABSENT:
             log.debug("%s: nft sets the rules", plan.key)
-            self.state, self._began_at = State.INSTALLING, now
+            self.state, self._install_started_at = State.INSTALLING, now
             self._kernel.install(plan, lambda error: self._on_installed(plan, error))
         return ""
 
-    def remove(self, plan: Shared, addresses: tuple[Address, ...]) -> None:
+    def remove(self, plan: SharedRouter, addresses: tuple[Address, ...]) -> None:
         """Remove the rules, and these of the addresses."""
         self._kernel.leave(plan, addresses)
         self.state = State.CANCELLED if self.state in (State.INSTALLING, State.CANCELLED) else State.ABSENT
         self.cells, self.has_own_mac = frozenset(), False
 
-    def _select_mac(self, plan: Shared, *, own: bool) -> str:
+    def _select_mac(self, plan: SharedRouter, *, own: bool) -> str:
         if own is self.has_own_mac:
             return ""
         log.info("%s: answers with %s MAC address", plan.key, "this director's own" if own else "the shared")
         self.has_own_mac = own
         return self._kernel.select_mac(plan, own=own)
 
-    def _fill(self, plan: Shared, cells: frozenset[int], now: float, *, renew: bool) -> str:
-        moved = cells is not self.cells and cells != self.cells
-        if moved or (renew and now - self._filled_at >= REFILL_INTERVAL):
+    def _fill(self, plan: SharedRouter, cells: frozenset[int], now: float, *, renew: bool) -> str:
+        cells_changed = cells is not self.cells and cells != self.cells
+        if cells_changed or (renew and now - self._filled_at >= REFILL_INTERVAL):
             error = self._kernel.accept(plan, cells)
             if error:
                 return error
             self._filled_at = now
-        if moved:
+        if cells_changed:
             log.info("%s: accepts %.1f %% of the clients", plan.key, 100 * len(cells) / CELLS)
         self.cells = cells
-        return self._kernel.renew(plan) if renew or moved else ""
+        return self._kernel.renew(plan) if renew or cells_changed else ""
 
-    def _on_installed(self, plan: Shared, error: str) -> None:
+    def _on_installed(self, plan: SharedRouter, error: str) -> None:
         log.debug("%s: nft has ended (%s): %s", plan.key, self.state.name, error or "ok")
         failed = error or self.state is State.CANCELLED
-        self.state, self._began_at = State.INSTALLED, math.inf
+        self.state, self._install_started_at = State.INSTALLED, math.inf
         if failed:
             self.remove(plan, ())
         self._on_result(error)

@@ -21,7 +21,7 @@ from .share_rules import ShareRules, State
 
 if TYPE_CHECKING:
     from ..loop import Loop
-    from ..plan.shares import Shared
+    from ..plan.shares import SharedRouter
     from ..shares.agreement import ShareState
     from .sharing_io import Kernel
 
@@ -67,7 +67,7 @@ class SharedAddress:
         self,
         loop: Loop,
         kernel: Kernel,
-        plan: Shared,
+        plan: SharedRouter,
         on_change: Callable[[], None],
         on_gain: Callable[[Callable[[], None]], None],
     ) -> None:

@@ -20,7 +20,7 @@ from .shared_address import BEACON_TTL, RENEW_INTERVAL, Context, SharedAddress
 if TYPE_CHECKING:
     from ..ipc.direct_io import DirectLine
     from ..loop import Loop
-    from ..plan.shares import Shared
+    from ..plan.shares import SharedRouter
     from ..status_types import Share
     from .sharing_io import Kernel
 
@@ -70,7 +70,7 @@ class Sharing:
         return any(one.share.cells for one in self.addresses.values())
 
     def configure(
-        self, planned: tuple[Shared, ...], peers: tuple[str, ...], configured: Collection[str], *, has_key: bool
+        self, planned: tuple[SharedRouter, ...], peers: tuple[str, ...], configured: Collection[str], *, has_key: bool
     ) -> None:
         """Use this plan. configured: all virtual addresses of the file."""
         plans = {plan.key: plan for plan in planned}

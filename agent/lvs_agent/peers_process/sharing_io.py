@@ -24,7 +24,7 @@ from .worker_io import Worker
 if TYPE_CHECKING:
     from ..link.state import Address
     from ..loop import Loop
-    from ..plan.shares import Shared
+    from ..plan.shares import SharedRouter
 
 log = logging.getLogger("peers")
 
@@ -43,7 +43,7 @@ class Kernel:
         """Wait for nft, if it runs."""
         self._worker.close()
 
-    def listen(self, one: Shared, on_beacon: Callable[[bytes, beacon.Beacon], None]) -> str:
+    def listen(self, one: SharedRouter, on_beacon: Callable[[bytes, beacon.Beacon], None]) -> str:
         """Receive frames to the shared MAC address, unless it does so already. on_beacon gets the sender's MAC too."""
         sock = self._sockets.get(one.key)
         if sock is not None and sock.getsockname()[0] == one.rules.interface:
@@ -66,18 +66,18 @@ class Kernel:
         self._loop.watch(opened.fileno(), select.EPOLLIN, read)
         return ""
 
-    def stop_listening(self, one: Shared) -> None:
+    def stop_listening(self, one: SharedRouter) -> None:
         """Undo `listen`."""
         sock = self._sockets.pop(one.key, None)
         if sock is not None:
             self._loop.forget(sock.fileno())
             sock.close()
 
-    def send_beacon(self, one: Shared, sent: beacon.Beacon) -> None:
+    def send_beacon(self, one: SharedRouter, sent: beacon.Beacon) -> None:
         """Send a frame to the shared MAC address, which all other directors should receive."""
         self._send(one, shared_mac(one.rules.vrid), beacon.ETHERTYPE.to_bytes(2, "big") + beacon.encode(sent))
 
-    def announce(self, one: Shared, *, own_mac: bool) -> None:
+    def announce(self, one: SharedRouter, *, own_mac: bool) -> None:
         """Announce the addresses with the shared MAC address, or with this director's own."""
         sock = self._sockets.get(one.key)
         mac = sock.getsockname()[4] if own_mac and sock is not None else shared_mac(one.rules.vrid)
@@ -85,32 +85,32 @@ class Kernel:
             frame = announce.garp(mac, address.address)
             self._send(one, frame[:6], frame[12:])
 
-    def _send(self, one: Shared, destination: bytes, rest: bytes) -> None:
+    def _send(self, one: SharedRouter, destination: bytes, rest: bytes) -> None:
         """The shared MAC address is never a frame's source."""
         sock = self._sockets.get(one.key)
         if sock is not None:
             with contextlib.suppress(OSError):  # as a lost frame: the next one follows
                 sock.send(destination + sock.getsockname()[4] + rest)
 
-    def probe(self, one: Shared, done: Callable[[str], None]) -> None:
+    def probe(self, one: SharedRouter, done: Callable[[str], None]) -> None:
         """Begin to find out whether the rules can be set, and leave none. `done` gets why not, or ''."""
         self._worker.run(lambda: _run_nft(f"{one.rules.commands()}\n{one.rules.removal()}"), done)
 
-    def install(self, one: Shared, done: Callable[[str], None]) -> None:
+    def install(self, one: SharedRouter, done: Callable[[str], None]) -> None:
         """Begin to set the rules, which accept nobody yet. `done` gets why that failed, or ''."""
         self._worker.run(lambda: _run_nft(one.rules.commands()), done)
 
-    def accept(self, one: Shared, cells: frozenset[int]) -> str:
+    def accept(self, one: SharedRouter, cells: frozenset[int]) -> str:
         """Accept exactly the clients of these cells."""
         error = lease_io.send_batch(one.rules.accept(cells))
         return error and f"nftables: {error}"
 
-    def select_mac(self, one: Shared, *, own: bool) -> str:
+    def select_mac(self, one: SharedRouter, *, own: bool) -> str:
         """Answer ARP with this director's own MAC address, or with the shared one. Frames to both are accepted."""
         error = lease_io.send_batch(one.rules.select_mac(own=own))
         return error and f"nftables: {error}"
 
-    def renew(self, one: Shared) -> str:
+    def renew(self, one: SharedRouter) -> str:
         """Accept clients for some more seconds, and set the addresses. The rules come first, so that no neighbour hears
         this director's own MAC address for them.
         """
@@ -119,7 +119,7 @@ class Kernel:
         error = os.strerror(errno.ENOENT) if flushed else lease_io.send_batch(one.rules.renew())
         return f"nftables: {error}" if error else _set_addresses(one.addresses, one.rules.interface, remove=False)
 
-    def leave(self, one: Shared, addresses: tuple[Address, ...]) -> None:
+    def leave(self, one: SharedRouter, addresses: tuple[Address, ...]) -> None:
         """Remove these of the addresses, and the rules."""
         error = _set_addresses(addresses, one.rules.interface, remove=True)
         if error:

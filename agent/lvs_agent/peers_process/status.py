@@ -25,7 +25,7 @@ def report(directors: Directors) -> Peers:
         "ping_nodes": len(cluster.plan.nodes),
         "reached": cluster.here.reached,
         "gives_way": directors.reach.gives_way,
-        "handed_over_again": host.exchange.taker.again if host.exchange.taker is not None else 0,
+        "handed_over_again": host.exchange.receiver.resent_count if host.exchange.receiver is not None else 0,
         "shown_out": host.streams.refused,
         "port": host.streams.port_error or "ok",
         "key": cluster.plan.key_error or "ok",
@@ -44,15 +44,19 @@ def list_problems(directors: Directors) -> Iterator[Problem]:
     for name, address in directors.sharing.list_unshared():
         text = f"the director {name} does not share {address}: it needs active_active, with this address first"
         yield Problem("share-differs", WARNING, f"{name} {address}", text)
-    for one in directors.sharing.addresses.values():
-        rivals = [name for name, since in one.rivals.items() if directors.loop.now() - since > returning.SILENCE]
+    for shared in directors.sharing.addresses.values():
+        rivals = [name for name, since in shared.rivals.items() if directors.loop.now() - since > returning.SILENCE]
         if rivals:
-            text = f"{one.plan.instance} is MASTER on {', '.join(rivals)} too: adverts are lost or discarded"
-            yield Problem("two-masters", WARNING, one.plan.instance, text)
+            text = f"{shared.plan.instance} is MASTER on {', '.join(rivals)} too: adverts are lost or discarded"
+            yield Problem("two-masters", WARNING, shared.plan.instance, text)
 
 
 def _describe_director(directors: Directors, name: str) -> Director:
-    peer, taken, now = directors.cluster.peers[name], directors.host.exchange.taken.get(name), directors.loop.now()
+    peer, transfer, now = (
+        directors.cluster.peers[name],
+        directors.host.exchange.transfers.get(name),
+        directors.loop.now(),
+    )
     answers = returning.is_alive(peer, now)
     return {
         "answers": answers,
@@ -67,5 +71,5 @@ def _describe_director(directors: Directors, name: str) -> Director:
         "both_master": two_masters.lasting(directors.both_master.get(name, {}), now) if answers else [],
         "same_services": peer.state.services == directors.cluster.here.services,
         "other_revision_seconds": round(now - directors.revision_differs.get(name, now), 3),
-        "connections_taken": taken.connections if taken is not None else 0,
+        "connections_taken": transfer.connections if transfer is not None else 0,
     }

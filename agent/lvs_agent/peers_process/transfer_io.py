@@ -72,7 +72,7 @@ class ConnectionSender:
 
     def __init__(self, loop: Loop, stream: Stream) -> None:
         self._loop, self._stream = loop, stream
-        self._given: set[str] = set()
+        self._sent_heads: set[str] = set()
         self._busy = False
 
     def give(self, syncid: int, table: Table, files: Sequence[BinaryIO], done: Callable[[int], None]) -> None:
@@ -92,7 +92,7 @@ class ConnectionSender:
                 words = line.rsplit(None, 1)  # the last word of most lines is the remaining time
                 head = words[0] if words else ""
                 seen.add(head)
-                if head not in self._given:
+                if head not in self._sent_heads:
                     yield line
 
         def steps() -> Iterator[bool]:
@@ -107,7 +107,7 @@ class ConnectionSender:
         def over() -> None:
             for file in files:
                 file.close()
-            self._given, self._busy = seen, False
+            self._sent_heads, self._busy = seen, False
             done(count)
 
         slices.work(self._loop, self, steps(), over)
@@ -123,7 +123,7 @@ class ConnectionReceiver:
         self._in: list[Callable[[], None]] = []
         self.active_at = float("-inf")
         """When it last worked on connections."""
-        self.again = 0
+        self.resent_count = 0
         """The number of connections that had to be repeated."""
         self._socket, self._place = _to_ourselves(daemon)
 
@@ -193,7 +193,7 @@ class ConnectionReceiver:
             if not lacking or tries <= 1:
                 done(len(lacking))
                 return
-            self.again += len(lacking)
+            self.resent_count += len(lacking)
             rest = list(sync.join(syncid, lacking.values(), LENGTH))
             for datagram in rest:
                 self.take(datagram)

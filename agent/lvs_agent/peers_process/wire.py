@@ -62,7 +62,7 @@ class Datagram:
 
 
 @dataclass(frozen=True)
-class Given:
+class EndOfConnections:
     """The end of the answer to AskConnections."""
 
     count: int
@@ -101,7 +101,9 @@ class Fetched:
     number: int
 
 
-Message = Union[Report, Masters, AskConnections, Datagram, Given, Refused, AskSample, Sample, AskFetch, Fetched]
+Message = Union[
+    Report, Masters, AskConnections, Datagram, EndOfConnections, Refused, AskSample, Sample, AskFetch, Fetched
+]
 GREETING = b"{}"
 """The first message of a connection, which has to be short. It has no meaning."""
 
@@ -186,7 +188,7 @@ def decode(body: bytes) -> Message | None:
     elif fields.get("ask") == "sample":
         message = AskSample()
     elif "given" in fields:
-        message = Given(fields["given"])
+        message = EndOfConnections(fields["given"])
     elif "refused" in fields:
         message = Refused(fields["refused"])
     elif "fetch" in fields:
@@ -218,7 +220,7 @@ def encode(message: Message) -> bytes:
         fields = {"ask": "connections", "syncid": message.syncid, "whole": message.whole}
     elif isinstance(message, AskSample):
         fields = {"ask": "sample"}
-    elif isinstance(message, Given):
+    elif isinstance(message, EndOfConnections):
         fields = {"given": message.count}
     elif isinstance(message, Refused):
         fields = {"refused": message.reason}

@@ -42,14 +42,14 @@ class BfdPeer:
         return 0 if self.max_hops < 0 else sent - self.max_hops
 
 
-def tracked(document: model.Document) -> frozenset[str]:
+def list_tracked_sessions(document: model.Document) -> frozenset[str]:
     """The sessions that VRRP tracks."""
     lines = [line for block in document.vrrp_instances for line in block.track_bfd]
     lines += (line for block in document.vrrp_sync_groups for line in block.track_bfd)
     return frozenset(line.name for line in lines)
 
 
-def checked(document: model.Document) -> frozenset[str]:
+def list_checked_sessions(document: model.Document) -> frozenset[str]:
     """The sessions that BFD_CHECKs use."""
     if not document.bfd_instances:
         return frozenset()
@@ -60,7 +60,7 @@ def checked(document: model.Document) -> frozenset[str]:
 
 def needs_own_process(document: model.Document, *, vrrp: bool, checkers: bool) -> bool:
     """Whether a separate BFD process is needed. vrrp, checkers: whether these processes run."""
-    return checkers and bool(checked(document)) and not (vrrp and bool(tracked(document)))
+    return checkers and bool(list_checked_sessions(document)) and not (vrrp and bool(list_tracked_sessions(document)))
 
 
 def bfd_sessions(document: model.Document, names: AbstractSet[str]) -> dict[str, BfdPeer]:

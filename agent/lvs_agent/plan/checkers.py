@@ -125,7 +125,8 @@ def _schedule(real: Real, declared: model.Check) -> Schedule:
         bool(http and http.fast_recovery),
         isinstance(declared, model.MiscCheck),
         bool(
-            effective.timed(declared).log_all_failures or effective.global_defs(real.document).checker_log_all_failures
+            effective.with_host_timing(declared).log_all_failures
+            or effective.global_defs(real.document).checker_log_all_failures
         ),
         declared.connects or 0 if isinstance(declared, model.StreamCheck) else 0,
         isinstance(declared, model.SmtpCheck),

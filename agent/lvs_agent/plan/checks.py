@@ -153,7 +153,7 @@ def service_numbers(document: model.Document) -> Iterator[int]:
             yield families.index(family)
 
 
-def desired(planned: Plan, states: Mapping[str, pool_state.State], now: float = 0.0) -> ipvs.Table:
+def build_table(planned: Plan, states: Mapping[str, pool_state.State], now: float = 0.0) -> ipvs.Table:
     """The wanted table for these pools, in the order of the configuration."""
     entries = (entry for name in states for entry in entries_of(planned.services[name], states[name], now))
     return ipvs.table((entry.service, entry.destinations) for entry in entries)

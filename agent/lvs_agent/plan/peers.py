@@ -44,7 +44,7 @@ class Plan:
     """The addresses to ping; those of one line count as one target."""
     namespace: str | None = None
     """The network namespace of the IPVS table."""
-    shared: tuple[plan_shares.Shared, ...] = ()
+    shared: tuple[plan_shares.SharedRouter, ...] = ()
     """The virtual routers whose addresses all directors serve."""
     routers: tuple[tuple[str, str], ...] = ()
     """The other virtual routers: the name in this file, and what identifies the router on every director."""

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from ..checks.scheduler import Schedule
 
 
-class Shared:
+class SharedSettings:
     """destination: keyword arguments for ipvs.table.Destination. schedules: filled by checkers.checks_of."""
 
     def __init__(
@@ -44,12 +44,12 @@ class Shared:
 
 def with_shared(
     blocks: Sequence[model.VirtualServer],
-) -> Iterator[tuple[model.VirtualServer, model.RealServer, Shared]]:
+) -> Iterator[tuple[model.VirtualServer, model.RealServer, SharedSettings]]:
     """The real servers of all blocks for one service, then their backup servers, each with its block."""
     for backup, block in itertools.product((False, True), blocks):
         previous = None
         for server in block.backup_real_servers if backup else block.real_servers:
             settings = server.settings()
             if settings != previous:
-                previous, shared = settings, Shared(blocks[0], block, server, backup=backup)
+                previous, shared = settings, SharedSettings(blocks[0], block, server, backup=backup)
             yield block, server, shared

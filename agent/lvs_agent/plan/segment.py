@@ -17,26 +17,28 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
 
-def period(document: model.Document) -> float | None:
+def check_interval(document: model.Document) -> float | None:
     """The interval of segment checks in seconds; None for never."""
     return effective.global_defs(document).segment_watch if document.vrrp_instances else None
 
 
-def routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
+def group_routers(document: model.Document) -> Mapping[str, tuple[Router, ...]]:
     """The virtual routers by interface. Addresses that are not in the adverts count if they are on that interface."""
     by_interface: dict[str, list[Router]] = {}
     for instance in plan_vrrp.plan(document).instances.values():
-        peers = tuple(str(ip_address(address)) for address in instance.advertised)
+        advertised = tuple(str(ip_address(address)) for address in instance.advertised)
         on_interface = [each for each in instance.addresses if each.interface == instance.interface]
-        others = tuple(
+        unadvertised = tuple(
             str(ip_address(each.address)) for each in on_interface if each.address not in instance.advertised
         )
-        if peers and instance.interface:
-            by_interface.setdefault(instance.interface, []).append(Router(instance.settings.vrid, peers, others))
-    return {interface: tuple(every) for interface, every in by_interface.items()}
+        if advertised and instance.interface:
+            by_interface.setdefault(instance.interface, []).append(
+                Router(instance.settings.vrid, advertised, unadvertised)
+            )
+    return {interface: tuple(routers) for interface, routers in by_interface.items()}
 
 
-def servers(document: model.Document) -> frozenset[str]:
+def list_server_addresses(document: model.Document) -> frozenset[str]:
     """The addresses of the real and backup servers, without sorry servers, which are often the director itself."""
     return frozenset(
         str(ip_address(server.address)) for service in document.virtual_servers for server in service.all_servers

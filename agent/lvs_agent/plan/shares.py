@@ -25,7 +25,7 @@ _PROPAGATION_TIME = 3.0
 
 
 @dataclass(frozen=True)
-class Shared:
+class SharedRouter:
     """One virtual router. `instance`: its name in the file; `master_timeout`: seconds without a MASTER after which this
     director counts as cut off.
     """
@@ -43,19 +43,19 @@ class Shared:
         return self.rules.addresses[0]
 
 
-def plan(document: model.Document) -> tuple[Shared, ...]:
+def plan(document: model.Document) -> tuple[SharedRouter, ...]:
     """The virtual routers with active_active, which rules.py of the language has checked."""
-    return tuple(_shared(document, block) for block in document.vrrp_instances if block.active_active)
+    return tuple(_plan_router(document, block) for block in document.vrrp_instances if block.active_active)
 
 
-def _shared(document: model.Document, block: model.VrrpInstance) -> Shared:
+def _plan_router(document: model.Document, block: model.VrrpInstance) -> SharedRouter:
     interface = block.interface or ""
     lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
     addresses = tuple(dict.fromkeys(plan_address.address(line, interface) for line in lines))
     texts = tuple(str(ip_address(each.address)) for each in addresses)
     advert_int = effective.advert_int(document, block)
     master_timeout = _ELECTION_INTERVALS * advert_int + _PROPAGATION_TIME
-    return Shared(
+    return SharedRouter(
         block.name,
         block.active_active or 1,
         master_timeout,

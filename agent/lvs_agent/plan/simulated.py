@@ -46,7 +46,7 @@ class Event(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Changed:
+class ServiceChange:
     """One virtual server before and after the events that concern it. notes: limits of the figures."""
 
     service: Service
@@ -101,7 +101,7 @@ class _Simulation:
         return pool_state.step(self.service.pool, state, down)[0]
 
 
-def change(service: Service, events: Sequence[Event]) -> Changed | None:
+def change(service: Service, events: Sequence[Event]) -> ServiceChange | None:
     """The virtual server before and after these events; None if none of them concerns it."""
     if not service.services:
         return None
@@ -119,10 +119,10 @@ def change(service: Service, events: Sequence[Event]) -> Changed | None:
         simulation.notes.append("the quorum is lost: all clients go to the sorry server")
     current = servers.update_list((), _desired_servers(service, before, ()))
     desired_table = servers.update_list(current, _desired_servers(simulation.service, after, simulation.drained))
-    return Changed(
+    return ServiceChange(
         service,
-        outcome.Table(current, _counted(service, drained=False)),
-        outcome.Table(desired_table, _counted(service, drained=bool(simulation.drained))),
+        outcome.Table(current, _build_service(service, drained=False)),
+        outcome.Table(desired_table, _build_service(service, drained=bool(simulation.drained))),
         applied,
         (*simulation.notes, *_notes(service)),
     )
@@ -172,7 +172,7 @@ def format_server(destination: ipvs.Destination) -> str:
     return format_endpoint(destination.address, destination.port)
 
 
-def _counted(service: Service, *, drained: bool) -> servers.Service:
+def _build_service(service: Service, *, drained: bool) -> servers.Service:
     """The service for the simulation. With drains or backup servers, the agent sets the fallback of sh and mh."""
     kernel = service.services[0]
     flags = kernel.flags if kernel.scheduler in _HASHING else 0

@@ -76,7 +76,7 @@ def changes(
             failed = {**plan_checks.failed_checks(service, up)}
         had_quorum = adopted is not None and not plan_checks.is_sorry_active(service, current)
         states[name], _effects = state.initial_state(service.pool, failed, had_quorum=had_quorum)
-    desired_table = plan_checks.desired(planned, states)
+    desired_table = plan_checks.build_table(planned, states)
     owned = {key: entry for key, entry in current.items() if key in desired_table or key in running.services}
     return [change.describe() for change in diff(owned, desired_table)]
 

@@ -77,13 +77,13 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             bool(block.init_fail),
             bool(block.no_row_is_standby),
         )
-        for block in track_check.tracked(document)
+        for block in track_check.list_tracked_checks(document)
     }
 
 
 def unsupported(document: model.Document) -> Iterator[str]:
     """The reasons why tracked checks cannot run as written."""
-    for block in track_check.tracked(document):
+    for block in track_check.list_tracked_checks(document):
         real = Real(document, *track_check.as_servers(block), None)
         for check in block.checks:
             yield from (f"vrrp_track_check {block.name}: {text}" for text in unsupported_settings(real, check))

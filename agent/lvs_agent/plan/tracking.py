@@ -83,7 +83,7 @@ def plan(document: model.Document, used: AbstractSet[tuple[str, str]]) -> Tracks
         {name: each for name, each in scripts.items() if ("script", name) in used},
         {name: each for name, each in files.items() if ("file", name) in used},
         {name: each for name, each in processes.items() if ("process", name) in used},
-        plan_bfd.bfd_sessions(document, sessions | plan_bfd.checked(document) if sessions else sessions),
+        plan_bfd.bfd_sessions(document, sessions | plan_bfd.list_checked_sessions(document) if sessions else sessions),
         frozenset(name for kind, name in used if kind == "check"),
     )
 
@@ -93,7 +93,10 @@ def list_left_out(document: model.Document, reasons: Mapping[str, str]) -> dict[
     groups = {name: group for group in document.vrrp_sync_groups for name in group.group or ()}
     left_out = {}
     for block in document.vrrp_instances:
-        lines = (*tracked(document, block), *(tracked(document, groups[block.name]) if block.name in groups else ()))
+        lines = (
+            *list_tracked_objects(document, block),
+            *(list_tracked_objects(document, groups[block.name]) if block.name in groups else ()),
+        )
         scripts = dict.fromkeys(each for each in lines if each.kind == "script" and each.name in reasons)
         left_out[block.name] = tuple(LeftOut(each, reasons[each.name]) for each in scripts)
     return left_out
@@ -167,7 +170,9 @@ def _carriers(block: model.VrrpInstance) -> tuple[str, ...]:
     return tuple(name for name in dict.fromkeys(devices) if name)
 
 
-def tracked(document: model.Document, block: model.VrrpInstance | model.VrrpSyncGroup) -> tuple[Tracked, ...]:
+def list_tracked_objects(
+    document: model.Document, block: model.VrrpInstance | model.VrrpSyncGroup
+) -> tuple[Tracked, ...]:
     """The objects that a vrrp_instance or vrrp_sync_group tracks; the default weight is that of the named block."""
     own = getattr(block, "interface", None)  # dont_track_primary alone decides about it, as in keepalived
     others = (line for line in block.track_interface if line.name != own)

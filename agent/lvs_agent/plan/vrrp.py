@@ -238,11 +238,11 @@ def _instance(
     peers = [ip_address(peer.address).packed for peer in block.unicast_peer or ()]
     group_address = ip_address(effective.multicast_group(document, block)).packed
     source_address = ip_address(source).packed if source else b""
-    tracked = plan_tracking.tracked(document, block)
+    tracked = plan_tracking.list_tracked_objects(document, block)
     if group is not None:
         # objects tracked by the group itself may have weights, as in keepalived
         members = in_group(tracked, weights=bool(group.sync_group_tracking_weight))
-        tracked = tuple(dict.fromkeys((*members, *plan_tracking.tracked(document, group))))
+        tracked = tuple(dict.fromkeys((*members, *plan_tracking.list_tracked_objects(document, group))))
     of_groups = plan_host.track_group_interfaces(document, block.name)
     tracked = plan_tracking.with_carriers(tracked, block, own_interfaces, of_groups)
     if not effective.accept(document, block):
@@ -376,13 +376,13 @@ def _scripts(block: model.VrrpInstance | model.VrrpSyncGroup) -> Scripts:
         Notice.BACKUP: block.notify_backup,
         Notice.FAULT: block.notify_fault,
         Notice.STOP: block.notify_stop,
-        Notice.DELETED: _deleted(block),
+        Notice.DELETED: _find_deletion_script(block),
         Notice.MASTER_RX_LOWER_PRI: getattr(block, "notify_master_rx_lower_pri", None),
     }
     return Scripts({notice: script for notice, script in by_notice.items() if script is not None}, block.notify)
 
 
-def _deleted(block: model.VrrpInstance | model.VrrpSyncGroup) -> model.Script | None:
+def _find_deletion_script(block: model.VrrpInstance | model.VrrpSyncGroup) -> model.Script | None:
     """The script of notify_deleted, which may also have none."""
     script: model.Script | None = getattr(block, "notify_deleted", None)
     return script if script is not None and script.argv else None

@@ -16,7 +16,7 @@ from ..monitoring.keepalived_text import last_address, script_command, script_pa
 from ..monitoring.traffic import of_server, of_service
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Reading, Rows, nested, numbered, scalar
-from .snapshot import KEEPALIVED, family, packed
+from .snapshot import KEEPALIVED, family, pack_address
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -152,7 +152,7 @@ def _granularity(v: Virtual) -> bytes:
     granularity = v.block.persistence_granularity
     if not granularity:
         return b"\xff" * 4
-    return packed(granularity) or b"" if "." in granularity else int(granularity).to_bytes(4, sys.byteorder)
+    return pack_address(granularity) or b"" if "." in granularity else int(granularity).to_bytes(4, sys.byteorder)
 
 
 def _flag(bit: int) -> Callable[[Virtual], bool]:
@@ -177,7 +177,7 @@ VIRTUAL = (
     Column(3, Kind.OCTETS, lambda v: v.block.group),
     Column(4, Kind.GAUGE, lambda v: v.block.fwmark),
     Column(5, Kind.INTEGER, _family),
-    Column(6, Kind.OCTETS, lambda v: packed(v.block.address)),
+    Column(6, Kind.OCTETS, lambda v: pack_address(v.block.address)),
     Column(7, Kind.GAUGE, lambda v: v.block.port or 0 if v.block.address else None),
     Column(8, Kind.INTEGER, _protocol),
     Column(9, Kind.INTEGER, _scheduler),
@@ -230,12 +230,12 @@ VIRTUAL = (
 )
 
 
-def _failed(r: Real, *, run: bool) -> int:
+def _count_failed_checks(r: Real, *, run: bool) -> int:
     """The number of failed checks; with run=False that of the checks which have not run yet."""
     return sum(not check["up"] if run else not check["has_run"] for check in r.status["checks"])
 
 
-def _inherited(name: str, otherwise: object) -> Callable[[Real], Any]:
+def _read_inherited(name: str, otherwise: object) -> Callable[[Real], Any]:
     """A reader for the real server's own setting, else the virtual server's. A sorry server has none of either."""
 
     def read(r: Real) -> Any:
@@ -248,13 +248,21 @@ def _inherited(name: str, otherwise: object) -> Callable[[Real], Any]:
     return read
 
 
-_RETRY, _PAUSE, _WARMUP = _inherited("retry", 0), _inherited("delay_before_retry", 0), _inherited("warmup", 0)
-_LOOP, _CONNECT, _ALPHA = _inherited("delay_loop", 60), _inherited("connect_timeout", 5), _inherited("alpha", False)
+_RETRY, _PAUSE, _WARMUP = (
+    _read_inherited("retry", 0),
+    _read_inherited("delay_before_retry", 0),
+    _read_inherited("warmup", 0),
+)
+_LOOP, _CONNECT, _ALPHA = (
+    _read_inherited("delay_loop", 60),
+    _read_inherited("connect_timeout", 5),
+    _read_inherited("alpha", False),
+)
 
 REAL = (
     Column(2, Kind.INTEGER, lambda r: r.block is not None),
     Column(3, Kind.INTEGER, lambda r: family(r.place[0])),
-    Column(4, Kind.OCTETS, lambda r: packed(r.place[0])),
+    Column(4, Kind.OCTETS, lambda r: pack_address(r.place[0])),
     Column(5, Kind.GAUGE, lambda r: r.place[1]),
     Column(6, Kind.INTEGER, _without_sorry(lambda r, _b: bool(r.status["alive"]))),
     Column(
@@ -267,7 +275,7 @@ REAL = (
     Column(10, Kind.INTEGER, _without_sorry(lambda r, b: not effective.inhibit_on_failure(r.virtual.block, b))),
     Column(11, Kind.OCTETS, _without_sorry(lambda _r, b: script_command(b.notify_up))),
     Column(12, Kind.OCTETS, _without_sorry(lambda _r, b: script_command(b.notify_down))),
-    Column(13, Kind.GAUGE, _without_sorry(lambda r, _b: _failed(r, run=True))),
+    Column(13, Kind.GAUGE, _without_sorry(lambda r, _b: _count_failed_checks(r, run=True))),
     *_numbers(_counts(conns=14, packets=18, rates=22, wide=27, wide_rates=58), lambda r: r.counted[0]),
     Column(15, Kind.GAUGE, lambda r: r.counted[1]),
     Column(16, Kind.GAUGE, lambda r: r.counted[2]),
@@ -294,7 +302,7 @@ REAL = (
     Column(55, Kind.OCTETS, lambda r: r.block.snmp_name if r.block else None),
     Column(56, Kind.OCTETS, _without_sorry(lambda _r, b: script_path(b.notify_up))),
     Column(57, Kind.OCTETS, _without_sorry(lambda _r, b: script_path(b.notify_down))),
-    Column(63, Kind.GAUGE, _without_sorry(lambda r, _b: _failed(r, run=False))),
+    Column(63, Kind.GAUGE, _without_sorry(lambda r, _b: _count_failed_checks(r, run=False))),
 )
 
 
@@ -302,8 +310,8 @@ MEMBERS = (
     Column(2, Kind.INTEGER, lambda m: 1 if m.fwmark is not None else 3 if m.end is not None else 2),
     Column(3, Kind.GAUGE, lambda m: m.fwmark),
     Column(4, Kind.INTEGER, lambda m: family(m.address)),
-    Column(5, Kind.OCTETS, lambda m: packed(m.address) if m.end is None else None),
-    Column(6, Kind.OCTETS, lambda m: packed(m.address) if m.end is not None else None),
+    Column(5, Kind.OCTETS, lambda m: pack_address(m.address) if m.end is None else None),
+    Column(6, Kind.OCTETS, lambda m: pack_address(m.address) if m.end is not None else None),
     Column(7, Kind.OCTETS, last_address),
     Column(8, Kind.GAUGE, lambda m: m.port or 0 if m.fwmark is None else None),
 )
@@ -327,7 +335,7 @@ DAEMON = (
     Column(6, Kind.INTEGER, _daemon(lambda d: d.port or 0)),
     Column(7, Kind.INTEGER, _daemon(lambda d: d.ttl or 0)),
     Column(8, Kind.INTEGER, _daemon(lambda d: family(d.group))),
-    Column(9, Kind.OCTETS, _daemon(lambda d: packed(d.group))),
+    Column(9, Kind.OCTETS, _daemon(lambda d: pack_address(d.group))),
 )
 TIMEOUTS = (
     Column(1, Kind.INTEGER, lambda w: w.glob.lvs_timeouts.tcp if w.glob.lvs_timeouts else None),

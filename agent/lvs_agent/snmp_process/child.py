@@ -23,7 +23,7 @@ from ..control.reconnecting import Connection
 from ..ipc import messages
 from ..ipc.child_loop import Handlers, follow_parent
 from ..loop import Loop
-from ..monitoring.traffic import Counted
+from ..monitoring.traffic import TableCounters
 from ..monitoring.traffic_io import Statistics
 from ..plan import checks as plan_checks
 from ..plan import monitoring as plan_snmp
@@ -86,7 +86,9 @@ class Subagent:
         self._services: Mapping[str, plan_checks.Service] = {}
         """The virtual servers, including those that the last reload removed, for notifications about their end."""
         self._tree = Tree(())
-        self._connection = Connection(loop, "SNMP master agent", master, self._connected, self._on_data, self._lost)
+        self._connection = Connection(
+            loop, "SNMP master agent", master, self._on_connected, self._on_data, self._on_lost
+        )
         self._session: Session | None = None
         self._statistics = Statistics()
         self._requests: list[agentx.Message] = []
@@ -101,7 +103,7 @@ class Subagent:
         old_services = self._plan.services if self._plan else {}
         self._plan = plan_checks.plan(document, None, planned or self._plan) if document.virtual_servers else None
         self.settings = self._settings_of(document)
-        self.snapshot = self._make_snapshot({}, Counted({}, {}))
+        self.snapshot = self._make_snapshot({}, TableCounters({}, {}))
         self._services = {**old_services, **self.snapshot.services}
         self._good_until = float("-inf")
         reconnect = before._replace(traps=False) != self.settings._replace(traps=False)
@@ -109,7 +111,7 @@ class Subagent:
 
     # -- the master agent --------------------------------------------------------
 
-    def _connected(self) -> None:
+    def _on_connected(self) -> None:
         self._session = Session(KEEPALIVED, "Keepalived", self._subtrees)
         self._connection.send(self._session.begin())
         self.loop.wake("snmp ping", self.loop.now() + PING_INTERVAL, self._ping)
@@ -126,7 +128,7 @@ class Subagent:
         )
         return tuple(root for enabled, root in parts if enabled)
 
-    def _lost(self) -> None:
+    def _on_lost(self) -> None:
         self._session = None
         self._requests.clear()
         self.loop.wake("snmp ping", None, self._ping)
@@ -152,12 +154,12 @@ class Subagent:
             return
         self._connection.send(replies)
         if self._session is not None and self._session.serves and not served:
-            self._registered(self._session)
+            self._on_registered(self._session)
         if requests:
             self._requests += requests
             self._answer()
 
-    def _registered(self, session: Session) -> None:
+    def _on_registered(self, session: Session) -> None:
         for subtree, error in session.refused.items():
             name = ".".join(map(str, subtree))
             log.error("the SNMP master agent refuses %s: error %d%s", name, error, _meaning(error))
@@ -212,7 +214,7 @@ class Subagent:
         self.loop.wake("snmp answer", None, lambda _now: None)
         self._send_answers()
 
-    def _make_snapshot(self, status: StatusParts, statistics: Counted) -> Snapshot:
+    def _make_snapshot(self, status: StatusParts, statistics: TableCounters) -> Snapshot:
         services = self._plan.services if self._plan else {}
         return Snapshot(self.document, status, links(), services, KEEPALIVED_VERSION, os.uname().nodename, statistics)
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, numbered, scalar
-from .snapshot import KEEPALIVED, family, packed
+from .snapshot import KEEPALIVED, family, pack_address
 
 if TYPE_CHECKING:
     from .snapshot import Snapshot
@@ -60,7 +60,7 @@ def _server(snapshot: Snapshot) -> tuple[int, bytes, int]:
     """The mail server's address type, address and port; without one keepalived's values."""
     server = snapshot.glob.smtp_server
     try:
-        where = packed(server.host) if server else None
+        where = pack_address(server.host) if server else None
     except ValueError:  # a name
         where = None
     if server is None or where is None:

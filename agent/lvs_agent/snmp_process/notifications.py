@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ..ipc.events import AdvertRefused, GroupMoved, InstanceMoved, QuorumMoved, ServerMoved, StateEvent
 from ..snmp.agentx import Binding, Kind, Oid, Value
 from . import checker_tables, rfc_tables, vrrp_tables
-from .snapshot import KEEPALIVED, family, packed, state
+from .snapshot import KEEPALIVED, family, pack_address, state
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -33,7 +33,7 @@ def for_event(event: StateEvent, snapshot: Snapshot, settings: SnmpSettings) -> 
     if isinstance(event, InstanceMoved):
         return _instance(event, snapshot, settings)
     if isinstance(event, AdvertRefused):
-        return _refused(event, snapshot, settings)
+        return _report_refusal(event, snapshot, settings)
     if isinstance(event, GroupMoved):
         if not settings.vrrp:
             return []
@@ -102,7 +102,7 @@ def _index(block: model.VrrpInstance, snapshot: Snapshot) -> Oid:
     return snapshot.index(block.interface) or 0, block.virtual_router_id or 0
 
 
-def _refused(event: AdvertRefused, snapshot: Snapshot, settings: SnmpSettings) -> list[Notification]:
+def _report_refusal(event: AdvertRefused, snapshot: Snapshot, settings: SnmpSettings) -> list[Notification]:
     block = _block(event.name, snapshot)
     if block is None or not block.virtual_ipaddress:
         return []
@@ -136,7 +136,7 @@ def _checker(event: ServerMoved | QuorumMoved, snapshot: Snapshot) -> list[Notif
         bindings += _bound(
             _REAL,
             (3, Kind.INTEGER, family(server.address)),
-            (4, Kind.OCTETS, packed(server.address)),
+            (4, Kind.OCTETS, pack_address(server.address)),
             (5, Kind.GAUGE, port),
             (6, Kind.INTEGER, 1 if event.up else 2),
         )
@@ -150,7 +150,7 @@ def _checker(event: ServerMoved | QuorumMoved, snapshot: Snapshot) -> list[Notif
         bindings += _bound(
             _VIRTUAL,
             (5, Kind.INTEGER, family(block.address)),
-            (6, Kind.OCTETS, packed(block.address)),
+            (6, Kind.OCTETS, pack_address(block.address)),
             (7, Kind.GAUGE, block.port or 0),
         )
     bindings += _bound(_VIRTUAL, (8, Kind.INTEGER, 1 if effective.protocol(block) == "TCP" else 2))

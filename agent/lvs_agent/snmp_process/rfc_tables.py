@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, keyed, scalar
-from .snapshot import Router, packed
+from .snapshot import Router, pack_address
 
 if TYPE_CHECKING:
     from .snapshot import Snapshot
@@ -67,17 +67,17 @@ def _configured_authentication(r: Router) -> int:
 
 def master(r: Router) -> bytes:
     """The source address of the master's last advert."""
-    return packed(r.status["master"]) or bytes(16 if r.is_ipv6 else 4)
+    return pack_address(r.status["master"]) or bytes(16 if r.is_ipv6 else 4)
 
 
 def heard_from(r: Router) -> bytes:
     """The source address of the last advert that it received (RFC 2787), also while it is master itself."""
-    return packed(r.status.get("heard_from")) or bytes(4)
+    return pack_address(r.status.get("heard_from")) or bytes(4)
 
 
 def source(r: Router) -> bytes:
     """The source address of its adverts."""
-    return packed(r.status["source"]) or bytes(16 if r.is_ipv6 else 4)
+    return pack_address(r.status["source"]) or bytes(16 if r.is_ipv6 else 4)
 
 
 OPERATIONS_2 = (
@@ -164,7 +164,7 @@ def index_v3(r: Router) -> Oid:
 
 def _addresses(routers: dict[Oid, Router]) -> dict[Oid, object]:
     return {
-        (*above, *(packed(line.address) or b"")): line
+        (*above, *(pack_address(line.address) or b"")): line
         for above, router in routers.items()
         for line in router.block.virtual_ipaddress
     }

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypedDict
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..monitoring import keepalived_text
-from ..monitoring.traffic import Counted
+from ..monitoring.traffic import TableCounters
 from ..plan import devices
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ class Snapshot:
     services: Mapping[str, Service] = field(default_factory=dict)
     version: str = ""
     host: str = ""
-    counted: Counted = field(default_factory=lambda: Counted({}, {}))
+    counted: TableCounters = field(default_factory=lambda: TableCounters({}, {}))
 
     @cached_property
     def owns(self) -> Mapping[str, Own]:
@@ -111,7 +111,7 @@ def state(word: str) -> int:
     return {"INIT": 0, "BACKUP": 1, "MASTER": 2, "FAULT": 3}.get(word, 4)
 
 
-def packed(address: str | None) -> bytes | None:
+def pack_address(address: str | None) -> bytes | None:
     """The InetAddress for an address."""
     return ip_address(address.partition("%")[0]).packed if address else None
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _MILLION = 1000000
 
 
-class Tracked(NamedTuple):
+class TrackedObject(NamedTuple):
     """A tracked script, file, process or BFD session: its block and its present verdict."""
 
     block: Any
@@ -37,7 +37,7 @@ class Tracked(NamedTuple):
         return bool(self.block.weight and self.block.weight.reverse)
 
 
-def _result(one: Tracked) -> int:
+def _result(one: TrackedObject) -> int:
     """1: not known yet, 2: bad, 3: good, 5: bad since the start because of init_fail."""
     verdict = one.status.get("verdict")
     if verdict in ("up", "down"):
@@ -142,7 +142,7 @@ def tables(snapshot: Snapshot) -> list[tuple[Oid, Sequence[Column], Rows]]:
     result: list[tuple[Oid, Sequence[Column], Rows]] = []
     for kind, (number, columns) in own.items():
         rows = numbered(
-            Tracked(block, snapshot.tracking.get(f"{kind} {block.name}", {})) for block in blocks_by_kind[kind]
+            TrackedObject(block, snapshot.tracking.get(f"{kind} {block.name}", {})) for block in blocks_by_kind[kind]
         )
         result.append(((*ROOT, number, 1), columns, rows))
     routers = [each.block for each in snapshot.instances]

@@ -16,7 +16,7 @@ from ..plan import host as plan_host
 from ..plan.names import number
 from ..snmp.agentx import Kind, Oid
 from ..snmp.tree import Column, Rows, nested, numbered
-from .snapshot import KEEPALIVED, Router, family, packed, state
+from .snapshot import KEEPALIVED, Router, family, pack_address, state
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -129,7 +129,7 @@ INSTANCES = (
     Column(32, Kind.OCTETS, lambda r: script_command(r.block.notify_deleted)),
     Column(33, Kind.INTEGER, lambda r: r.block.notify_deleted is not None),
     Column(34, Kind.INTEGER, lambda r: family(_multicast(r))),
-    Column(35, Kind.OCTETS, lambda r: packed(_multicast(r))),
+    Column(35, Kind.OCTETS, lambda r: pack_address(_multicast(r))),
     Column(36, Kind.INTEGER, lambda r: effective.v3_checksum_as_v2(r.snapshot.document, r.block)),
 )
 

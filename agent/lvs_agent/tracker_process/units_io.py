@@ -48,7 +48,7 @@ class Units:
         self._queued = b""
         self._serial = 0
         self._waiting: dict[int, Callable[[str], None]] = {}
-        self._heard = 0.0
+        self._last_activity_at = 0.0
 
     def ask(self, unit: str, answer: Callable[[str], None]) -> None:
         """Call `answer` with the unit's ActiveState; never, if systemd does not report it.
@@ -65,10 +65,10 @@ class Units:
         self._get(unit, "ActiveState", on_active_state)
 
     def _get(self, unit: str, name: str, answer: Callable[[str], None]) -> None:
-        if self._waiting and self._loop.now() - self._heard > RECONNECT_AFTER:
+        if self._waiting and self._loop.now() - self._last_activity_at > RECONNECT_AFTER:
             self._close("no answer")
         if not self._waiting:
-            self._heard = self._loop.now()
+            self._last_activity_at = self._loop.now()
         try:
             if self._socket is None:
                 self._connect()
@@ -117,7 +117,7 @@ class Units:
         answer = self._waiting.pop(message.header.fields.get(HeaderFields.reply_serial), None)
         if answer is None:
             return
-        self._heard = self._loop.now()
+        self._last_activity_at = self._loop.now()
         if message.header.message_type is MessageType.method_return:
             self.error = ""
             answer(message.body[0][1])

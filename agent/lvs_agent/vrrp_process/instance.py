@@ -141,7 +141,7 @@ class VirtualRouter:
 
     def retry_removal(self) -> None:
         """Remove what the kernel has refused to remove."""
-        self.kernel.remove(self._batch(tuple(self.kernel.kept), remove=True))
+        self.kernel.remove(self._batch(tuple(self.kernel.removal_errors), remove=True))
 
     def _set(self, addresses: tuple[Hashable, ...]) -> None:
         if refused := self.kernel.add(self._batch(addresses, remove=False)):
@@ -155,7 +155,7 @@ class VirtualRouter:
     @property
     def own_faults(self) -> tuple[str, ...]:
         """Why it cannot take part although its interface is in order."""
-        errors = (*self.kernel.refused.values(), *self.kernel.kept.values())
+        errors = (*self.kernel.refused.values(), *self.kernel.removal_errors.values())
         forbidden = ("no permission to set addresses (CAP_NET_ADMIN)",) if errno.EPERM in errors else ()
         return (*self.socket_faults, *self.sending.faults, *forbidden)
 
@@ -235,7 +235,7 @@ class VirtualRouter:
         keys = self.plan.keys
         return self.plan.auth_type == packet.AUTH_AH or (keys is not None and keys.mode != trailer.Mode.RECEIVE_ONLY)
 
-    def _signed(self, message: bytes, destination: bytes) -> bytes:
+    def _sign_advert(self, message: bytes, destination: bytes) -> bytes:
         """The advert with its IP header, signed with the current sequence number."""
         plan, source = self.plan, self.place.source
         if plan.auth_type == packet.AUTH_AH:
@@ -307,7 +307,7 @@ class VirtualRouter:
         for destination in self._destinations:
             ready = self._advert(priority, destination)
             if signed:
-                ready = self._signed(ready, destination)
+                ready = self._sign_advert(ready, destination)
                 ready = self._with_ethernet(ready, destination) if self.plan.own.vmac else ready
             if self.plan.own.vmac:  # the macvlan is down before the first advert and after the last: send below it
                 refused = self.announcer.send(self.plan.interface, self.place.index, (ready,))
@@ -325,22 +325,22 @@ class VirtualRouter:
 
     def judge(self, datagram: packet.Datagram, expect: packet.Expect, now: float) -> packet.ValidAdvert | None:
         """The advertisement, or None if it was discarded: counted by cause and logged once per LOG_PERIOD."""
-        heard = self._validate(datagram, expect)
-        if isinstance(heard, packet.Discard):
-            self.discards[heard.value] += 1
-            self.reasons.refused(self.plan.name, heard, datagram.source, now)
-            self.discarded = discards.record(self.discarded, heard, datagram, self.plan, now)
-            if heard is not packet.Discard.OWN:
-                self._log_limited(heard.value, f"discarded an advert from {text(datagram.source)}", now)
+        received = self._validate(datagram, expect)
+        if isinstance(received, packet.Discard):
+            self.discards[received.value] += 1
+            self.reasons.refused(self.plan.name, received, datagram.source, now)
+            self.discarded = discards.record(self.discarded, received, datagram, self.plan, now)
+            if received is not packet.Discard.OWN:
+                self._log_limited(received.value, f"discarded an advert from {text(datagram.source)}", now)
             return None
         self.counters["advert_received"] += 1
-        self.last_advert = heard
-        self.reasons.heard(heard.advert.priority, datagram.source)
-        if heard.advert.priority == 0:
+        self.last_advert = received
+        self.reasons.record_advert(received.advert.priority, datagram.source)
+        if received.advert.priority == 0:
             self.counters["pri_zero_received"] += 1
-        for note in heard.notes:
+        for note in received.notes:
             self._log_limited(note.value, f"odd advert from {text(datagram.source)}", now)
-        return heard
+        return received
 
     def _validate(self, datagram: packet.Datagram, expect: packet.Expect) -> packet.ValidAdvert | packet.Discard:
         plan = self.plan
@@ -368,10 +368,10 @@ class VirtualRouter:
         known = self._accepted
         if known is not None and known[0] is expect and datagram.has_same_content(known[1]):
             return known[2]  # a master sends the same advert again and again
-        heard = packet.parse(datagram, expect)
-        if isinstance(heard, packet.ValidAdvert):
-            self._accepted = expect, datagram, heard
-        return heard
+        received = packet.parse(datagram, expect)
+        if isinstance(received, packet.ValidAdvert):
+            self._accepted = expect, datagram, received
+        return received
 
     def late(self, now: float) -> None:
         """Count and log an own timer that ran late: the host is busy, or the process has no real-time priority."""

@@ -24,7 +24,7 @@ _NEVER_SET = frozenset({errno.EINVAL, errno.ENXIO, errno.EOPNOTSUPP, errno.EAFNO
 
 
 class KernelWriter:
-    """`refused` has the errno of each object that is not set, `kept` of each that is not removed.
+    """`refused` has the errno of each object that is not set, `removal_errors` of each that is not removed.
 
     `prefix` begins its log lines.
     """
@@ -32,7 +32,7 @@ class KernelWriter:
     def __init__(self, netlink: Netlink, prefix: str = "") -> None:
         self._netlink, self.prefix = netlink, prefix
         self.refused: dict[KernelObject, int] = {}
-        self.kept: dict[KernelObject, int] = {}
+        self.removal_errors: dict[KernelObject, int] = {}
 
     def add(self, request: Batch) -> int:
         """Set the objects; return how many the kernel refused."""
@@ -45,7 +45,7 @@ class KernelWriter:
         failures = {
             each.kernel_object: each.errno for each in self._netlink.apply(request) if each.errno not in _NEVER_SET
         }
-        self._record(request, failures, self.kept, "refuses to remove")
+        self._record(request, failures, self.removal_errors, "refuses to remove")
         return len(failures)
 
     def restore_routes(self, request: Batch) -> None:
@@ -68,7 +68,7 @@ class KernelWriter:
         """One sentence for each object that the kernel has wrong."""
         return [
             self._text(verb, thing, number)
-            for verb, errors in (("refuses", self.refused), ("refuses to remove", self.kept))
+            for verb, errors in (("refuses", self.refused), ("refuses to remove", self.removal_errors))
             for thing, number in errors.items()
         ]
 
@@ -79,10 +79,10 @@ class KernelWriter:
         for thing, number in failures.items():
             if errors.get(thing) != number:
                 log.error("%s", self._text(verb, thing, number))
-        if self.refused or self.kept:
+        if self.refused or self.removal_errors:
             for thing in request.kernel_objects:
                 self.refused.pop(thing, None)
-                self.kept.pop(thing, None)
+                self.removal_errors.pop(thing, None)
         errors.update(failures)
 
     def _text(self, verb: str, thing: KernelObject, number: int) -> str:

@@ -144,10 +144,10 @@ class Mastership:
     def _request(self, names: Sequence[str], kind: str, until: float) -> None:
         for name in names:
             self.mastership_requests[name] = (kind, until)
-            self.loop.wake(("mastership", name), until, functools.partial(self._expired, name))
+            self.loop.wake(("mastership", name), until, functools.partial(self._on_expired, name))
         self._publish_requests()
 
-    def _expired(self, name: str, _now: float) -> None:
+    def _on_expired(self, name: str, _now: float) -> None:
         kind, _until = self.mastership_requests.get(name, ("", 0.0))
         if kind and name in self.ports.routers:
             log.info(events.REQUEST_OVER, name, kind)

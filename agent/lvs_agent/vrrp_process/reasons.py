@@ -20,7 +20,7 @@ class Reasons:
 
     def __init__(self, send: messages.Send) -> None:
         self._send = send
-        self._heard: int | None = None  # the priority of the last advert
+        self._last_priority: int | None = None  # the priority of the last advert
         self._refused_at = float("-inf")
         self.heard_from = b""
         """The source address of the last advert."""
@@ -29,9 +29,9 @@ class Reasons:
         self.protocol_error = ""
         """The cause of the last packet that violated the protocol."""
 
-    def heard(self, priority: int, source: bytes = b"") -> None:
+    def record_advert(self, priority: int, source: bytes = b"") -> None:
         """Record the priority and the source address of an accepted advert."""
-        self._heard, self.heard_from = priority, source
+        self._last_priority, self.heard_from = priority, source
 
     def refused(self, name: str, cause: Discard, source: bytes, now: float) -> None:
         """Record and report a discarded packet."""
@@ -43,6 +43,6 @@ class Reasons:
 
     def became_master(self, priority: int) -> str:
         """Determine why it became MASTER; `priority` is its own."""
-        preempted = priority == OWNER if self._heard is None else 0 < self._heard < priority
-        self.master = "priority" if self._heard == 0 else "preempted" if preempted else "no response"
+        preempted = priority == OWNER if self._last_priority is None else 0 < self._last_priority < priority
+        self.master = "priority" if self._last_priority == 0 else "preempted" if preempted else "no response"
         return self.master

@@ -214,7 +214,7 @@ class Routers:
         self._regroup(groups)
         self._add_routers(plan, new)
         self._start(new, {})
-        self._tracked()
+        self._apply_verdicts()
         self.static_objects.restore_routes(self.view.read_all())
         self._on_link_messages()
         self.repairs.repair_all()
@@ -323,7 +323,7 @@ class Routers:
             self._settle(router)
         if changed:
             self._arrange_sockets()
-        self._tracked()
+        self._apply_verdicts()
         self.repairs.schedule(affected)
 
     def _arrange_sockets(self) -> None:
@@ -340,7 +340,7 @@ class Routers:
             self._arrange_sockets()
         for router in self.routers.values():
             router.sending.expire(now)
-            if router.kernel.kept:
+            if router.kernel.removal_errors:
                 router.retry_removal()
             if router.causes or router.own_faults:
                 self._apply_tracking(router)
@@ -425,12 +425,14 @@ class Routers:
             return
         many = sum(len(router.plan.tracked) for router in self.routers.values())
         if many <= _FEW:
-            self._tracked()
+            self._apply_verdicts()
         else:
             self._gathering = True
-            self.loop.wake("verdicts", self.loop.now() + min(1.0, many / _A_SECOND), lambda _now: self._tracked())
+            self.loop.wake(
+                "verdicts", self.loop.now() + min(1.0, many / _A_SECOND), lambda _now: self._apply_verdicts()
+            )
 
-    def _tracked(self) -> None:
+    def _apply_verdicts(self) -> None:
         """Apply the present verdicts to all routers that track something."""
         self._gathering = False
         for router in list(self.routers.values()):

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from ..link.netlink_io import Netlink
     from ..link.state import Address
     from ..loop import Loop
-    from ..plan.shares import Shared
+    from ..plan.shares import SharedRouter
     from ..vrrp.socket_io import Announcer
     from .instance import VirtualRouter
 
@@ -43,11 +43,11 @@ class PlainService:
     def __init__(self, netlink: Netlink, announcer: Announcer) -> None:
         self._netlink, self._announcer = netlink, announcer
 
-    def delete_rules(self, shared: Shared) -> None:
+    def delete_rules(self, shared: SharedRouter) -> None:
         """Delete the rules that the peers process set."""
         lease_io.delete_tables(shared.rules.table)
 
-    def serve(self, shared: Shared, router: VirtualRouter) -> str:
+    def serve(self, shared: SharedRouter, router: VirtualRouter) -> str:
         """Set the addresses and announce them with this director's own MAC address; return an error, or ''."""
         interface, place = shared.rules.interface, router.place
         failures = self._netlink.apply(batch(shared.addresses, {interface: place.index}))
@@ -64,7 +64,7 @@ class PlainService:
 
 @dataclass
 class _Entry:
-    shared: Shared
+    shared: SharedRouter
     fallback: Fallback = field(default_factory=Fallback)
     index: int = 0
     adverts: int = 0
@@ -86,7 +86,7 @@ class SharedAddresses:
         self._report = SharesReport()
         self._updated_at = math.inf
 
-    def configure(self, planned: Iterable[Shared]) -> None:
+    def configure(self, planned: Iterable[SharedRouter]) -> None:
         """Use this plan, after the virtual routers have got theirs."""
         before = self._entries
         if not before:  # the peers process is starting too

@@ -37,10 +37,10 @@ Receivers = dict[int, list[tuple["VirtualRouter", packet.Expect]]]
 class AdvertSockets:
     """`heard` is called for every advert that a router accepts."""
 
-    def __init__(self, loop: Loop, heard: Callable[[VirtualRouter, packet.ValidAdvert, float], None]) -> None:
+    def __init__(self, loop: Loop, on_advert: Callable[[VirtualRouter, packet.ValidAdvert, float], None]) -> None:
         self.unheard = 0  # packets for virtual routers that are not ours, and invalid packets
         self.log_unknown_vrids = False
-        self._loop, self._heard = loop, heard
+        self._loop, self._on_advert = loop, on_advert
         self._sockets: dict[Key, AdvertSocket] = {}
         self._receivers: dict[Key, Receivers] = {}
         self._buffers: dict[Key, int] = {}
@@ -115,9 +115,9 @@ class AdvertSockets:
                     self._log_unknown(key[0], vrid)
                 continue
             for router, expect in receivers:
-                heard = router.judge(item, expect, now) if router.receives_on == key[0] else None
-                if heard is not None:
-                    self._heard(router, heard, now)
+                received = router.judge(item, expect, now) if router.receives_on == key[0] else None
+                if received is not None:
+                    self._on_advert(router, received, now)
 
     def _log_unknown(self, interface: str, vrid: int) -> None:
         """Log adverts for a virtual router that is not configured on this interface, once per PERIOD."""

@@ -70,8 +70,8 @@ class StaticObjects:
 
     def retry(self, links: link.Links) -> None:
         """Try again what the kernel refused."""
-        if self._writer.kept:
-            self._remove(list(self._writer.kept), links)
+        if self._writer.removal_errors:
+            self._remove(list(self._writer.removal_errors), links)
         if any(not isinstance(each, (link.Route, link.Rule)) for each in self._writer.refused):
             self.update(links, everything=True)
 

@@ -121,9 +121,9 @@ class Processes:
             self._loop.wake("track_process", now, self._scan)
             return
         self._loop.wake("track_process", now + EVERY if self._plans else None, self._start_scan)
-        self._scanned()
+        self._on_scanned()
 
-    def _scanned(self) -> None:
+    def _on_scanned(self) -> None:
         before = set().union(*self._pids.values())
         self._pids = self._new
         now_there = set().union(*self._pids.values())
@@ -132,7 +132,7 @@ class Processes:
         for pid in now_there:
             descriptor = self._ends.watch(pid)
             if descriptor is not None and pid not in before:
-                self._loop.watch(descriptor, _READ, lambda _events, pid=pid: self._ended(pid))  # type: ignore[misc]
+                self._loop.watch(descriptor, _READ, lambda _events, pid=pid: self._on_ended(pid))  # type: ignore[misc]
         self._judge()
 
     def _forget(self, pid: int) -> None:
@@ -141,7 +141,7 @@ class Processes:
             self._loop.forget(descriptor)
             self._ends.close(descriptor)
 
-    def _ended(self, pid: int) -> None:
+    def _on_ended(self, pid: int) -> None:
         self._forget(pid)
         for pids in (*self._pids.values(), *self._new.values()):
             pids.discard(pid)

@@ -33,7 +33,7 @@ from .standing import compare_routers
 from .state_io import STATE, ChangeError
 
 if TYPE_CHECKING:
-    from .judge import Expected, View
+    from .judge import ExpectedState, View
     from .revision import Revision
     from .standing import Hold
 
@@ -82,7 +82,7 @@ class Change:
 class Director:
     """This director, as an implementation of watch.World."""
 
-    def __init__(self, change: Change, expected: Expected, interfaces: tuple[str, ...]) -> None:
+    def __init__(self, change: Change, expected: ExpectedState, interfaces: tuple[str, ...]) -> None:
         self.change = change
         self.observer = Observer(expected, interfaces)
         self.warnings: list[str] = []
@@ -292,7 +292,7 @@ def alarm(seconds: float) -> None:
     signal.setitimer(signal.ITIMER_REAL, seconds)
 
 
-def begin(change: Change, expected: Expected, interfaces: tuple[str, ...], times: watch.Times) -> None:
+def begin(change: Change, expected: ExpectedState, interfaces: tuple[str, ...], times: watch.Times) -> None:
     """Start the guard, which first records the current state. Returns as soon as it is working. Raises ChangeError."""
 
     def work(report_start: Callable[[str], None]) -> None:

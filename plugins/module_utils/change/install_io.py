@@ -60,7 +60,7 @@ def plan_settings(revision: Revision) -> tuple[settings.Plan, bool]:
     target = settings.with_owners(record, revision.wants)
     if not revision.wants:
         return settings.Plan((), record, record), False
-    plan = settings.plan(record, target, linux_io.read_facts(run_tool, settings.concerned(record, target)))
+    plan = settings.plan(record, target, linux_io.read_facts(run_tool, settings.list_needed_settings(record, target)))
     return plan, bool(plan.steps) or plan.after != record
 
 
@@ -92,7 +92,7 @@ def install(revision: Revision, *, restart: bool = False, check: Callable[[], No
         _apply_settings(revision)
     if check is not None:
         check()
-    if revision.program and package.installed() != revision.program:
+    if revision.program and package.read_installed_digest() != revision.program:
         if not os.path.isdir(layout.version_directory(revision.program)):
             raise package.PackageError(f"version {revision.program} of lvs-agent is no longer on this director")
         package.switch(revision.program)
@@ -120,7 +120,7 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
     systemd_io.carry_out(run_tool, orders)
     if revision.keepalived is not None and original_state.service() is not None:
         unit = systemd_io.read_units(run_tool)["keepalived"]
-        systemd_io.carry_out(run_tool, commands.restored(unit, *revision.keepalived))
+        systemd_io.carry_out(run_tool, commands.restore_commands(unit, *revision.keepalived))
         original_state.forget(original_state.KEEPALIVED)
     if starts and (director.engine or had_services):  # otherwise there is no earlier table to compare with
         time.sleep(START_DELAY)
@@ -157,8 +157,8 @@ def _write_own_files(revision: Revision, paths: Sequence[str], *, reload: bool) 
 
 def prune_programs(history: Sequence[Revision]) -> None:
     """Remove the versions of the agent that no revision needs."""
-    current, needed = package.installed(), {revision.program for revision in history}
-    for name in layout.outdated(os.listdir(layout.TOP), current, None) if current else ():
+    current, needed = package.read_installed_digest(), {revision.program for revision in history}
+    for name in layout.list_outdated(os.listdir(layout.TOP), current, None) if current else ():
         if name not in needed:
             shutil.rmtree(f"{layout.TOP}/{name}", ignore_errors=True)
 

@@ -69,7 +69,7 @@ class View:
 
 
 @dataclass(frozen=True)
-class Expected:
+class ExpectedState:
     """The parts of a View that the new configuration is responsible for. View describes the format of the keys.
 
     direct: the probes of services whose real servers use DR or TUN and therefore answer the client without the
@@ -87,7 +87,7 @@ class Expected:
     held: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, data: Mapping[str, Any]) -> Expected:
+    def of(cls, data: Mapping[str, Any]) -> ExpectedState:
         """The value from a JSON document."""
         servers = {name: frozenset(each) for name, each in data.get("servers", {}).items()}
         lists = {name: tuple(data.get(name, ())) for name in _LISTS}
@@ -114,13 +114,13 @@ class Complaint(NamedTuple):
     patience: float
 
 
-def complaints(before: View, started: View, after: View, expected: Expected) -> tuple[Complaint, ...]:
+def complaints(before: View, started: View, after: View, expected: ExpectedState) -> tuple[Complaint, ...]:
     """Everything that is worse in `after` than in `before`. started: the first view after the change."""
     basic = [*_engine(started, after, expected), *_routers(before, after, expected), *_scripts(before, after)]
     return (*basic, *_services(before, after, expected))
 
 
-def _engine(started: View, after: View, expected: Expected) -> Iterator[Complaint]:
+def _engine(started: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
     if after.engine != expected.engine:
         yield Complaint("engine", f"the engine {expected.engine} does not run", 0.5)
     elif after.deaths > started.deaths:
@@ -129,7 +129,7 @@ def _engine(started: View, after: View, expected: Expected) -> Iterator[Complain
         yield Complaint(f"ill {text}", text, 2.0)
 
 
-def _routers(before: View, after: View, expected: Expected) -> Iterator[Complaint]:
+def _routers(before: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
     # A director without an engine served nothing, so a FAULT of its first start is no regression.
     for name, state in after.instances.items() if before.engine else ():
         was_faulty = before.instances.get(name, "").startswith(FAULT)
@@ -177,7 +177,7 @@ def holders(view: View, address: str) -> frozenset[str]:
     return NOBODY.union(*(who for place, who in view.holders.items() if place.split()[0] == address))
 
 
-def _services(before: View, after: View, expected: Expected) -> Iterator[Complaint]:
+def _services(before: View, after: View, expected: ExpectedState) -> Iterator[Complaint]:
     for service, servers in expected.servers.items():
         had, have = before.up.get(service, NOBODY) & servers, after.up.get(service, NOBODY) & servers
         if had and not have:

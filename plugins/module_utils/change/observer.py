@@ -28,7 +28,7 @@ from ..host.real_server import LINKS
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from . import keepalived_io
-from .judge import HOLD_NAME, NOBODY, SELF, Expected, RouterKey, View, list_waiting
+from .judge import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_waiting
 
 if TYPE_CHECKING:
     from ..segment.listener import Log
@@ -71,10 +71,10 @@ def read_text(path: str) -> str:
 class Observer:
     """Observes this director repeatedly. Its sockets on the segment stay open in between."""
 
-    def __init__(self, expected: Expected, interfaces: Sequence[str]) -> None:
+    def __init__(self, expected: ExpectedState, interfaces: Sequence[str]) -> None:
         self.expected = expected
         self._seen: dict[tuple[str, str, str], float] = {}
-        self._heard: dict[tuple[RouterKey, str], float] = {}
+        self._last_advert_at: dict[tuple[RouterKey, str], float] = {}
         self._addresses = AddressCache()
         self._unit = ("", 0, 0)
         self._loop = Loop(lambda _late: None)
@@ -94,7 +94,7 @@ class Observer:
                 self._seen[seen["ip"], interface, seen["mac"]] = when
             elif kind == "adv" and seen["prio"]:
                 family = 6 if ":" in seen["src"] else 4
-                self._heard[RouterKey(interface, family, seen["vrid"]), seen["src"]] = when
+                self._last_advert_at[RouterKey(interface, family, seen["vrid"]), seen["src"]] = when
 
         return log
 
@@ -158,7 +158,7 @@ class Observer:
     def _masters(self, router: RouterKey, now: float, window: float) -> frozenset[str]:
         """The senders of adverts for a virtual router in about the last two intervals, or else in the last `window`
         seconds."""
-        last = {source: when for (name, source), when in self._heard.items() if name == router}
+        last = {source: when for (name, source), when in self._last_advert_at.items() if name == router}
         recent = {source for source, when in last.items() if now - when <= 1.5 * self.expected.advert_int + 0.2}
         return frozenset(recent) or frozenset(source for source, when in last.items() if now - when <= window) or NOBODY
 

@@ -61,7 +61,7 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
         engine=director.engine,
         files=files,
         own_files={path: original_state.read_file_state(path) for path in own_paths},
-        program=os.path.basename(director.program or "") or package.installed() or "",
+        program=os.path.basename(director.program or "") or package.read_installed_digest() or "",
         wants={owner: owners.get(owner, {}) for one in covered for owner in one.wants},
         foreign=tuple(path for path in files if original_state.file(path) is None),
         keepalived=original_state.Service.of(keepalived) if keepalived else None,

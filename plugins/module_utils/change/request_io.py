@@ -101,7 +101,7 @@ def make_change(options: Options, director: DirectorState, wanted: Revision, dig
             id=request.get("revision") or (before.id if is_same else unnamed),
             routers=adverts.list_routers(document),
             real_servers=request.get("real_servers", inherited),
-            program=wanted.program or package.installed() or "",
+            program=wanted.program or package.read_installed_digest() or "",
         )
     if wanted.entry.runs and wanted.keepalived is None:
         marker = install_io.make_file(format_marker(wanted.id, digest).encode(), 0o644)

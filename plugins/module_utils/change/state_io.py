@@ -84,7 +84,7 @@ def is_guarded() -> bool:
 
 def is_pending() -> bool:
     """Whether a change is neither confirmed nor reverted."""
-    return undo.armed() or is_guarded()
+    return undo.is_armed() or is_guarded()
 
 
 def make_standing(present: Revision, history: Sequence[Revision], addresses: Collection[str]) -> Standing:
@@ -136,7 +136,7 @@ def settle(*, release: bool, wanted: str = "") -> str:
                 write_private(order, token)
             was_ordered = not is_released
         time.sleep(0.1)
-    if undo.armed():
+    if undo.is_armed():
         undo.take_back()
         return "a change was there that nobody confirmed, its guard was gone: it was taken back first"
     outcome = "finished" if read_state().get("state") == watch.CONFIRMED else "reverted"

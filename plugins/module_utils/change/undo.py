@@ -141,7 +141,7 @@ def log_revert(reason: str) -> None:
     run(["logger", "-t", LOG_NAME, "-p", "warning"], LOG_PREFIX + " ".join(reason.split()))
 
 
-def armed() -> bool:
+def is_armed() -> bool:
     """Whether there is an unconfirmed change."""
     return os.path.exists(SCRIPT)
 
@@ -153,18 +153,18 @@ def disarm(*folders: str) -> None:
     """
     for folder in filter(os.path.isdir, folders):
         sync_folder(folder)
-    if armed():
+    if is_armed():
         os.unlink(SCRIPT)
         sync_folder(FOLDER)
     run(["systemctl", "stop", WAITER])
-    for path in left():
+    for path in list_pending_files():
         os.unlink(path)
     for folder in (FOLDER, os.path.dirname(FOLDER)):
         if os.path.isdir(folder) and not os.listdir(folder):
             os.rmdir(folder)
 
 
-def left() -> list[str]:
+def list_pending_files() -> list[str]:
     """The existing files of an unconfirmed change."""
     inside = [f"{FOLDER}/{name}" for name in os.listdir(FOLDER)] if os.path.isdir(FOLDER) else []
     return [*inside, *filter(os.path.lexists, (f"{UNITS}/multi-user.target.wants/{UNIT}", f"{UNITS}/{UNIT}"))]
@@ -173,7 +173,7 @@ def left() -> list[str]:
 def take_back() -> None:
     """Revert the change of a guard that is gone, and wait for the engine. Raises UndoError."""
     status, _out, error = run(["systemctl", "start", UNIT])
-    if status or armed():
+    if status or is_armed():
         raise UndoError(f"{UNIT} did not take back the change that nobody confirmed: {error.strip()}")
     ends = time.monotonic() + TIMEOUT
     while time.monotonic() < ends:

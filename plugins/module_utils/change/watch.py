@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Protocol
 
-from .judge import ABANDONED, FOREVER, RIVALS, SELF, Complaint, Expected, View, complaints
+from .judge import ABANDONED, FOREVER, RIVALS, SELF, Complaint, ExpectedState, View, complaints
 
 OBSERVATION_TIME = 0.5
 """The length of one observation in seconds."""
@@ -78,7 +78,7 @@ class Regression(Exception):  # noqa: N818 - not an error of the program
         self.reasons, self.was_good = reasons, was_good
 
 
-def guard(world: World, before: View, expected: Expected, times: Times) -> str:
+def guard(world: World, before: View, expected: ExpectedState, times: Times) -> str:
     """Apply the change, watch it and wait for the confirmation. Revert it if one of these fails.
 
     Returns the final state, CONFIRMED or BACK.
@@ -90,7 +90,7 @@ def guard(world: World, before: View, expected: Expected, times: Times) -> str:
     return CONFIRMED
 
 
-def guard_held(world: World, before: View, expected: Expected, held: tuple[str, ...], times: Times) -> str:
+def guard_held(world: World, before: View, expected: ExpectedState, held: tuple[str, ...], times: Times) -> str:
     """Like `guard`, for a director that is held while the holder of the addresses gets a joint change.
 
     The confirmation releases it. Without one it follows the holder: it returns to the old revision, and takes the new
@@ -115,7 +115,7 @@ def guard_held(world: World, before: View, expected: Expected, held: tuple[str, 
     return CONFIRMED
 
 
-def _try(world: World, before: View, expected: Expected, times: Times) -> tuple[tuple[str, ...], bool]:
+def _try(world: World, before: View, expected: ExpectedState, times: Times) -> tuple[tuple[str, ...], bool]:
     """Apply and watch the change. Returns the reasons to revert it, and whether it had passed the watch."""
     try:
         world.publish_state(WATCHING, ())
@@ -144,7 +144,7 @@ def _end(world: World, state: str, reasons: tuple[str, ...]) -> str:
     return state
 
 
-def _is_second_holder(world: World, before: View, expected: Expected, seconds: float) -> bool:
+def _is_second_holder(world: World, before: View, expected: ExpectedState, seconds: float) -> bool:
     """Whether this director and another one answer for an address in two observations in a row, within this time."""
     ends, count = world.now() + seconds, 0
     while count < 2 and world.now() < ends:
@@ -155,7 +155,7 @@ def _is_second_holder(world: World, before: View, expected: Expected, seconds: f
     return count >= 2
 
 
-def _watch(world: World, before: View, expected: Expected, times: Times, *, confirms: bool) -> None:
+def _watch(world: World, before: View, expected: ExpectedState, times: Times, *, confirms: bool) -> None:
     """Watch the change until it is confirmed, or until it is good if it needs no confirmation. Raises Regression."""
     ends, good, had_rivals = world.now() + times.watch, 0.0, False
     since: dict[str, list[float]] = {}

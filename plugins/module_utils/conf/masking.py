@@ -52,7 +52,7 @@ def _secret() -> tuple[Keyword, ...]:
 
 
 @cache
-def _declared() -> dict[str, str]:
+def _list_secret_keywords() -> dict[str, str]:
     """The names of the secret keywords, each with the pattern of the words before the secret."""
     return {word: one.kind.public_words for one in _secret() for word in (one.word, *one.legacy)}
 
@@ -65,13 +65,13 @@ def keys() -> frozenset[str]:
 @cache
 def _misspelt(word: str) -> bool:
     """Whether an unknown word is probably a misspelt keyword with a secret."""
-    return word not in homes() and bool(_SECRET_LIKE.search(word) or nearest(word, _declared()))
+    return word not in homes() and bool(_SECRET_LIKE.search(word) or nearest(word, _list_secret_keywords()))
 
 
 @cache
 def _lines(misspelt: frozenset[str]) -> re.Pattern[str]:
     """A pattern that matches the text before a secret."""
-    patterns = {word: word + before for word, before in _declared().items()}
+    patterns = {word: word + before for word, before in _list_secret_keywords().items()}
     common = "|".join(patterns.pop(word) for word in _COMMON_WORDS)
     alternatives = "|".join(sorted([*patterns.values(), *map(re.escape, misspelt)], key=len, reverse=True))
     keyword = rf"(?<![\w$/.])(?:{alternatives})|{_BEFORE_KEYWORD}(?:{common})"

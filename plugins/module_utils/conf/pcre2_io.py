@@ -54,7 +54,7 @@ class Expression:
 
     def check(self) -> None:
         """Raises ValueError with the reason if the expression is not valid, and Missing if PCRE2 is not installed."""
-        _compiled(self.pattern, self.options)
+        _compile_pattern(self.pattern, self.options)
 
     def search(self, text: bytes, start: int = 0) -> int | None:
         """The position of the first match from `start` on, in bytes. None if there is no match.
@@ -62,7 +62,7 @@ class Expression:
         Raises ValueError with the reason if the search is aborted.
         """
         pcre2 = _library()
-        compiled = _compiled(self.pattern, self.options)
+        compiled = _compile_pattern(self.pattern, self.options)
         code, indivisible = compiled.code, compiled.indivisible
         width, end = len(text) + 1 - start, 0.0
         while start <= len(text):
@@ -86,7 +86,7 @@ class Expression:
         return None
 
 
-class _Compiled:
+class _Pattern:
     """A compiled pattern, which is freed with this object. indivisible: the search cannot be divided into parts."""
 
     def __init__(self, pattern: str, options: tuple[str, ...]) -> None:
@@ -117,9 +117,9 @@ class _Compiled:
 
 
 @lru_cache(maxsize=1 << 14)
-def _compiled(pattern: str, options: tuple[str, ...]) -> _Compiled:
+def _compile_pattern(pattern: str, options: tuple[str, ...]) -> _Pattern:
     """Compile a pattern. The cache is large enough for the servers of a large file."""
-    return _Compiled(pattern, options)
+    return _Pattern(pattern, options)
 
 
 def _message(number: int) -> str:

@@ -61,7 +61,7 @@ def pool_entries(document: model.Document) -> Iterator[ConfiguredServer]:
             yield ConfiguredServer(place, effective.weight(block, server), tuple(watches))
 
 
-def followed(document: model.Document) -> set[str]:
+def list_vrrp_files(document: model.Document) -> set[str]:
     """The files that VRRP instances track too. Writing to them would also change VRRP."""
     paths = {block.name: block.file for block in document.track_files if block.file}
     names = {line.name for one in document.vrrp_instances for line in one.track_file}

@@ -25,7 +25,7 @@ WEIGHTS = "/run/lvs-cluster/drained.json"
 FILES = "/var/lib/lvs-cluster/maintenance.json"
 
 
-class Held(NamedTuple):
+class HoldRecord(NamedTuple):
     """A file that keeps servers (`ADDRESS:PORT`) out of service. content: its content for that. original: its previous
     content, or None if it did not exist."""
 
@@ -49,18 +49,18 @@ def remember_weights(record: Mapping[str, int]) -> None:
     write_file(WEIGHTS, json.dumps(dict(record)), 0o600)
 
 
-def held() -> dict[str, Held]:
+def read_hold_records() -> dict[str, HoldRecord]:
     """The files that keep servers out of service, by path."""
-    return {path: Held(*words) for path, words in _read(FILES).items()}
+    return {path: HoldRecord(*words) for path, words in _read(FILES).items()}
 
 
 def hold(texts: Mapping[str, str], servers: list[str]) -> None:
     """Save the previous contents of these files, then write the new ones. texts: the new contents by path."""
-    records = held()
+    records = read_hold_records()
     for path, content in texts.items():
         present = text(path)
         unchanged = path in records and records[path].content == present
-        records[path] = Held(servers, content, records[path].original if unchanged else present)
+        records[path] = HoldRecord(servers, content, records[path].original if unchanged else present)
     _save_files(records)
     for path, content in texts.items():
         _write_in_place(path, content)
@@ -69,24 +69,24 @@ def hold(texts: Mapping[str, str], servers: list[str]) -> None:
 def release_drain(target: Target) -> None:
     """Restore the previous contents of the files for this server, except those that another program has changed
     since."""
-    records = held()
+    records = read_hold_records()
     _restore_contents({path: one for path, one in records.items() if one.of(target)})
     _save_files({path: one for path, one in records.items() if not one.of(target)})
 
 
-def left() -> list[str]:
+def list_record_paths() -> list[str]:
     """The paths of the existing records."""
     return [path for path in (WEIGHTS, FILES) if os.path.exists(path)]
 
 
 def forget() -> None:
     """Return all servers to service, and delete the records."""
-    _restore_contents(held())
-    for path in left():
+    _restore_contents(read_hold_records())
+    for path in list_record_paths():
         _remove(path)
 
 
-def _restore_contents(files: Mapping[str, Held]) -> None:
+def _restore_contents(files: Mapping[str, HoldRecord]) -> None:
     """Restore the previous content of each file, unless another program has changed it since."""
     for path, one in files.items():
         if text(path) != one.content:
@@ -122,7 +122,7 @@ def text(path: str) -> str | None:
         return None
 
 
-def _save_files(records: Mapping[str, Held]) -> None:
+def _save_files(records: Mapping[str, HoldRecord]) -> None:
     folder = os.path.dirname(FILES)
     if records:
         os.makedirs(folder, mode=0o755, exist_ok=True)

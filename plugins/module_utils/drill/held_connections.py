@@ -27,7 +27,7 @@ RECONNECT_DELAY = 0.2
 """The time in seconds before a lost connection is replaced."""
 
 
-class Held:
+class ConnectionSlot:
     """A slot for one connection, which is replaced whenever it ends."""
 
     def __init__(self, job: HeldConnections) -> None:
@@ -132,7 +132,7 @@ class HeldConnections:
         self.loop, self.settings, self.log = loop, settings, log
         self.request = request(settings, close=False)
         self._key = 0
-        self.places = [Held(self) for _place in range(settings.held)]
+        self.places = [ConnectionSlot(self) for _place in range(settings.held)]
         now = socket_io.now()
         for index, place in enumerate(self.places):
             place.open(now)

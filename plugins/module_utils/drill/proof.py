@@ -41,7 +41,7 @@ def macs(address: str, view: View, *, shared: bool = False) -> list[str]:
     return [str(view["mac"]).lower(), *(f"{prefix}:{vrid:02x}" for vrid in dict.fromkeys(vrids))]
 
 
-def routed(route: Mapping[str, str]) -> bool:
+def uses_router(route: Mapping[str, str]) -> bool:
     """Whether this route uses a router."""
     return bool(route.get("via"))
 

@@ -97,7 +97,7 @@ def switch_back_script(engine: str, previous: str | None) -> list[str]:
     return [*lines, *([f"systemctl enable {ENGINES[previous]} || :"] if previous else [])]
 
 
-def restored(unit: Unit, enabled: bool, ran: bool) -> tuple[Command, ...]:
+def restore_commands(unit: Unit, enabled: bool, ran: bool) -> tuple[Command, ...]:
     """The arguments for systemctl that enable and start keepalived again, if it was enabled and running before."""
     if not unit.exists:
         return ()

@@ -53,7 +53,7 @@ def interpreter(running: str = sys.executable) -> Interpreter:
     return Interpreter(system, tag) if new_enough == "True" else Interpreter(running, str(sys.implementation.cache_tag))
 
 
-def installed() -> str | None:
+def read_installed_digest() -> str | None:
     """The digest of the version that the next start uses.
 
     None if no version is installed, or if it was compiled for another Python than the one that runs it now. In that
@@ -203,7 +203,7 @@ def switch(digest: str) -> None:
 
 def prune(current: str, previous: str | None) -> list[str]:
     """Remove all versions except these two. Returns the names of the removed ones."""
-    gone = layout.outdated(os.listdir(layout.TOP), current, previous)
+    gone = layout.list_outdated(os.listdir(layout.TOP), current, previous)
     for name in gone:
         shutil.rmtree(f"{layout.TOP}/{name}", ignore_errors=True)
     return gone

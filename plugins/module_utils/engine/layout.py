@@ -194,7 +194,7 @@ def argument(word: str) -> str:
     return escaped if escaped == word and not re.search(r"[\s';]", word) else f'"{escaped}"'
 
 
-def outdated(names: Iterable[str], current: str, previous: str | None) -> list[str]:
+def list_outdated(names: Iterable[str], current: str, previous: str | None) -> list[str]:
     """The names in `TOP` that can be removed: all except the current and the previous version, and the link."""
     keep = {current, previous, CURRENT.rsplit("/", 1)[1]}
     return sorted(name for name in names if name not in keep)

@@ -16,7 +16,7 @@ from .records import ERROR, WARNING, Finding, list_addresses, list_ports
 from .ruleset import Packet
 
 if TYPE_CHECKING:
-    from .records import Expected, Link, Router, Service
+    from .records import Link, Requirements, Router, Service
 
 PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit", "nft-missing", "mark-in-use")
 """The codes of the faults that no play repairs and that keep the engine from working."""
@@ -46,7 +46,7 @@ class Facts(NamedTuple):
     has_nft: bool = True
 
 
-def check_director(expected: Expected, facts: Facts) -> list[Finding]:
+def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
     """All findings about the host, without repetitions."""
     findings = [*_check_prerequisites(expected, facts), *_check_host(expected, facts)]
     for router in expected["routers"]:
@@ -69,7 +69,7 @@ def suggest_opening(table: str, protocol: str, port: int) -> str:
     )
 
 
-def _check_prerequisites(expected: Expected, facts: Facts) -> Iterator[Finding]:
+def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Finding]:
     for name, keyword in expected["interfaces"].items():
         if name not in facts.links:
             present = ", ".join([one for one in facts.links if one != "lo"][:12]) or "none"
@@ -99,7 +99,7 @@ def _check_prerequisites(expected: Expected, facts: Facts) -> Iterator[Finding]:
         yield Finding(ERROR, "no-such-unit", f"this host has no unit {unit} ({expected['units'][unit]})", remedy)
 
 
-def _check_host(expected: Expected, facts: Facts) -> Iterator[Finding]:
+def _check_host(expected: Requirements, facts: Facts) -> Iterator[Finding]:
     if len(facts.engines) > 1:
         others = " ".join(name for name in facts.engines[1:])
         cause = f"{' and '.join(facts.engines)} run at the same time, and may undo each other's changes"
@@ -155,7 +155,7 @@ def _check_router(router: Router, facts: Facts) -> Iterator[Finding]:
             yield Finding(ERROR, "rp-filter", cause, f"sysctl -w {shlex.quote(RP_FILTER.format(device))}=2", name)
 
 
-def _check_networks(router: Router, expected: Expected, facts: Facts) -> Iterator[Finding]:
+def _check_networks(router: Router, expected: Requirements, facts: Facts) -> Iterator[Finding]:
     """Warnings about virtual addresses that share a network with nothing that the director knows."""
     virtual = {one["address"] for each in expected["routers"] for one in each["addresses"]}
     servers = {server["address"] for service in expected["services"] for server in service["servers"]}
@@ -200,7 +200,7 @@ def _read_own(facts: Facts) -> list[ruleset.Table] | None:
     return facts.firewall if facts.has_nft else []
 
 
-def _check_firewall(service: Service, port: int, expected: Expected, facts: Facts) -> Iterator[Finding]:
+def _check_firewall(service: Service, port: int, expected: Requirements, facts: Facts) -> Iterator[Finding]:
     name, protocol, tables = service["name"], service["protocol"].lower(), facts.firewall or []
     if not tables:
         return
@@ -232,7 +232,7 @@ def _check_firewall(service: Service, port: int, expected: Expected, facts: Fact
             yield Finding(ERROR, "answers-blocked", f"{table} drops the answers of the NAT servers", remedy, name)
 
 
-def _find_ingress(service: Service, expected: Expected, facts: Facts) -> str:
+def _find_ingress(service: Service, expected: Requirements, facts: Facts) -> str:
     """The interface on which clients reach a service, or '' if that is not certain."""
     for router in expected["routers"]:
         for item in router["addresses"]:

@@ -13,12 +13,12 @@ from ..director_files import file_io
 from ..engine.systemd_io import ask_agent
 from ..host.service_rules import SNAT_TABLE
 from ..paths import REVISION_FILE, UNDO_SCRIPT
-from ..segment.observe import PROTOCOL
+from ..segment.observe import ROUTE_PROTOCOL
 from . import director_checks, engine_state, facts_io, host_io, neighbours_io, rule_checks, ruleset, server_checks
 from .records import WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
-    from .records import DirectorReport, Expected, Instance, Link, Neighbours
+    from .records import DirectorReport, Instance, Link, Neighbours, Requirements
 
 LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 0.6, 5.0
 CONNECT_TIMEOUT, DOWN_CONNECT_TIMEOUT = 7.5, 0.3
@@ -37,7 +37,7 @@ class Options(NamedTuple):
     wait: bool
 
 
-def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Link], DirectorReport]:
+def examine_director(expected: Requirements, options: Options) -> tuple[dict[str, Link], DirectorReport]:
     """The interfaces and the state of this director. Raises host_io.ProbeError."""
     words = {line.split()[0].partition("/")[0] for line in _read_lines(options.path)}
     virtual = [item["address"] for router in expected["routers"] for item in router["addresses"]]
@@ -67,7 +67,7 @@ def examine_director(expected: Expected, options: Options) -> tuple[dict[str, Li
         findings.append(Finding(WARNING, "file-edited", cause, "put the change into the description, or drop it"))
         revision = ""
     is_floating = all(service["address"] in virtual for service in expected["services"])
-    announced = host_io.read_routes("table", "all", "protocol", str(PROTOCOL)) if expected["routed"] else []
+    announced = host_io.read_routes("table", "all", "protocol", str(ROUTE_PROTOCOL)) if expected["routed"] else []
     foreign = [table for table in facts.firewall or () if not rule_checks.is_named(table, SNAT_TABLE)]
     postrouting = [ruleset.predict(foreign, "postrouting", ruleset.Packet(one, "")) for one in (4, 6)]
     return links, {
@@ -92,7 +92,7 @@ def _read_lines(path: str) -> list[str]:
     return [line for line in host_io.read_text(path).replace("{", "\n").splitlines() if line.strip()]
 
 
-def _ask_neighbours(expected: Expected, peers: list[str], new: set[str], advert_int: float) -> Neighbours:
+def _ask_neighbours(expected: Requirements, peers: list[str], new: set[str], advert_int: float) -> Neighbours:
     questions: dict[str, list[str]] = {}
     for router in expected["routers"]:
         for item in router["addresses"]:
@@ -106,7 +106,7 @@ def _ask_neighbours(expected: Expected, peers: list[str], new: set[str], advert_
     return neighbours
 
 
-def _list_held(expected: Expected, links: dict[str, Link]) -> list[str]:
+def _list_held(expected: Requirements, links: dict[str, Link]) -> list[str]:
     """The virtual addresses of this host, without those that it has as a real server."""
     own = list_addresses(links)
     return [
@@ -132,7 +132,9 @@ def _count_other_holders(neighbours: Neighbours, links: dict[str, Link], peers: 
     return {address: len(set(macs) - ignored) for address, macs in answers.items()}
 
 
-def _is_settled(expected: Expected, holds: list[str], others: dict[str, int], table: dict[str, dict[str, int]]) -> bool:
+def _is_settled(
+    expected: Requirements, holds: list[str], others: dict[str, int], table: dict[str, dict[str, int]]
+) -> bool:
     """Whether each virtual router has one master, and each service a server."""
     for router in expected["routers"]:
         for address in [item["address"] for item in router["addresses"]][:1]:
@@ -142,7 +144,7 @@ def _is_settled(expected: Expected, holds: list[str], others: dict[str, int], ta
     return all(any(table.get(service["name"], {}).values()) for service in expected["services"])
 
 
-def _read_engine(engine: str, expected: Expected) -> tuple[dict[str, Instance], list[Finding], dict[str, str]]:
+def _read_engine(engine: str, expected: Requirements) -> tuple[dict[str, Instance], list[Finding], dict[str, str]]:
     """(the virtual routers, findings about the engine, why servers get no clients, by their endpoints)."""
     if engine == "keepalived" and expected["routers"]:
         run_id = (host_io.run("systemctl", "show", "--value", "--property=InvocationID", "keepalived") or "").strip()
@@ -157,7 +159,7 @@ def _read_engine(engine: str, expected: Expected) -> tuple[dict[str, Instance], 
     return instances, engine_state.check_status(status), engine_state.explain_servers(status or {})
 
 
-def _check_ports(expected: Expected, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
+def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
     """Findings about the ports of the addresses on which this host serves by itself."""
     if not ports:
         return []
@@ -173,7 +175,7 @@ def _check_ports(expected: Expected, ports: list[int], facts: director_checks.Fa
     ]
 
 
-def _find_reasons(expected: Expected, table: dict[str, dict[str, int]], messages: dict[str, str]) -> dict[str, str]:
+def _find_reasons(expected: Requirements, table: dict[str, dict[str, int]], messages: dict[str, str]) -> dict[str, str]:
     """Why servers fail. A connection of our own also finds a server whose first health check is still to come."""
     servers = [
         (service["name"], server, server_checks.find_weight(table, service, server) > 0)

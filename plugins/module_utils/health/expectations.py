@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ..conf import model
 from ..conf.model import effective, track_check
-from .records import MASQUERADE, Address, Expected, Router, Server, Service, name_service
+from .records import MASQUERADE, Address, Requirements, Router, Server, Service, name_service
 
 _TCP_CHECKS = (
     *(model.TcpCheck, model.HttpGet, model.SmtpCheck, model.GrpcCheck, model.SimpletcpCheck),
@@ -19,7 +19,7 @@ _TCP_CHECKS = (
 """Not the checks of databases, which count a connection without a login as an error of its client."""
 
 
-def derive(document: model.Document) -> Expected:
+def derive(document: model.Document) -> Requirements:
     """The expectations of one director."""
     settings = effective.global_defs(document)
     routes = [*document.static_routes, *(route for one in document.vrrp_instances for route in one.virtual_routes)]
@@ -30,7 +30,7 @@ def derive(document: model.Document) -> Expected:
         "sources": _list_sources(document),
         "units": {
             track_check.unit_name(block.unit): f"unit of vrrp_track_check {block.name}"
-            for block in track_check.tracked(document)
+            for block in track_check.list_tracked_checks(document)
             if block.unit
         },
         "scripts": effective.script_programs(document),

@@ -16,7 +16,7 @@ from . import host_io
 from .records import name_service
 
 if TYPE_CHECKING:
-    from .records import Expected, Link
+    from .records import Link, Requirements
 
 ENGINES = ("lvs-agent", "keepalived", "ldirectord", "heartbeat", "pulse", "ucarp")
 """Programs that manage virtual addresses or the IPVS table."""
@@ -24,7 +24,7 @@ _TIME_ERROR = 5  # adjtimex(2): the clock is not synchronised
 _TIMEX_SIZE = 512  # more than struct timex has; all zeros ask without setting anything
 
 
-def collect_facts(expected: Expected, links: dict[str, Link]) -> checks.Facts:
+def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Facts:
     """The facts of this host. Only root can read its firewall."""
     names = [*checks.FORWARDING.values(), checks.CONNTRACK, checks.CONNTRACK_COUNT, checks.CONNTRACK_MAX]
     names += [checks.RP_FILTER.format(link) for link in ("all", *links)]

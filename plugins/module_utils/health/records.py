@@ -90,7 +90,7 @@ class Service(TypedDict):
     snat: str
 
 
-class Expected(TypedDict):
+class Requirements(TypedDict):
     """What one director's file needs.
 
     interfaces, sources, units: the keyword that names each. gateways: of the file's routes. routed: routers learn the
@@ -115,7 +115,7 @@ class Description(TypedDict):
     """One cluster. directors: what each expects, in the inventory's order. addresses: their own addresses. digests:
     those of the files that the description gives them, if known."""
 
-    directors: dict[str, Expected]
+    directors: dict[str, Requirements]
     addresses: dict[str, list[str]]
     digests: dict[str, str]
 

@@ -69,7 +69,9 @@ def _require_tables(run: linux_io.Run, host: firewall_host.Firewall, needs: Mapp
     if translated:
         parts.append(nft_rules.Rules(forwarded.keep_tracking_entries()))
     if translated and host.backend == "none":  # DR and TUN would fill the table of connection tracking
-        parts.append(forwarded.untracked(*(forwarded.read_endpoints(needs.get(key)) for key in ("direct", "nat"))))
+        parts.append(
+            forwarded.build_notrack_rules(*(forwarded.read_endpoints(needs.get(key)) for key in ("direct", "nat")))
+        )
     return parts
 
 
@@ -103,7 +105,7 @@ def _forwarding(
             nft_rules.attach(_NAME, host.chains, "forward", "first", forwarded.nft_answers(servers)),
         ], []
     parts = [nft_rules.Rules(forwarded.ufw_answers(servers))] if host.backend == "ufw" else []
-    table = forwarded.untracked(direct, nat)
+    table = forwarded.build_notrack_rules(direct, nat)
     if not firewall_host.can_load(run, table):
         lost = (
             "ends of connections, and the answers of NAT"

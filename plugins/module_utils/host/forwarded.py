@@ -43,7 +43,7 @@ def read_endpoints(rows: Iterable[Mapping[str, object]] | None) -> list[Endpoint
     return [Endpoint(*(str(row.get(key) or "") for key in Endpoint._fields)) for row in rows or ()]
 
 
-def untracked(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> nft_rules.Rules:
+def build_notrack_rules(direct: Sequence[Endpoint], nat: Sequence[Endpoint]) -> nft_rules.Rules:
     """The table that keeps DR and TUN out of connection tracking, with the ICMP that reports their path MTU."""
     all_ports = {one.address for one in direct if not one.port}
     rules = _by_port([one for one in direct if one.port], "notrack")

@@ -16,10 +16,10 @@ from .settings import (
     Kind,
     Record,
     RecordError,
-    concerned,
+    list_needed_settings,
     merge_owners,
     plan,
-    settled,
+    predict_state,
     with_owners,
 )
 
@@ -73,9 +73,11 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[DesiredBy
     run = runner(module)
     try:
         targets = [with_owners(record, desired_by_owner) for desired_by_owner in stages]
-        facts = linux_io.read_facts(run, sorted({one for target in targets for one in concerned(record, target)}))
+        facts = linux_io.read_facts(
+            run, sorted({one for target in targets for one in list_needed_settings(record, target)})
+        )
         for target in targets[:-1]:
-            record, facts = settled(plan(record, target, facts), facts)
+            record, facts = predict_state(plan(record, target, facts), facts)
         planned = plan(record, targets[-1], facts)
         for warning in sysctl_order.warnings(merge_owners(targets[-1].owners), linux_io.sysctl_files()):
             module.warn(warning)
@@ -97,7 +99,7 @@ def settle_all(module: AnsibleModule, record: Record, stages: Sequence[DesiredBy
 def differs(run: linux_io.Run, record: Record, desired_by_owner: DesiredByOwner) -> bool:
     """Whether `settle_all` would change anything. Raises linux_io.HostError, RecordError and ConflictError."""
     target = with_owners(record, desired_by_owner)
-    planned = plan(record, target, linux_io.read_facts(run, sorted(concerned(record, target))))
+    planned = plan(record, target, linux_io.read_facts(run, sorted(list_needed_settings(record, target))))
     return bool(planned.steps) or planned.after != record
 
 

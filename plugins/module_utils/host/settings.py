@@ -152,7 +152,7 @@ def with_owners(record: Record, desired_by_owner: Mapping[str, Desired | None]) 
     return record
 
 
-def concerned(record: Record, changed: Record) -> tuple[Setting, ...]:
+def list_needed_settings(record: Record, changed: Record) -> tuple[Setting, ...]:
     """The settings whose current values `plan` needs, sorted."""
     return tuple(sorted(set(merge_owners(changed.owners)) | set(record.before)))
 
@@ -204,7 +204,7 @@ def _list_idle_schedulers(record: Record, desired: Desired) -> list[Setting]:
     return [one for one in record.before if one.kind is Kind.MODULE and one.name.startswith("ip_vs_")]
 
 
-def settled(planned: Plan, facts: Facts) -> tuple[Record, Facts]:
+def predict_state(planned: Plan, facts: Facts) -> tuple[Record, Facts]:
     """The record and the facts after the steps of a plan."""
     return planned.after, {**facts, **{step.setting: step.value for step in planned.steps}}
 

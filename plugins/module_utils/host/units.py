@@ -64,7 +64,7 @@ def at_boot(name: str, settings: Desired, systemd: bool = True) -> Desired:
     desired: dict[Setting, str] = {}
     if early:
         unit = _unit(f"Virtual addresses of the real servers of LVS cluster {name}", early)
-        desired.update(watcher.enabled(f"lvs-real-server@{name}.service", unit))
+        desired.update(watcher.describe_enabled_unit(f"lvs-real-server@{name}.service", unit))
         desired.update(_watch_addresses(name, early, systemd))
     filters = {s.name: value for s, value in early.items() if s.kind is Kind.SYSCTL and s.name.endswith(".rp_filter")}
     if filters:

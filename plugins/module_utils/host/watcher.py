@@ -70,10 +70,10 @@ def service(
     first = f"ExecStartPre=-/bin/sh {file}\n" if wait else ""
     content = HEAD + _UNIT.format(description=description, order=order, version=version, file=file, first=first)
     running = {Setting(Kind.UNIT, unit): "active"} if systemd else {}
-    return {Setting(Kind.FILE, file): text, **enabled(unit, content), **running}
+    return {Setting(Kind.FILE, file): text, **describe_enabled_unit(unit, content), **running}
 
 
-def enabled(unit: str, text: str) -> Desired:
+def describe_enabled_unit(unit: str, text: str) -> Desired:
     """A unit's file, and the link that starts it at boot."""
     return {
         Setting(Kind.FILE, f"{UNITS}/{unit}"): text,

@@ -177,7 +177,7 @@ def holders(cluster: Cluster, views: Mapping[str, View], address: str) -> list[F
 
 
 def _split(views: Mapping[str, View], address: str, holding: Sequence[str]) -> Finding:
-    sends = {host: _sent(views[host], address) for host in holding}
+    sends = {host: _count_sent_adverts(views[host], address) for host in holding}
     silent = [host for host in holding if not sum(sends[host].values())]
     lost = [(x, y) for x in holding for y in holding if x != y and sends[x] and not _count_received(views[y], sends[x])]
     summary = f"{in_words(holding)} have {address} at the same time"
@@ -219,7 +219,7 @@ def _advice_for_lost_adverts(views: Mapping[str, View], sender: str, receiver: s
     )
 
 
-def _sent(view: View, address: str) -> dict[str, int]:
+def _count_sent_adverts(view: View, address: str) -> dict[str, int]:
     """The number of adverts that the host sent, by source address and VRID.
 
     Only adverts with the address count, or all of them if none has it.

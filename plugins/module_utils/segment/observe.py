@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 Runner = Callable[[list[str]], tuple[int, str, str]]
 """Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 SYSCTLS = ("arp_ignore", "arp_announce", "rp_filter")
-PROTOCOL = 76
+ROUTE_PROTOCOL = 76
 """The protocol number of the routes that the agent writes with announce_table."""
 
 
@@ -44,12 +44,12 @@ def observe(
     during the whole time, as [address, interface]. `sightings`: the frames in which other hosts used an address
     (`span`: seconds from the first to the last). `adverts`: the VRRP adverts on the interface. `heard`: the adverts
     that passed this host's firewall. `sysctl`: values by name. `route`: the route to `route_to`, or None if that is
-    empty. `routed` and `announced`: see `announcements`.
+    empty. `routed` and `announced`: see `list_announcements`.
     """
     sightings: dict[tuple[str, str, str], list[float]] = {}  # when
     adverts: dict[tuple[int, int, str, bool], dict[str, Any]] = {}
 
-    def log(kind: str, t: float, **fields: Any) -> None:
+    def record_frame(kind: str, t: float, **fields: Any) -> None:
         if kind == "arp":
             sightings.setdefault((fields["ip"], fields["mac"], fields["how"]), []).append(t)
         elif kind == "adv":
@@ -60,23 +60,23 @@ def observe(
 
     loop = Loop(lambda _late: None)
     try:
-        wire = SegmentListener(loop, interface, addresses, ask, log)
+        listener = SegmentListener(loop, interface, addresses, ask, record_frame)
         stack = socket_io.Stack(interface)
     except OSError as error:
         raise ObserveError(f"{interface}: {error.strerror}") from error
     received = _listen(loop, stack)
-    before = own_addresses(run)
+    before = list_own_addresses(run)
     loop.at(socket_io.now() + seconds, lambda _now: loop.stop("done"))
     loop.run()
-    mac = wire.segment.mac
-    wire.close()
+    mac = listener.segment.mac
+    listener.close()
     stack.close()
-    own, routes = own_addresses(run), announcements(run)
+    own, routes = list_own_addresses(run), list_announcements(run)
     return {
         "interface": interface,
         "mac": mac,
         "seconds": seconds,
-        "asked": wire.requests_sent,
+        "asked": listener.requests_sent,
         # An address that was added or removed meanwhile is moving between directors, which is no fault.
         "addresses": [row for row in own if row in before],
         "routed": routes["routed"],
@@ -85,12 +85,12 @@ def observe(
             {"address": ip, "mac": seen_mac, "how": how, "count": len(times), "span": round(times[-1] - times[0], 3)}
             for (ip, seen_mac, how), times in sorted(sightings.items())
         ],
-        "adverts": [_advert(row) for _key, row in sorted(adverts.items())],
+        "adverts": [_to_advert_row(row) for _key, row in sorted(adverts.items())],
         "heard": [
             {"vrid": vrid, "source": source, "count": count} for (vrid, source), count in sorted(received.items())
         ],
-        "sysctl": sysctls(interface),
-        "route": route(run, route_to) if route_to else None,
+        "sysctl": read_sysctls(interface),
+        "route": find_route(run, route_to) if route_to else None,
     }
 
 
@@ -98,7 +98,7 @@ def _listen(loop: Loop, stack: socket_io.Stack) -> dict[tuple[int, str], int]:
     """Count the received adverts by VRID and source."""
     received: dict[tuple[int, str], int] = {}
 
-    def ready(sock: socket.socket) -> None:
+    def read_adverts(sock: socket.socket) -> None:
         for _turn in range(64):
             try:
                 advert = stack.receive(sock)
@@ -109,11 +109,11 @@ def _listen(loop: Loop, stack: socket_io.Stack) -> dict[tuple[int, str], int]:
                 received[key] = received.get(key, 0) + 1
 
     for sock in stack.sockets:
-        loop.watch(sock.fileno(), READ, lambda _events, sock=sock: ready(sock))  # type: ignore[misc]
+        loop.watch(sock.fileno(), READ, lambda _events, sock=sock: read_adverts(sock))  # type: ignore[misc]
     return received
 
 
-def _advert(row: dict[str, Any]) -> AdvertRow:
+def _to_advert_row(row: dict[str, Any]) -> AdvertRow:
     return {
         "vrid": row["vrid"],
         "version": row["v"],
@@ -127,30 +127,30 @@ def _advert(row: dict[str, Any]) -> AdvertRow:
     }
 
 
-def own_addresses(run: Runner) -> list[list[str]]:
+def list_own_addresses(run: Runner) -> list[list[str]]:
     """All addresses of this host as [address, interface]."""
-    rows = _ip(run, "address", "show")
+    rows = _run_ip(run, "address", "show")
     return [[entry["local"], row["ifname"]] for row in rows for entry in row.get("addr_info", ()) if "local" in entry]
 
 
-def announcements(run: Runner) -> dict[str, list[str]]:
+def list_announcements(run: Runner) -> dict[str, list[str]]:
     """`routed`: the addresses that a director behind routers accepts, by a local route and on no interface.
     `announced`: those that it offers to the routers now."""
-    rows = _ip(run, "route", "show", "table", "all", "protocol", str(PROTOCOL))
+    rows = _run_ip(run, "route", "show", "table", "all", "protocol", str(ROUTE_PROTOCOL))
     return {
         name: sorted({row["dst"] for row in rows if row.get("type") == kind})
         for name, kind in (("routed", "local"), ("announced", "blackhole"))
     }
 
 
-def sysctls(interface: str) -> dict[str, int]:
+def read_sysctls(interface: str) -> dict[str, int]:
     """The effective values for the interface. The kernel uses the larger value of `all` and of the interface."""
     values = {}
     for name in SYSCTLS:
         result = []
-        for place in ("all", interface):
+        for scope in ("all", interface):
             try:
-                with open(f"/proc/sys/net/ipv4/conf/{place}/{name}", encoding="ascii") as file:
+                with open(f"/proc/sys/net/ipv4/conf/{scope}/{name}", encoding="ascii") as file:
                     result.append(int(file.read()))
             except (OSError, ValueError):
                 pass
@@ -159,9 +159,9 @@ def sysctls(interface: str) -> dict[str, int]:
     return values
 
 
-def route(run: Runner, address: str) -> dict[str, str]:
+def find_route(run: Runner, address: str) -> dict[str, str]:
     """The route to `address`: {"via": gateway or "", "dev": interface}. Empty if there is none."""
-    rows = _ip(run, "route", "get", address)
+    rows = _run_ip(run, "route", "get", address)
     return {"via": rows[0].get("gateway", ""), "dev": rows[0].get("dev", "")} if rows else {}
 
 
@@ -173,21 +173,21 @@ def interface_to(run: Runner, near: Sequence[str]) -> str:
     """
     networks = [
         (ipaddress.ip_interface(f"{entry['local']}/{entry['prefixlen']}").network, str(row["ifname"]))
-        for row in _ip(run, "address", "show")
+        for row in _run_ip(run, "address", "show")
         for entry in row.get("addr_info", ())
         if "local" in entry and row["ifname"] != "lo"
     ]
     for address in near:
-        way = route(run, address)
-        if way and not way["via"] and way["dev"] != "lo":
-            return way["dev"]
+        route = find_route(run, address)
+        if route and not route["via"] and route["dev"] != "lo":
+            return route["dev"]
         for network, name in networks:
             if network.num_addresses > 1 and ipaddress.ip_address(address) in network:
                 return name
     raise ObserveError(f"this host is on no segment with {', '.join(near)}: name the interface")
 
 
-def _ip(run: Runner, *words: str) -> list[dict[str, Any]]:
+def _run_ip(run: Runner, *words: str) -> list[dict[str, Any]]:
     status, output, _error = run(["ip", "-json", *words])
     try:
         rows = json.loads(output or "[]") if status == 0 else []

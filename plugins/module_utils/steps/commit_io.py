@@ -22,7 +22,7 @@ from ..change import (
     undo,
     watch,
 )
-from ..change.judge import FAULT, Expected
+from ..change.judge import FAULT, ExpectedState
 from ..change.observer import DirectorState
 from ..director_files import file_io, output, scripts, validate
 from ..drain import records_io
@@ -142,7 +142,8 @@ def summarize(options: Values, change: director_io.Change, director: DirectorSta
         "_differ": director.differs(digest),
         "_diffs": diffs,
         "_anew": any(order[0] in ("start", "restart") for order in orders),
-        "_wants_archive": bool(options["_version"]) and (options["_version"] != package.installed() or not is_running),
+        "_wants_archive": bool(options["_version"])
+        and (options["_version"] != package.read_installed_digest() or not is_running),
     }
 
 
@@ -185,7 +186,7 @@ def apply_step(task: Task) -> Values:
         install_io.install(change.wanted)
         change.save()
     else:
-        expected = Expected.of(options["_expected"])
+        expected = ExpectedState.of(options["_expected"])
         confirm = change.hold.seconds if change.hold else max(8.0, float(options["confirm_within"] - options["watch"]))
         interfaces = tuple(dict.fromkeys((*expected.interfaces, *options["_expected"]["listen"])))
         director_io.begin(change, expected, interfaces, watch.Times(float(options["watch"]), confirm))
@@ -222,7 +223,7 @@ def settle(task: Task) -> Values:
 
 def forget(task: Task) -> Values:
     """Delete the saved revisions."""
-    there = [*history_io.list_paths(), *undo.left(), *records_io.left()]
+    there = [*history_io.list_paths(), *undo.list_pending_files(), *records_io.list_record_paths()]
     if there and not task.check_mode:
         records_io.forget()
         undo.disarm()

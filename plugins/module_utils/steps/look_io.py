@@ -80,7 +80,7 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
     if bird_io.differs(run_tool, needs.get("announce"), systemd=systemd):
         yield "announce"
     small = package.small_files(sys.executable, options["path"], systemd=systemd)
-    if engine == "agent" and (package.installed() != options["version"] or package.differing(small)):
+    if engine == "agent" and (package.read_installed_digest() != options["version"] or package.differing(small)):
         yield "agent"
         return
     if engine == "keepalived" and not all(os.path.exists(program) for program in PROGRAMS):
@@ -147,7 +147,7 @@ def examine(task: Task) -> tuple[Values, DirectorState | None]:
     is_managed = present is not None and present.units and task.options["state"] == "present"
     version = task.options["version"] if is_managed and task.options["engine"] == "agent" else ""
     # The files of an agent that does not run may be damaged.
-    lacks_version = bool(version) and (package.installed() != version or summary["engine"] != "agent")
+    lacks_version = bool(version) and (package.read_installed_digest() != version or summary["engine"] != "agent")
     return {
         "changed": False,
         "settled": not parts,

@@ -54,7 +54,7 @@ def read(settings: object, path: str) -> tuple[Announce | None, list[PathFinding
     return schema.validate(_ANNOUNCE, settings, path)
 
 
-def unannounced(settings: Announce, services: Iterable[object], path: str) -> list[PathFinding]:
+def warn_of_unannounced(settings: Announce, services: Iterable[object], path: str) -> list[PathFinding]:
     """A warning if virtual servers have an address of a family that no router has. path: the place of `announce`."""
     families = {_family(router.address) for router in settings.routers}
     for service in services:

@@ -39,7 +39,7 @@ class Outcome(NamedTuple):
     texts: dict[str, str]
 
 
-def check(rendered: Mapping[str, render.Described], engines: Mapping[str, str]) -> Outcome:
+def check(rendered: Mapping[str, render.Rendering], engines: Mapping[str, str]) -> Outcome:
     """Check the files of the directors of one cluster, and compare them with each other."""
     out = Outcome([], [], {}, {}, {})
     common = _common(list(rendered.values()))
@@ -87,9 +87,9 @@ def fold_warnings(outcome: Outcome) -> list[str]:
     ]
 
 
-def _common(rendered: Sequence[render.Described]) -> list[str]:
+def _common(rendered: Sequence[render.Rendering]) -> list[str]:
     """The errors that all directors have. They come from the shared description and are reported only once."""
-    first, *others = rendered or [render.Described(None, [], [])]
+    first, *others = rendered or [render.Rendering(None, [], [])]
     return [error for error in first.errors if all(error in other.errors for other in others)]
 
 
@@ -129,7 +129,7 @@ def check_all(inventory: Inventory) -> Outcome:
             except ValueError as error:
                 total.errors.append(str(error))
     if not total.errors and total.documents:
-        total.cluster_warnings.extend(_unused(total.documents, inventory))
+        total.cluster_warnings.extend(_warn_of_unused_hosts(total.documents, inventory))
     return total
 
 
@@ -256,7 +256,7 @@ def _local_nodes(
             )
 
 
-def _unused(documents: Mapping[str, model.Document], inventory: Inventory) -> Iterator[str]:
+def _warn_of_unused_hosts(documents: Mapping[str, model.Document], inventory: Inventory) -> Iterator[str]:
     """Warnings about hosts in the real servers' group that no service uses."""
     used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
     for host in inventory.groups.get(inventory.real_servers_group, ()):

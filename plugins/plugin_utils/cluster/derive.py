@@ -50,7 +50,7 @@ CONSISTENT_HASHING: Block = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": 
 down keeps its place in the list of mh, and only its own clients go elsewhere."""
 
 
-class Derived(NamedTuple):
+class Derivation(NamedTuple):
     """config: a mapping with keywords of keepalived only. findings: errors in the description.
     places: for values that moved, their path in config and their path in the description.
     """
@@ -60,15 +60,15 @@ class Derived(NamedTuple):
     places: dict[str, str]
 
 
-def derive(description: object, host: str, inventory: Inventory, path: str) -> Derived:
+def derive(description: object, host: str, inventory: Inventory, path: str) -> Derivation:
     """The configuration of the director `host`. path: the name of the description in findings."""
     if not isinstance(description, dict):
-        return Derived(description, [], {})
+        return Derivation(description, [], {})
     deriving = _Deriving(host, inventory)
     selected, findings, moved_paths = directors.select(description, host, path, deriving.order)
     config = deriving.derive_config(selected, path) if isinstance(selected, dict) else selected
     places = {**moved_paths, **{new: place(old, moved_paths) for new, old in deriving.places.items()}}
-    return Derived(config, [*findings, *(placed(finding, moved_paths) for finding in deriving.findings)], places)
+    return Derivation(config, [*findings, *(placed(finding, moved_paths) for finding in deriving.findings)], places)
 
 
 def placed(finding: mapping.PathFinding, places: Mapping[str, str]) -> mapping.PathFinding:
@@ -122,7 +122,7 @@ class _Deriving:
             if isinstance(config.get(word), (list, tuple)):
                 config[word] = [self._hashed(one) for one in config[word]]
                 if settings is not None:
-                    self.findings.extend(announce.unannounced(settings, config[word], f"{path}.announce"))
+                    self.findings.extend(announce.warn_of_unannounced(settings, config[word], f"{path}.announce"))
 
     @staticmethod
     def _hashed(service: object) -> Any:

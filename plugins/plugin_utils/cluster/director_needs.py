@@ -44,7 +44,7 @@ ANNOUNCED = {
 }
 
 
-class Checked(NamedTuple):
+class CheckResult(NamedTuple):
     """The findings about a text, with secrets masked, and its document, which is None if there are errors."""
 
     errors: list[str]
@@ -59,7 +59,9 @@ class Needs(NamedTuple):
     sysctls: dict[str, str]
 
 
-def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Finding], str] | None = None) -> Checked:
+def check(
+    text: str, file: str, config_id: str, engine: str, show: Callable[[Finding], str] | None = None
+) -> CheckResult:
     """Check `text` as the file `file` of the host whose short name is `config_id`, for use with `engine`.
 
     engine: `any` checks only the language. show: renders a finding, by default with its line in the text.
@@ -81,7 +83,7 @@ def check(text: str, file: str, config_id: str, engine: str, show: Callable[[Fin
         by_level["warning"] += agent_checks.list_warnings(reading.document, file)
     # The servers of a description share their check, so one mistake has the same place for each of them.
     errors, warnings = (list(dict.fromkeys(by_level[level])) for level in ("error", "warning"))
-    return Checked(errors, warnings, None if errors else reading.document)
+    return CheckResult(errors, warnings, None if errors else reading.document)
 
 
 def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict[str, object]:
@@ -172,7 +174,9 @@ def methods(virtual_server: model.VirtualServer) -> set[str]:
 
 def _forwarding(document: model.Document, virtual_server: model.VirtualServer) -> dict[str, str]:
     """The sysctls that enable IP forwarding for the address families of this service."""
-    families = {endpoints.family_of(one.address) for one in endpoints.stated(document, virtual_server, ())}
+    families = {
+        endpoints.family_of(one.address) for one in endpoints.list_stated_endpoints(document, virtual_server, ())
+    }
     families |= {family for _mark, family in endpoints.marks_of(document, virtual_server)}
     names = {4: "net.ipv4.ip_forward", 6: "net.ipv6.conf.all.forwarding"}
     return {names[family]: "1" for family in sorted(families)}

@@ -43,7 +43,9 @@ def destinations(server: model.VirtualServer) -> Iterator[Destination]:
         yield Destination(server.sorry_server.address, port, effective.sorry_forwarding(server))
 
 
-def stated(document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]) -> list[Endpoint]:
+def list_stated_endpoints(
+    document: model.Document, server: model.VirtualServer, marks: Sequence[Mark]
+) -> list[Endpoint]:
     """The endpoints that the file or lvs_fwmarks names."""
     protocol = (effective.protocol(server) or "").lower()
     endpoints = [] if server.address is None else [Endpoint(server.address, protocol, str(server.port or ""))]
@@ -71,10 +73,10 @@ def of_service(document: model.Document, server: model.VirtualServer, marks: Seq
     can only be gateways."""
     families = {family for _number, family in unstated_marks(document, server, marks)}
     if not families:
-        return stated(document, server, marks)
+        return list_stated_endpoints(document, server, marks)
     certain = {each[0] for each in all_gateways(document, marks).values() if len(each) == 1}
     possible = [one.address for one in router_addresses(document.vrrp_instances) if family_of(one.address) in families]
-    return [*stated(document, server, marks), *(Endpoint(one) for one in possible if one not in certain)]
+    return [*list_stated_endpoints(document, server, marks), *(Endpoint(one) for one in possible if one not in certain)]
 
 
 def marks_of(document: model.Document, server: model.VirtualServer) -> list[tuple[int, int]]:
@@ -139,7 +141,7 @@ def _served(document: model.Document, marks: Sequence[Mark]) -> set[str]:
     addresses = set(filter(None, (server.find_address() for server in document.virtual_servers)))
     for server in document.virtual_servers:
         if server.address is None and any(one.forwarding.method != "NAT" for one in destinations(server)):
-            addresses.update(endpoint.address for endpoint in stated(document, server, marks))
+            addresses.update(endpoint.address for endpoint in list_stated_endpoints(document, server, marks))
     return addresses
 
 

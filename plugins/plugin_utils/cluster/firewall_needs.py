@@ -47,7 +47,11 @@ def of_host(document: model.Document, host: str, inventory: Inventory) -> dict[s
     marks = inventory.marks(host)
     lists = {**_services(document, marks), "neighbors": _neighbors(document, inventory.description(host))}
     if inventory.opens_ports(host):
-        stated = (one for server in document.virtual_servers for one in endpoints.stated(document, server, marks))
+        stated = (
+            one
+            for server in document.virtual_servers
+            for one in endpoints.list_stated_endpoints(document, server, marks)
+        )
         lists["open_ports"] = [one for one in stated if one.protocol and one.port]
     selections = {"ports": _select_marked(document), **_select_translated(document)}
     rows = {key: [one._asdict() for one in dict.fromkeys(each)] for key, each in lists.items() if each}
@@ -145,11 +149,16 @@ def _select_translated(document: model.Document) -> dict[str, list[Selection]]:
     translated: list[Selection] = []
     for server in (one for one in document.virtual_servers if one.snat):
         marks = [Selection(family, mark=number) for number, family in endpoints.unstated_marks(document, server, ())]
-        selections = [*_select(endpoints.stated(document, server, ())), *marks]
+        selections = [*_select(endpoints.list_stated_endpoints(document, server, ())), *marks]
         translated += [one._replace(source=server.snat_address or "") for one in selections]
     whole = {address for one in translated if not one.ports for address in one.addresses}
     others = [one for one in document.virtual_servers if not one.snat] if whole else []
-    exempt = [one for server in others for one in endpoints.stated(document, server, ()) if one.address in whole]
+    exempt = [
+        one
+        for server in others
+        for one in endpoints.list_stated_endpoints(document, server, ())
+        if one.address in whole
+    ]
     return {"snat": translated, "no_snat": _select(exempt)}
 
 

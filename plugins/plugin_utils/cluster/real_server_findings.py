@@ -78,7 +78,7 @@ def _sticky_udp(document: model.Document, sysctls: Mapping[str, object]) -> Iter
 def _unknown_ports(document: model.Document, marks: Sequence[fwmarks.Mark]) -> Iterator[str]:
     for server in document.virtual_servers:
         unstated = endpoints.unstated_marks(document, server, marks)
-        if unstated or not all(one.port for one in endpoints.stated(document, server, marks)):
+        if unstated or not all(one.port for one in endpoints.list_stated_endpoints(document, server, marks)):
             yield (
                 f"{server.address or server.group or f'fwmark {server.fwmark}'}: warning[unknown-ports]: lvs_open_ports"
                 " does not open this service, because its ports are not known\n"

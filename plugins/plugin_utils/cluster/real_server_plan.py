@@ -69,12 +69,14 @@ def virtual_addresses(
     A mark that lvs_fwmarks does not state never gets an address that may be a gateway of this real server, and gets
     the address of one of its NAT services only if there is no other.
     """
-    certain = [one.address for one in endpoints.stated(document, server, marks)]
+    certain = [one.address for one in endpoints.list_stated_endpoints(document, server, marks)]
     if not endpoints.unstated_marks(document, server, marks):
         return list(dict.fromkeys(certain))
     nat = [(other, one.address) for other, one in uses if one.forwarding.method == "NAT"]
     gateways = {gateway for other, real in nat for gateway in endpoints.gateways(document, other, real, marks)}
-    translated = {one.address for other, _real in nat for one in endpoints.stated(document, other, marks)}
+    translated = {
+        one.address for other, _real in nat for one in endpoints.list_stated_endpoints(document, other, marks)
+    }
     possible = [one.address for one in endpoints.of_service(document, server, marks) if one.address not in gateways]
     return list(dict.fromkeys([*certain, *([one for one in possible if one not in translated] or possible)]))
 
@@ -89,7 +91,7 @@ def ports(document: model.Document, addresses: Collection[str], marks: Sequence[
     uses = uses_of(document, addresses)
     distinct: dict[tuple[endpoints.Endpoint, str, bool], None] = {}
     for server, (own, port, forwarding) in uses:
-        for endpoint in endpoints.stated(document, server, marks):
+        for endpoint in endpoints.list_stated_endpoints(document, server, marks):
             if forwarding.method == "NAT":
                 distinct[endpoints.Endpoint(own, endpoint.protocol, str(port or endpoint.port)), own, True] = None
             else:

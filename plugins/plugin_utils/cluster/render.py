@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-class Described(NamedTuple):
+class Rendering(NamedTuple):
     """text: the file, or None if there are errors. errors and notes: findings as text, each with its path in the YAML.
     origins: the place in the YAML that each line comes from. None if the description was already a text.
     lines: for a text with includes, the file that each line comes from.
@@ -42,41 +42,41 @@ class Described(NamedTuple):
         return f"{host}: {self.origins.moved(finding).render()}" if host else self.origins.moved(finding).render()
 
 
-def described(config: object, path: str) -> Described:
+def render_description(config: object, path: str) -> Rendering:
     """The file for a mapping of keywords. A text is returned unchanged. path: the name of the description in errors."""
     if isinstance(config, dict) and includes.has_includes(config):
-        return _joined(config, None, path)
-    return _render_derived(derive.Derived(config, [], {}), path)
+        return _join_parts(config, None, path)
+    return _render_derived(derive.Derivation(config, [], {}), path)
 
 
-def of_host(description: object, host: str, inventory: Inventory, path: str) -> Described:
+def of_host(description: object, host: str, inventory: Inventory, path: str) -> Rendering:
     """The file of one director from the description of its cluster, or from a text. path: its name in errors."""
     if isinstance(description, dict) and includes.has_includes(description):
-        return _joined(description, host.split(".", 1)[0], path)
+        return _join_parts(description, host.split(".", 1)[0], path)
     return _render_derived(derive.derive(description, host, inventory, path), path)
 
 
-def _joined(description: Mapping[str, object], config_id: str | None, path: str) -> Described:
+def _join_parts(description: Mapping[str, object], config_id: str | None, path: str) -> Rendering:
     try:
         lines = includes.join(description, config_id)
     except ValueError as error:
-        return Described(None, [f"{path}: error[include-not-read]: {error}"], [])
-    return Described(includes.text_of(lines), [], [], lines=lines)
+        return Rendering(None, [f"{path}: error[include-not-read]: {error}"], [])
+    return Rendering(includes.text_of(lines), [], [], lines=lines)
 
 
-def _render_derived(derived: derive.Derived, path: str) -> Described:
+def _render_derived(derived: derive.Derivation, path: str) -> Rendering:
     if isinstance(derived.config, str):
-        return Described(derived.config, [], [])
+        return Rendering(derived.config, [], [])
     rendered = mapping.described(derived.config, path)
     findings = [*derived.findings, *(derive.placed(finding, derived.places) for finding in rendered.findings)]
     # An error in a host's own variables is reported once, even if the host is in several services.
     errors = list(dict.fromkeys(finding.render() for finding in findings if finding.level == conf.ERROR))
     notes = list(dict.fromkeys(finding.render() for finding in findings if finding.level != conf.ERROR))
     origins = rendered.origins.translated(lambda path: derive.place(path, derived.places))
-    return Described(None if errors else rendered.text, errors, notes, origins)
+    return Rendering(None if errors else rendered.text, errors, notes, origins)
 
 
-def between(rendered: Mapping[str, Described], documents: Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
+def between(rendered: Mapping[str, Rendering], documents: Mapping[str, model.Document]) -> tuple[list[str], list[str]]:
     """(errors, warnings) from comparing the files of the directors of one cluster. Secrets are masked."""
     files = {f"{host}:keepalived.conf": host for host in documents}
     directors = [

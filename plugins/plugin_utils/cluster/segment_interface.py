@@ -45,7 +45,7 @@ def place(host: str, addresses: Collection[str], inventory: Inventory) -> Place:
     )
 
 
-def completed(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, object]:
+def complete_options(args: Mapping[str, object], host: str, inventory: Inventory) -> dict[str, object]:
     """The options of a module with `interface` and `near` for its option `address`. Raises ValueError."""
     requested = args.get("address") or []
     interface = place(

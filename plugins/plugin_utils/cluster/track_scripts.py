@@ -22,7 +22,7 @@ def list_refusals(document: model.Document, replaced: frozenset[str], file: str)
     return [
         f"{file}: error[agent-only]: keepalived does not run vrrp_track_check {block.name}, so the address would stay"
         f" on a host whose service is dead\n  help: use director_engine: agent, or track_script with {_remedy(block)}"
-        for block in track_check.tracked(document)
+        for block in track_check.list_tracked_checks(document)
         if block.name in names
     ]
 

@@ -125,7 +125,7 @@ def _histogram(label: str, attempts: Sequence[Attempt], scale: Scale, height: fl
             shapes.append(_rectangle(x, height * (1 - share), width, height * share, "good"))
     lost = sum(bad.values())
     note = f"{lost} of {lost + sum(good.values())} lost" if lost else f"{sum(good.values())}, none lost"
-    return {"label": label, "note": note, "height": height, "shapes": _merged(shapes)}
+    return {"label": label, "note": note, "height": height, "shapes": _merge_columns(shapes)}
 
 
 def _rectangle(x: float, y: float, width: float, height: float, colour: str, words: str = "") -> Shape:
@@ -142,7 +142,7 @@ def _rectangle(x: float, y: float, width: float, height: float, colour: str, wor
     return shape
 
 
-def _merged(shapes: Sequence[Shape]) -> list[Shape]:
+def _merge_columns(shapes: Sequence[Shape]) -> list[Shape]:
     """Join neighbouring columns of the same height and colour to one rectangle, to keep the page small."""
     merged: list[Shape] = []
     last: dict[str, Shape] = {}
@@ -168,8 +168,10 @@ def _server_lanes(attempts: Sequence[Attempt], scale: Scale, width: float) -> li
     for server in sorted(columns)[:MAX_LANES]:
         shapes = [_rectangle(round(LEFT + c * width, 2), 0, width, 13, "server") for c in sorted(columns[server])]
         note = str(sum(columns[server].values()))
-        lanes.append({"label": _label("answered by", server), "note": note, "height": 13.0, "shapes": _merged(shapes)})
-    return _grouped(lanes)
+        lanes.append(
+            {"label": _label("answered by", server), "note": note, "height": 13.0, "shapes": _merge_columns(shapes)}
+        )
+    return _group_lanes(lanes)
 
 
 def _label(prefix: str, name: str) -> str:
@@ -180,7 +182,7 @@ def _label(prefix: str, name: str) -> str:
     return f"…{name[1 - MAX_LABEL_LENGTH :]}"
 
 
-def _grouped(lanes: list[Lane]) -> list[Lane]:
+def _group_lanes(lanes: list[Lane]) -> list[Lane]:
     """Mark rows of one kind, so that they are drawn close together."""
     for lane in lanes[:-1]:
         lane["last"] = False
@@ -204,7 +206,7 @@ def _holder_lanes(
             if address == report["probe"]["address"] and name(mac) == host and scale.shows(t, t):
                 shapes.append({"kind": "flag", "x": scale(t), "y": 16, "title": f"announced at {t - scale.zero:.3f} s"})
         lanes.append({"label": _label("address at", host), "height": 16.0, "shapes": shapes})
-    return _grouped(lanes)
+    return _group_lanes(lanes)
 
 
 def _speaker_lanes(timeline: Timeline, name: Names, colours: Mapping[str, str], scale: Scale) -> list[Lane]:
@@ -218,7 +220,7 @@ def _speaker_lanes(timeline: Timeline, name: Names, colours: Mapping[str, str], 
         shapes = [_rectangle(x - 0.75, 0, 1.5, 12, colour) for x, colour in sorted(places.items())]
         label = _label("adverts of", f"{host}, VRID {speaker.vrid}")
         lanes.append({"label": label, "height": 12.0, "shapes": shapes})
-    return _grouped(lanes)
+    return _group_lanes(lanes)
 
 
 def _held_lanes(held: Sequence[Connection], timeline: Timeline, scale: Scale) -> list[Lane]:
@@ -237,7 +239,7 @@ def _held_lanes(held: Sequence[Connection], timeline: Timeline, scale: Scale) ->
         lanes.append({"label": "", "height": 6.0, "shapes": shapes})
     if lanes:
         lanes[0]["label"] = "held connections"
-    return _grouped(lanes)
+    return _group_lanes(lanes)
 
 
 def _connection_shapes(connection: Connection, allowed: float, scale: Scale) -> list[Shape]:

@@ -19,7 +19,7 @@ from .timeline import Attempt, Span, Timeline, gaps, longest
 
 if TYPE_CHECKING:
     from .bounds import Bound
-    from .report_types import Holder, Measured, Moment, Probe, Report
+    from .report_types import Holder, Measurements, Moment, Probe, Report
 
 FORMAT = "lvs.cluster drill report"
 VERSION = 1
@@ -69,7 +69,7 @@ def report(
     fault, undo = moments(timeline)
     zero = fault if fault is not None else timeline.begin
     name = Names(names or {})
-    measured = _measured(timeline, zero, undo)
+    measured = _measure_drill(timeline, zero, undo)
     interval = float(timeline.settings.get("interval") or 0.01)
     probe: Probe = {
         "host": timeline.host,
@@ -174,7 +174,7 @@ def both_held(timeline: Timeline) -> list[tuple[float, float, tuple[str, str]]]:
     return periods
 
 
-def _measured(timeline: Timeline, zero: float, undo: float | None) -> Measured:
+def _measure_drill(timeline: Timeline, zero: float, undo: float | None) -> Measurements:
     end = timeline.end if undo is None else undo
     interval = float(timeline.settings.get("interval") or 0.01)
     tail = float(timeline.settings.get("timeout") or 1.0)
@@ -235,7 +235,7 @@ def _baseline(timeline: Timeline, zero: float) -> tuple[int, int]:
 
 
 def verdict(
-    measured: Measured, limits: Limits, probe: Probe, has_fault: bool, baseline: tuple[int, int]
+    measured: Measurements, limits: Limits, probe: Probe, has_fault: bool, baseline: tuple[int, int]
 ) -> tuple[str, list[str]]:
     """`passed`, `failed` or `unmeasured`, with the reasons."""
     unsure = []
@@ -262,7 +262,7 @@ def verdict(
     return ("unmeasured" if unsure else "passed"), unsure
 
 
-def _moments(timeline: Timeline, zero: float, measured: Measured) -> list[Moment]:
+def _moments(timeline: Timeline, zero: float, measured: Measurements) -> list[Moment]:
     rows: list[Moment] = [{"at": round(m.at - zero, 6), "label": m.label, "host": m.host} for m in timeline.marks]
     for label in ("detection", "vip_move", "first_answer"):
         at = measured[label]

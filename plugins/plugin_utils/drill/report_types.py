@@ -39,7 +39,7 @@ class Probe(TypedDict):
     ended: str
 
 
-class Measured(TypedDict):
+class Measurements(TypedDict):
     """The measured values of a drill, which report.MEANINGS explains."""
 
     blackout: float
@@ -119,7 +119,7 @@ class Report(TypedDict):
     started: str
     duration: float
     probe: Probe
-    measured: Measured
+    measured: Measurements
     theory: Theory
     limits: LimitsRow
     moments: list[Moment]

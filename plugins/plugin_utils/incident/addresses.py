@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 if TYPE_CHECKING:
     from .events import Event, Log
     from .holders import Routers, Span
-    from .report_types import Labelled
+    from .report_types import RowLabel
 
 CHANGED = "vrrp-addresses-changed"
 LOGGED = ("vrrp-addresses", CHANGED)
@@ -104,7 +104,7 @@ class AddressHistory:
         """Whether the agent that a host ran at that time logged addresses, and so removals too."""
         return any(name == host and self._find_logged(host, router, at) is not None for name, router in self._logged)
 
-    def describe(self, router: str, addresses: Addresses) -> Labelled:
+    def describe(self, router: str, addresses: Addresses) -> RowLabel:
         """The keys of a row about these addresses."""
         instance = self._instances.get(router, router)
         label = (

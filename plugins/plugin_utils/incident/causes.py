@@ -103,10 +103,12 @@ def _after_silence(move: holders.Move, instance: str, index: EventIndex) -> str:
         return f"{other} was asked to stand by"
     if _outranks(member, other_member):
         return f"it ranks higher than {other}, which was master"
-    return _missing_adverts_reason(other, move, member, index) + _reloaded((other, move.host), since, move.at, index)
+    return _missing_adverts_reason(other, move, member, index) + _describe_reloads(
+        (other, move.host), since, move.at, index
+    )
 
 
-def missed(move: holders.Move, instance: str, index: EventIndex) -> tuple[str, float] | None:
+def find_unheard_master(move: holders.Move, instance: str, index: EventIndex) -> tuple[str, float] | None:
     """The master whose adverts did not arrive, and since when. None unless the takeover proves that."""
     member = index.routers.member(move.host, instance)
     if move.after != "MASTER" or move.reason != "down timer expired" or member.down_interval is None:
@@ -130,7 +132,7 @@ def _missing_adverts_reason(other: str, move: holders.Move, member: holders.Memb
     if member.down_interval is None or member.priority is None:  # its file has no such router now
         return f"it heard no adverts of {other}, which was master, or ranks higher"
     since = clock(move.at - member.down_interval)
-    evidence = _captured(other, move, member.down_interval, index)
+    evidence = _explain_captures(other, move, member.down_interval, index)
     died = index.last(other, "child-died", at=move.at, within=member.down_interval + 1.0)
     if died:
         return f"{other} sent no adverts from {since} on: {died.text}"
@@ -140,7 +142,7 @@ def _missing_adverts_reason(other: str, move: holders.Move, member: holders.Memb
     )
 
 
-def _captured(other: str, move: holders.Move, down_interval: float, index: EventIndex) -> str:
+def _explain_captures(other: str, move: holders.Move, down_interval: float, index: EventIndex) -> str:
     """What captures prove about adverts that a director did not hear."""
     times = (move.at - 0.8 * down_interval, move.at - 0.1 * down_interval)
     arrived = index.captured(move.host, other, move.router, *times)
@@ -155,7 +157,7 @@ def _captured(other: str, move: holders.Move, down_interval: float, index: Event
     return f". The capture on {move.host} has none of them" if arrived is False else ""
 
 
-def _reloaded(hosts: tuple[str, ...], since: float, at: float, index: EventIndex) -> str:
+def _describe_reloads(hosts: tuple[str, ...], since: float, at: float, index: EventIndex) -> str:
     """The directors that reloaded their files shortly before. This may not be the cause, so only the time is given."""
     reloads = [index.last(host, "reloaded", at=at, within=at - since + CAUSE_WINDOW) for host in hosts]
     changes = [one for host in hosts for one in index.between(host, "change", since - CAUSE_WINDOW, at)]

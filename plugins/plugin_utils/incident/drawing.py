@@ -24,7 +24,7 @@ from .times import clock
 
 if TYPE_CHECKING:
     from ..drill.shapes import Band, Flag, Lane, Shape, Tick
-    from .report_types import Labelled, Report
+    from .report_types import Report, RowLabel
 
 ADDRESSES, SERVERS, SENDERS, MOMENTS = 6, 12, 6, 10
 """The largest number of each in the diagram. The tables contain all of them."""
@@ -77,7 +77,7 @@ def _picture(title: str, report: Report, scale: Scale) -> dict[str, object]:
     }
 
 
-def _name_addresses(row: Labelled) -> str:
+def _name_addresses(row: RowLabel) -> str:
     """The name of a master's addresses in a diagram: the first of them, if they are known."""
     return row["addresses"][0] if row["addresses"] and not row["assumed"] else row["label"]
 

@@ -34,7 +34,7 @@ MAX_SPANS = 1000
 """The largest number of rows in each table, except that of the events."""
 
 
-def unpacked(log: str) -> HostLog:
+def unpack_log(log: str) -> HostLog:
     """The log from the module's result. Raises ValueError."""
     try:
         content: HostLog = json.loads(zlib.decompress(base64.b64decode(log, validate=True)))
@@ -55,7 +55,7 @@ class CaptureFile(NamedTuple):
 
 
 class Answer(TypedDict):
-    """The result of incident_log. log: for `unpacked`. clock: the fields of a Clock."""
+    """The result of incident_log. log: for `unpack_log`. clock: the fields of a Clock."""
 
     log: str
     clock: dict[str, float]
@@ -101,7 +101,7 @@ def report(
 ) -> Report:
     """The report. answers: the results of the directors with a log. missing: the reasons for the others. Raises
     ValueError."""
-    logs = {host: unpacked(answer["log"]) for host, answer in answers.items()}
+    logs = {host: unpack_log(answer["log"]) for host, answer in answers.items()}
     clocks = {host: Clock(**answer["clock"]) for host, answer in answers.items()}
     routers = holders.Routers({host: log["routers"] for host, log in logs.items()})
     whole = {host: _read_events(host, log, clocks[host]) for host, log in logs.items()}
@@ -115,7 +115,7 @@ def report(
     table, less = rows.rows(index)
     spans = sorted((one for one in index.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
     anomalies = holders.find_anomalies(spans, since, until, doubt, index.known_since)
-    outages, missed = find_outages(index), _missed(index)
+    outages, missed = find_outages(index), _list_missed_adverts(index)
     masters = _masters(spans, history, since, until)
     spells = [spell for one in captures for spell in one.advert_runs]
     document: Report = {
@@ -246,14 +246,14 @@ def _masters(spans: Iterable[holders.Span], history: AddressHistory, since: floa
     ]
 
 
-def _missed(index: EventIndex) -> list[MissedAdverts]:
+def _list_missed_adverts(index: EventIndex) -> list[MissedAdverts]:
     """The times in which the adverts of a master did not arrive at another director, as proved by its takeover."""
     rows: list[MissedAdverts] = []
     for one in index.events:
         if one.kind != "vrrp-state":
             continue
         change = holders.move(one, index.routers)
-        missed = causes.missed(change, one.fields.get("vrrp_instance", ""), index)
+        missed = causes.find_unheard_master(change, one.fields.get("vrrp_instance", ""), index)
         if missed:
             addresses = index.addresses.find(missed[0], change.router, one.at)
             rows.append(

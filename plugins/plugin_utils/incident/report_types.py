@@ -23,7 +23,7 @@ class Director(_Director, total=False):
     left_out: list[str]
 
 
-class Labelled(TypedDict):
+class RowLabel(TypedDict):
     """The addresses of a row. assumed: they are those of the present file. label: the text for them on the page."""
 
     addresses: list[str]
@@ -31,7 +31,7 @@ class Labelled(TypedDict):
     label: str
 
 
-class Mastership(Labelled):
+class Mastership(RowLabel):
     """A time in which a host was master. begin and end are None if they are outside the report."""
 
     router: str
@@ -40,7 +40,7 @@ class Mastership(Labelled):
     end: float | None
 
 
-class AnomalyRow(Labelled):
+class AnomalyRow(RowLabel):
     """holders.Anomaly."""
 
     router: str
@@ -49,7 +49,7 @@ class AnomalyRow(Labelled):
     end: float
 
 
-class MissedAdverts(Labelled):
+class MissedAdverts(RowLabel):
     """A time in which the adverts of `sender` did not arrive at `host`."""
 
     router: str

@@ -128,11 +128,11 @@ def _row(one: Event, more: list[Event], index: EventIndex) -> EventRow:
         "at": round(one.at, 3),
         "host": one.host,
         "kind": one.kind,
-        "what": _shortened(text),
-        "cause": _shortened(cause),
+        "what": _shorten_text(text),
+        "cause": _shorten_text(cause),
     }
     if one.text and one.text != text:
-        row["line"] = _shortened(one.text)
+        row["line"] = _shorten_text(one.text)
     if one.kind == "change":
         row["difference"] = list(one.fields["difference"])
     if more:
@@ -140,7 +140,7 @@ def _row(one: Event, more: list[Event], index: EventIndex) -> EventRow:
     return row
 
 
-def _shortened(text: str) -> str:
+def _shorten_text(text: str) -> str:
     return text if len(text) <= MAX_TEXT_LENGTH else text[: MAX_TEXT_LENGTH - 1] + "…"
 
 

@@ -11,7 +11,12 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table, connection_table_io, linux_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.director import kernel
-from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Record, concerned, plan, with_owner
+from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
+    Record,
+    list_needed_settings,
+    plan,
+    with_owner,
+)
 
 pytestmark = pytest.mark.uml(limit=60)
 
@@ -34,7 +39,7 @@ def test_ip_vs_stays_where_it_was_loaded_by_hand(tmp_path, before):
     record = Record()
     for want, there in ((kernel(["ip_vs", "ip_vs_rr"], {}), ["ip_vs", "ip_vs_rr"]), (None, before)):
         changed = with_owner(record, "director", want)
-        planned = plan(record, changed, linux_io.read_facts(run, concerned(record, changed)))
+        planned = plan(record, changed, linux_io.read_facts(run, list_needed_settings(record, changed)))
         linux_io.carry_out(run, planned, str(tmp_path / "record"))
         record = planned.after
         assert loaded() == there
@@ -48,7 +53,7 @@ def test_ip_vs_stays_where_it_was_loaded_by_hand(tmp_path, before):
 def test_the_table_is_sized_when_the_module_is_loaded(tmp_path, own_option, is_loaded, buckets, next_buckets):
     def apply(record, want):
         changed = with_owner(record, "director", want)
-        planned = plan(record, changed, linux_io.read_facts(run, concerned(record, changed)))
+        planned = plan(record, changed, linux_io.read_facts(run, list_needed_settings(record, changed)))
         linux_io.carry_out(run, planned, str(tmp_path / "record"))
         return planned.after
 

@@ -155,7 +155,7 @@ def test_a_saved_ruleset_can_be_loaded():
     ],
 )
 def test_the_agent_sees_what_the_kernel_has_lost(sysctl, damage, deleted, codes, tmp_path):
-    untracked = forwarded.untracked([forwarded.Endpoint("192.0.2.80", "tcp", "80")], [])
+    untracked = forwarded.build_notrack_rules([forwarded.Endpoint("192.0.2.80", "tcp", "80")], [])
     written = {
         **director.kernel([], {"net.ipv4.ip_forward": "1"}),
         **forwarded.keep_tracking_entries(),

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.netns(limit=120)
 def test_the_kept_table(tmp_path, monkeypatch, capfd, times):
     words, path = ["run", "--socket", str(tmp_path / "control.sock")], prepared_table_io.path_of(str(tmp_path))
     identity = prepared_table_io.identity(words, os.getcwd())
-    table = prepared_table.Prepared(identity, {}, str(tmp_path / "left"), "{}", [b""])
+    table = prepared_table.PreparedTable(identity, {}, str(tmp_path / "left"), "{}", [b""])
     if times == 1:
         table.batches = [bytes(256 * MIB - len(prepared_table.pack(table)))]
     with open(path, "wb") as file:

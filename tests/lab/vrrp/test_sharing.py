@@ -105,7 +105,7 @@ def test_the_rules_of_a_flushed_table_come_back(segment: Segment, family: str, w
 def test_the_guard_of_a_change_takes_the_directors_for_one_holder(segment: Segment, monkeypatch) -> None:
     segment.settle("d1", "d3")
     monkeypatch.setattr(observer, "read_engine", lambda **_options: judge.View("agent"))  # there is no systemd here
-    expected = judge.Expected("agent", (VIP,))
+    expected = judge.ExpectedState("agent", (VIP,))
     with segment.directors["d1"]:
         watching = observer.Observer(expected, ["eth0"])
         after = watching.observe(2)

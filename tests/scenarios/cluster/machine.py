@@ -20,7 +20,7 @@ from lvs_agent.peers_process.exchange import Exchange
 from lvs_agent.peers_process.streams import Streams
 from lvs_agent.plan.peers import Plan
 from lvs_agent.plan.process import PEER_WAIT
-from lvs_agent.plan.shares import Shared
+from lvs_agent.plan.shares import SharedRouter
 from lvs_agent.shares.rules import LEASE, Rules
 from lvs_agent.system import liveness
 from lvs_agent.vrrp.events import ConfigChanged, PriorityChanged, Resume, Shutdown, Startup
@@ -179,8 +179,10 @@ class Transfer(Exchange):
     def __init__(self, loop, kernel):
         super().__init__(loop)
         self._kernel, self._daemon = kernel, SimpleNamespace(syncid=7)
-        self.taker = SimpleNamespace(take=self._take, compare=self._compare, when_in=loop.soon, close=tuple, again=0)
-        self.taker.active_at = -math.inf
+        self.receiver = SimpleNamespace(
+            take=self._take, compare=self._compare, when_in=loop.soon, close=tuple, resent_count=0
+        )
+        self.receiver.active_at = -math.inf
 
     def _take(self, datagram):
         self._kernel.connections |= datagram
@@ -196,7 +198,7 @@ class Transfer(Exchange):
         new = frozenset(self._kernel.connections - self.givers.get(stream, frozenset()))
         self.givers[stream] = frozenset(self._kernel.connections)
         stream.send(wire.Datagram(new))
-        stream.send(wire.Given(len(new)))
+        stream.send(wire.EndOfConnections(len(new)))
 
     def give_sample(self, _stream):
         pass
@@ -231,7 +233,7 @@ class Machine:
     def _plan_shares(self):
         interval, rules = self.world.nodes[self.name].settings.advert_int, Rules(51, "eth0", (VIP,))
         address = Address(b"\xc0\x00\x02\x50", 32, "eth0")
-        one = Shared(self.name, self.world.weights[self.name], 4 * interval + 3, rules, (address,), interval)
+        one = SharedRouter(self.name, self.world.weights[self.name], 4 * interval + 3, rules, (address,), interval)
         return (one,) if self.world.shared else ()
 
     def start_vrrp(self):

@@ -26,5 +26,5 @@ def test_only_a_fault_of_its_own_counts_during_a_hold(first, second, held, codes
     monkeypatch.setattr(observer, "ask_agent", lambda _what: {"ok": True, "status": {"vrrp": {"instances": instances}}})
     before = judge.View("agent", instances={"A": "BACKUP", "B": "BACKUP"})
     after = observer.read_engine(ask_keepalived=False, unit=("agent", 0, 1))
-    expected = judge.Expected("agent", held=held)
+    expected = judge.ExpectedState("agent", held=held)
     assert [one.code for one in judge.complaints(before, after, after, expected)] == codes

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import (
     FOREVER,
     SELF,
-    Expected,
+    ExpectedState,
     RouterKey,
     View,
     complaints,
@@ -33,7 +33,7 @@ HEALTHY = View(
     up={WEB: names("a:80", "b:80")},
     reached={f"{VIP} 80": True},
 )
-WANTED = Expected("agent", (VIP,), (ROUTER,), ("eth0",), {WEB: names("a:80", "b:80", "c:80")}, (f"{VIP} 80",))
+WANTED = ExpectedState("agent", (VIP,), (ROUTER,), ("eth0",), {WEB: names("a:80", "b:80", "c:80")}, (f"{VIP} 80",))
 AILING = replace(
     HEALTHY, instances={"V": "FAULT"}, holders={ETH0: names(SELF, MAC)}, adverts={}, up={WEB: names("a:80")}, reached={}
 )
@@ -115,4 +115,4 @@ def test_a_service_that_was_nat_and_is_dr_now_does_not_answer_its_own_director(h
 
 def test_expected_survives_json() -> None:
     for one in (WANTED, replace(WANTED, direct=WANTED.probes)):
-        assert Expected.of(one.as_json()) == one
+        assert ExpectedState.of(one.as_json()) == one

@@ -16,7 +16,7 @@ def test_only_a_stranger_is_a_second_holder(others, count):
         judge.View(holders={"192.0.2.80 eth0": frozenset({judge.SELF, *who})}) for who in ({SHARED}, others)
     )
     for earlier in (judge.View(), before):
-        assert len(judge.complaints(earlier, after, after, judge.Expected(addresses=("192.0.2.80",)))) == count
+        assert len(judge.complaints(earlier, after, after, judge.ExpectedState(addresses=("192.0.2.80",)))) == count
 
 
 @pytest.mark.parametrize(("trouble", "count"), [("nft: not supported", 1), ("", 0), ("the switch does not send", 0)])

@@ -87,7 +87,7 @@ def test_the_script_brings_back_file_program_and_engine_and_goes(place, engine, 
     undo.arm(undo.script(str(path), old is not None, engine, was, program, str(state)), old, "/lock")
     waits = f"systemd-run --quiet --collect --unit={undo.WAITER} flock /lock systemctl start {undo.UNIT}"
     assert told(place) == [waits]
-    assert undo.armed()
+    assert undo.is_armed()
     modes = {path.name: path.stat().st_mode & 0o777 for path in (place / "lib").rglob("*") if path.is_file()}
     assert set(modes.values()) == {0o600}, "the old file has secrets"
 
@@ -101,7 +101,7 @@ def test_the_script_brings_back_file_program_and_engine_and_goes(place, engine, 
     assert os.readlink(layout.CURRENT) == current
     said = json.loads(state.read_text())
     assert (said["state"], said["reasons"]) == (watch.BACK, [undo.REASON])
-    assert undo.left() == []
+    assert undo.list_pending_files() == []
     assert os.listdir(place / "lib") == []
 
 
@@ -152,7 +152,7 @@ def test_a_revert_is_one_line_in_the_journal(monkeypatch):
 
 def test_the_wait_for_an_engine_that_never_starts_ends(monkeypatch):
     monkeypatch.setattr(undo, "run", lambda _words: (0, f"1 {AGENT} start running", ""))
-    monkeypatch.setattr(undo, "armed", lambda: False)
+    monkeypatch.setattr(undo, "is_armed", lambda: False)
     clock = iter((0.0, undo.TIMEOUT - 1, undo.TIMEOUT + 1))
     monkeypatch.setattr(undo, "time", SimpleNamespace(monotonic=clock.__next__, sleep=lambda _seconds: None))
     undo.take_back()
@@ -170,8 +170,8 @@ def test_what_the_guard_said_of_a_change_that_it_took_back_itself_stays(place):
 def test_a_file_that_cannot_be_put_back_keeps_all_for_the_next_time(place):
     undo.arm(undo.script(str(place / "none" / "a.conf"), True, "agent", "agent", None, "/none"), OLD, "/lock")
     assert subprocess.run(["sh", undo.SCRIPT], check=False, capture_output=True).returncode
-    assert undo.armed()
-    assert len(undo.left()) == 4
+    assert undo.is_armed()
+    assert len(undo.list_pending_files()) == 4
     with pytest.raises(undo.UndoError):
         undo.take_back()
 
@@ -185,7 +185,7 @@ def test_the_next_run_has_it_taken_back_and_waits_for_the_engine(place):
         program.write(jobs)
     undo.take_back()
     assert (place / "a.conf").read_bytes() == OLD
-    assert not undo.armed()
+    assert not undo.is_armed()
     assert told(place).count("list-jobs") == 2
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import director_io
-from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import SELF, Expected, View
+from ansible_collections.lvs.cluster.plugins.module_utils.change.judge import SELF, ExpectedState, View
 from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
     BACK,
     CONFIRMED,
@@ -24,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.watch import (
 WEB = "TCP 192.0.2.80:80"
 ALL, ONE = frozenset({"a:80", "b:80"}), frozenset({"a:80"})
 GOOD_VIEW = View("agent", up={WEB: ALL})
-WANTED = Expected("agent", servers={WEB: ALL})
+WANTED = ExpectedState("agent", servers={WEB: ALL})
 TIMES = Times(watch=10, confirm=5)
 NEVER = 1e9
 

@@ -35,7 +35,7 @@ def planned(text: str):
 
 def table(text: str) -> list:
     made = planned(text)
-    return save.write(plan_checks.desired(made, plan_checks.starting_states(made))).splitlines()
+    return save.write(plan_checks.build_table(made, plan_checks.starting_states(made))).splitlines()
 
 
 @pytest.mark.parametrize(

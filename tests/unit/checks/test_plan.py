@@ -34,7 +34,7 @@ def virtual(address="192.0.2.1", port=80, **words) -> model.VirtualServer:
 def saved(*blocks: model.VirtualServer, **document) -> str:
     """What ipvsadm -Sn prints of the table that a first start makes."""
     planned = plan_checks.plan(model.Document(virtual_servers=blocks, **document))
-    return save.write(plan_checks.desired(planned, plan_checks.starting_states(planned)))
+    return save.write(plan_checks.build_table(planned, plan_checks.starting_states(planned)))
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ def planned(text: str) -> plan_checks.Plan:
 
 def saved(text: str) -> list[str]:
     plan = planned(text)
-    return save.write(plan_checks.desired(plan, plan_checks.starting_states(plan))).splitlines()
+    return save.write(plan_checks.build_table(plan, plan_checks.starting_states(plan))).splitlines()
 
 
 def virtual(head: str, *servers: str, words: str = "protocol TCP") -> str:

@@ -49,5 +49,7 @@ def test_a_plan_without_checks_has_the_same_table_and_is_not_reused():
     served = document("10.0.0.1 80 {\nweight 4\nTCP_CHECK {\n}").document
     whole, bare = checks.plan(served), checks.plan(served, with_checks=False)
     assert not bare.checks
-    assert checks.desired(bare, checks.starting_states(bare)) == checks.desired(whole, checks.starting_states(whole))
+    assert checks.build_table(bare, checks.starting_states(bare)) == checks.build_table(
+        whole, checks.starting_states(whole)
+    )
     assert checks.plan(served, before=bare) == whole

@@ -85,7 +85,7 @@ def test_whose_the_sessions_are(vrrp, checkers, tracked, alone):
         virtual_servers=(model.VirtualServer("192.0.2.1", 80, protocol="TCP", real_servers=(real,)),),
     )
     assert plan_bfd.needs_own_process(document, vrrp=vrrp, checkers=checkers) is alone
-    assert set(plan_bfd.bfd_sessions(document, plan_bfd.checked(document))) == {"B"}
+    assert set(plan_bfd.bfd_sessions(document, plan_bfd.list_checked_sessions(document))) == {"B"}
     (key, (schedule, made)), _tcp = plan_checks.plan(document).checks.items()
     assert (made, key.server, schedule.retry) == (BfdCheck("B"), "[10.0.0.2]:tcp:80", 0)
 

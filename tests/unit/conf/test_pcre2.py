@@ -185,13 +185,13 @@ def test_what_is_no_expression(pattern: str, options: tuple[str, ...], reason: s
 def test_equal_expressions_are_one_and_are_freed() -> None:
     freed: list[int] = []
     pcre2, free = pcre2_io._library(), pcre2_io._library().code_free
-    pcre2_io._compiled.cache_clear()
+    pcre2_io._compile_pattern.cache_clear()
     pcre2.code_free = lambda code: (freed.append(code), free(code))
     try:
         made = [Expression("a[0-9]", ("caseless",)) for _server in range(10_000)]
         assert {one.search(b"-A7") for one in made} == {1}
-        assert len(set(made)) == pcre2_io._compiled.cache_info().currsize == 1
-        pcre2_io._compiled.cache_clear()
+        assert len(set(made)) == pcre2_io._compile_pattern.cache_info().currsize == 1
+        pcre2_io._compile_pattern.cache_clear()
         gc.collect()
     finally:
         pcre2.code_free = free
@@ -292,7 +292,7 @@ def test_without_the_library_a_controller_warns_and_an_agent_refuses(monkeypatch
     ]
     monkeypatch.setattr(pcre2_io, "_LIBRARY", "libpcre2-8.so.none")
     pcre2_io._library.cache_clear()
-    pcre2_io._compiled.cache_clear()
+    pcre2_io._compile_pattern.cache_clear()
     for found, level in ((read(TEXT, "x").findings, "warning"), (load.load(str(file)).findings, "error")):
         message = "nobody knows whether this is a regular expression: libpcre2-8.so.none is not on this machine"
         assert said(found) == [(level, 7, message)]

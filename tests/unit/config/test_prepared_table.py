@@ -235,7 +235,7 @@ def test_secrets_are_not_in_it(place):
 
 def test_the_file_reads_back():
     inputs = {"file /a\udcff": "1", "idle /b": ""}
-    made = prepared_table.Prepared("who", inputs, "/run/left", "{}", [b"one", b"", b"two"])
+    made = prepared_table.PreparedTable("who", inputs, "/run/left", "{}", [b"one", b"", b"two"])
     assert vars(prepared_table.unpack(prepared_table.pack(made))) == vars(made)
 
 

@@ -22,7 +22,7 @@ TRACK_FILE = "track_file flag {\n file /run/flag\n}\n"
 
 @pytest.fixture
 def reload(tmp_path):
-    path, cache, supported = tmp_path / "keepalived.conf", Cache(), load.Supported()
+    path, cache, supported = tmp_path / "keepalived.conf", Cache(), load.SupportCache()
 
     def read(text: str) -> load.Config:
         path.write_text(text)
@@ -58,7 +58,7 @@ def test_findings_are_those_of_a_first_reading(reload):
 
 def test_an_unchanged_virtual_server_is_searched_again_when_other_blocks_change(reload):
     document = reload(BY_FILE + TRACK_FILE).document
-    supported = load.Supported()
+    supported = load.SupportCache()
     assert supported.search(document, "file") == []
     (finding,) = supported.search(replace(document, track_files=()), "file")
     assert "there is no track_file flag" in finding.message

@@ -54,7 +54,7 @@ def director_file(draw, host: int) -> str:
     return f"{some(TOP)}\n{script}{routers}{SERVICE.format(chr(10).join(servers))}".replace("HOST", str(host))
 
 
-def written(found: conversion.Conversion, host: str, hosts: list) -> render.Described:
+def written(found: conversion.Conversion, host: str, hosts: list) -> render.Rendering:
     """What the roles write for this host from the YAML text."""
     description = yaml.safe_load(re.sub(r"\{\{ lvs_check_secret_\d+ \}\}", "0123", found.yaml()))["lvs_cluster"]
     inventory = Inventory({"all": hosts, "directors": hosts}, lambda name: {"lvs_address": f"10.9.0.{name[-1]}"})

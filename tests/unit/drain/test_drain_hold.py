@@ -81,7 +81,7 @@ VRRP = """vrrp_instance V {
 def test_the_number_that_holds_a_server_out(services, more, numbers):
     found = document(*services, more=more)
     pool_entries = list(hold.pool_entries(found))
-    assert hold.numbers(pool_entries, hold.followed(found), Target(("10.0.0.1",))) == numbers
+    assert hold.numbers(pool_entries, hold.list_vrrp_files(found), Target(("10.0.0.1",))) == numbers
     for entry in pool_entries:
         for watch in entry.watches:  # as the agent's own check, proved beside keepalived, takes it
             if watch.path in numbers:

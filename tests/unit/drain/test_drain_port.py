@@ -31,11 +31,11 @@ def test_what_the_file_said(file, said, since, end):
     if since is not None:
         file.write_text(since)
     records_io.release_drain(TWO)
-    assert records_io.held()[str(file)] == records_io.Held(["10.0.0.1:80"], "-4\n", said)
+    assert records_io.read_hold_records()[str(file)] == records_io.HoldRecord(["10.0.0.1:80"], "-4\n", said)
     records_io.release_drain(ONE)
     assert (file.read_text() if file.exists() else None) == end
     assert said is None or file.stat().st_mode & 0o777 == 0o604
-    assert records_io.held() == {}
+    assert records_io.read_hold_records() == {}
     assert [path.name for path in file.parent.iterdir()] == ([file.name] if end else [])
 
 
@@ -47,8 +47,8 @@ def test_nobody_is_held_out_where_the_director_leaves(file, monkeypatch):
     records_io.hold({str(file): "-2\n"}, ["10.0.0.1:80"])
     records_io.hold({str(other): "-2\n"}, ["10.0.0.2:80"])
     records_io.remember_weights({"10.0.0.100:80 -> 10.0.0.1:80": 3})
-    assert records_io.left() == [records_io.WEIGHTS, records_io.FILES]
+    assert records_io.list_record_paths() == [records_io.WEIGHTS, records_io.FILES]
     records_io.forget()
-    assert records_io.left() == []
+    assert records_io.list_record_paths() == []
     assert file.read_text() == "5\n"
     assert [path.name for path in file.parent.iterdir()] == [file.name]

@@ -24,7 +24,7 @@ SHARED = PAIR.replace("priority", "@lvs_agent active_active 1\npriority")
 
 
 def test_the_numbers_are_those_of_the_agent():
-    assert (observe.PROTOCOL, bounds.SILENCE) == (PROTOCOL, SILENCE)
+    assert (observe.ROUTE_PROTOCOL, bounds.SILENCE) == (PROTOCOL, SILENCE)
 
 
 @pytest.mark.parametrize(("announcing", "codes"), [(["dir1", "dir2"], []), (["dir2"], []), ([], ["no-holder"])])

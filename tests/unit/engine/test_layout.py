@@ -26,7 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine import install_
     ],
 )
 def test_the_present_version_and_the_one_before_stay(names, current, previous, gone):
-    assert layout.outdated(names, current, previous) == gone
+    assert layout.list_outdated(names, current, previous) == gone
 
 
 def test_the_unit_runs_the_file_it_is_given_and_reloads_by_signal():
@@ -110,11 +110,11 @@ def test_a_version_is_for_everyone_to_read_whatever_the_umask(tmp_path, monkeypa
         install_io.switch(digest)
     finally:
         os.umask(before)
-    assert install_io.installed() == digest
+    assert install_io.read_installed_digest() == digest
     modes = {
         path.relative_to(top).name: path.stat().st_mode & 0o777 for path in (top, *top.rglob("*")) if path.is_dir()
     }
     assert set(modes.values()) == {0o755}, modes
     assert {path.stat().st_mode & 0o777 for path in top.rglob("*.py*") if path.is_file()} == {0o644}
     shutil.rmtree(top / digest / "__pycache__")
-    assert install_io.installed() is None, "another Python runs it"
+    assert install_io.read_installed_digest() is None, "another Python runs it"

@@ -9,7 +9,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine.commands import
     Unit,
     UnitError,
     plan_commands,
-    restored,
+    restore_commands,
 )
 
 MISSING = Unit("not-found", "inactive", "")
@@ -84,4 +84,4 @@ def test_an_engine_that_cannot_start_is_said(unit):
     ],
 )
 def test_keepalived_is_made_again_what_it_was(unit, enabled, ran, expected):
-    assert restored(unit, enabled, ran) == tuple(expected)
+    assert restore_commands(unit, enabled, ran) == tuple(expected)

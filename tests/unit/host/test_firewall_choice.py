@@ -59,7 +59,7 @@ def test_conntrack_is_never_on_while_dr_is_tracked(backend, needs, programs, unt
 
 def test_a_mark_without_ports_leaves_nat_and_own_connections_tracked():
     direct, nat = forwarded.Endpoint("192.0.2.81", "", ""), forwarded.Endpoint("192.0.2.81", "tcp", "80")
-    text, _digest = forwarded.untracked([direct], [nat]).desired.values()
+    text, _digest = forwarded.build_notrack_rules([direct], [nat]).desired.values()
     assert [line.partition("} ")[2] for line in text.splitlines() if "daddr" in line][:2] == [
         "tcp dport 80 return",
         "tcp dport != 32768-60999 notrack",

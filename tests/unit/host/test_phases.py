@@ -9,9 +9,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server impor
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     Kind,
     Record,
-    concerned,
+    list_needed_settings,
     plan,
-    settled,
+    predict_state,
     with_owner,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.host.units import at_boot, combine
@@ -31,9 +31,9 @@ def want(services):
 def run(record, facts, target):
     """The plan, the record and the facts after it."""
     changed = with_owner(record, "web", target)
-    known = {setting: facts.get(setting) for setting in concerned(record, changed)}
+    known = {setting: facts.get(setting) for setting in list_needed_settings(record, changed)}
     planned = plan(record, changed, known)
-    return (planned, *settled(planned, facts))
+    return (planned, *predict_state(planned, facts))
 
 
 def there(facts):

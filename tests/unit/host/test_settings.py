@@ -14,8 +14,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     RecordError,
     Setting,
     Step,
-    concerned,
     from_text,
+    list_needed_settings,
     plan,
     to_text,
     with_owner,
@@ -35,7 +35,7 @@ WEB = {IGNORE: "1", VIP: "present"}
 def play(record, facts, owner, want):
     """One run: the plan, and the facts after its steps."""
     changed = with_owner(record, owner, want)
-    assert set(concerned(record, changed)) >= {step.setting for step in plan(record, changed, facts).steps}
+    assert set(list_needed_settings(record, changed)) >= {step.setting for step in plan(record, changed, facts).steps}
     planned = plan(record, changed, facts)
     after = dict(facts)
     for step in planned.steps:

@@ -13,9 +13,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import (
     Kind,
     Record,
     Setting,
-    concerned,
+    list_needed_settings,
     plan,
-    settled,
+    predict_state,
     with_owner,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import deploy_io, program_io, service
@@ -39,8 +39,8 @@ def started(settings):
 def run(record, facts, target):
     """The steps of a run, and the record and the facts after it."""
     changed = with_owner(record, service.OWNER, target)
-    planned = plan(record, changed, {one: facts.get(one) for one in concerned(record, changed)})
-    return (planned, *settled(planned, facts))
+    planned = plan(record, changed, {one: facts.get(one) for one in list_needed_settings(record, changed)})
+    return (planned, *predict_state(planned, facts))
 
 
 def test_the_service_is_started_with_what_was_asked_for():

@@ -22,12 +22,12 @@ HERE = PeerState(master=True, services="digest", reached=1, revision="r1")
 
 def link(*, silent=0.0, services="digest", differs=0.0, both=0.0, key="", port="", gives_way=False):
     """The report of a director that is linked to d2. silent, differs, both: for how many seconds that has been so."""
-    peer = Peer(replace(HERE, services=services, revision="r2" if differs else "r1"), heard=NOW - silent)
+    peer = Peer(replace(HERE, services=services, revision="r2" if differs else "r1"), heard_at=NOW - silent)
     plan = SimpleNamespace(nodes=("192.0.2.1", "192.0.2.2", "192.0.2.3"), key_error=key)
     streams = SimpleNamespace(refused=0, port_error=port, explain_silence=lambda _name: "connection refused")
     directors = SimpleNamespace(
         cluster=SimpleNamespace(here=HERE, peers={"d2": peer}, plan=plan),
-        host=SimpleNamespace(streams=streams, exchange=SimpleNamespace(taker=None, taken={})),
+        host=SimpleNamespace(streams=streams, exchange=SimpleNamespace(receiver=None, transfers={})),
         loop=SimpleNamespace(now=lambda: NOW),
         handover=SimpleNamespace(waits=()),
         reach=SimpleNamespace(gives_way=gives_way),

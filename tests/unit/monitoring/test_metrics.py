@@ -189,7 +189,7 @@ def tool():
 
 def test_rules_and_dashboard_are_what_the_tool_makes() -> None:
     made = tool()
-    for name, make in made.MADE.items():
+    for name, make in made.GENERATORS.items():
         assert (made.FOLDER / name).read_text() == make(), "run tools/write-monitoring"
 
 

@@ -56,14 +56,14 @@ def document(text: str = TEXT):
 
 
 def test_what_is_looked_for() -> None:
-    assert plan_segment.period(document()) == 60
-    assert plan_segment.period(document("global_defs {\n@lvs_agent segment_watch 60\n}\n")) is None
-    assert plan_segment.period(document(TEXT.replace("@lvs_agent segment_watch 60", ""))) is None
-    assert plan_segment.routers(document()) == {
+    assert plan_segment.check_interval(document()) == 60
+    assert plan_segment.check_interval(document("global_defs {\n@lvs_agent segment_watch 60\n}\n")) is None
+    assert plan_segment.check_interval(document(TEXT.replace("@lvs_agent segment_watch 60", ""))) is None
+    assert plan_segment.group_routers(document()) == {
         "eth0": (Router(51, ("192.0.2.80", "198.51.100.80"), ("192.0.2.81",)),),
         "eth1": (Router(52, ("fe80::80", "2001:db8::80")),),
     }
-    assert plan_segment.servers(document()) == {"192.0.2.11", "2001:db8::11"}
+    assert plan_segment.list_server_addresses(document()) == {"192.0.2.11", "2001:db8::11"}
 
 
 class Loop:

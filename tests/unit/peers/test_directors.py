@@ -37,7 +37,7 @@ def test_a_return_that_begins_while_an_answer_is_entered(
     transfers, (name,) = returns.host.exchange, returns.cluster.peers
     returns.handover.find_daemon()
     transfers.ask(name, returns.host.streams.find_stream(name), last=False, whole=True)
-    until(loop, lambda: transfers.taken[name].rounds and transfers.taker._waiting)
+    until(loop, lambda: transfers.transfers[name].rounds and transfers.receiver._waiting)
     if is_remade:
         monkeypatch.setattr(exchange, "find_index", lambda _name: 99)
 
@@ -58,7 +58,7 @@ def test_a_return_after_an_interruption_waits_for_new_results_of_failed_checks(p
     serves.configure(plan)
     returns.on_returning()
     until(loop, lambda: messages.AskSettled(repeat=True) in told)
-    until(loop, lambda: returns.cluster.peers["127.0.0.1"].given)
+    until(loop, lambda: returns.cluster.peers["127.0.0.1"].has_sent_connections)
     assert list(report(returns)["waits_for"]) == ["the first results of all checks"]
     returns.on_settled(settled=True)
     until(loop, lambda: messages.Returned(switch=True) in told)

@@ -6,7 +6,14 @@ from __future__ import annotations
 
 import pytest
 
-from lvs_agent.peers.returning import FIRST_ANSWER_TIMEOUT, SILENCE, Peer, PeerState, takeover_blockers, wanted
+from lvs_agent.peers.returning import (
+    FIRST_ANSWER_TIMEOUT,
+    SILENCE,
+    Peer,
+    PeerState,
+    needs_connections,
+    takeover_blockers,
+)
 
 HERE = PeerState(settled=True, services="s", syncid=7, returning=True)
 SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
@@ -18,15 +25,20 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
         # nobody there, keepalived, an older agent: looked for, then as if there was no link
         (HERE, Peer(), FIRST_ANSWER_TIMEOUT - 0.1, ("an answer from d2",)),
         (HERE, Peer(), FIRST_ANSWER_TIMEOUT, ()),
-        (HERE, Peer(SERVES, heard=1.0), 1.0 + SILENCE, ()),
+        (HERE, Peer(SERVES, heard_at=1.0), 1.0 + SILENCE, ()),
         # one that serves
         (HERE, Peer(SERVES, 1.0), 1.0, ("the connections of d2",)),
-        (HERE, Peer(SERVES, 1.0, given=True), 1.0, ()),
+        (HERE, Peer(SERVES, 1.0, has_sent_connections=True), 1.0, ()),
         (HERE, Peer(SERVES, 1.0, refused="no table"), 1.0, ()),
-        (PeerState(services="s", syncid=7), Peer(SERVES, 1.0, given=True), 1.0, ("the first results of all checks",)),
+        (
+            PeerState(services="s", syncid=7),
+            Peer(SERVES, 1.0, has_sent_connections=True),
+            1.0,
+            ("the first results of all checks",),
+        ),
         (
             PeerState(settled=True, services="x"),
-            Peer(SERVES, 1.0, given=True),
+            Peer(SERVES, 1.0, has_sent_connections=True),
             1.0,
             ("the same virtual services as d2 has",),
         ),
@@ -44,11 +56,11 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
 )
 def test_waits(here: PeerState, peer: Peer, now: float, expected: tuple[str, ...]) -> None:
     assert takeover_blockers(here, {"d2": peer}, 0.0, now) == expected
-    assert wanted(here, peer, now) is any("the connections" in each for each in expected) or not here.settled
+    assert needs_connections(here, peer, now) is any("the connections" in each for each in expected) or not here.settled
 
 
 def test_of_several_each_is_waited_for() -> None:
-    peers = {"d2": Peer(SERVES, 1.0, given=True), "d3": Peer(SERVES, 1.0), "d4": Peer()}
+    peers = {"d2": Peer(SERVES, 1.0, has_sent_connections=True), "d3": Peer(SERVES, 1.0), "d4": Peer()}
     assert takeover_blockers(HERE, peers, 0.0, 1.0) == ("the connections of d3", "an answer from d4")
 
 
@@ -58,7 +70,7 @@ def test_the_election_is_named_once() -> None:
 
 
 def test_an_idle_third_director_is_not_waited_for() -> None:
-    peers = {"d3": Peer(PeerState(services="s"), 1.0), "d2": Peer(SERVES, 1.0, given=True)}
+    peers = {"d3": Peer(PeerState(services="s"), 1.0), "d2": Peer(SERVES, 1.0, has_sent_connections=True)}
     assert takeover_blockers(HERE, peers, 0.0, 1.0) == ()
 
 

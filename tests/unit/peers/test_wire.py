@@ -25,7 +25,7 @@ FIRST = [
     (b'{"ask":"connections","syncid":7,"whole":true}', wire.AskConnections(7, whole=True)),
     (b'{"ask":"sample"}', wire.AskSample()),
     (b'{"sample":[[6,"10.0.0.9",4000,"10.0.0.100",80]]}', wire.Sample(((6, "10.0.0.9", 4000, "10.0.0.100", 80),))),
-    (b'{"given":3}', wire.Given(3)),
+    (b'{"given":3}', wire.EndOfConnections(3)),
     (b'{"refused":"no table"}', wire.Refused("no table")),
     (b"D\x00\x07", wire.Datagram(b"\x00\x07")),
 ]

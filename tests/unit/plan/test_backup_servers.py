@@ -125,7 +125,7 @@ def test_problems_and_announcements(down, expected, metric):
 
 
 def test_the_segment_knows_them_as_real_servers():
-    assert segment.servers(conf.read(write(), "x").document) == {R1, R2, R3}
+    assert segment.list_server_addresses(conf.read(write(), "x").document) == {R1, R2, R3}
 
 
 def test_the_screen_marks_backup_servers_and_their_weights():
@@ -193,7 +193,9 @@ def test_the_guard_complains_of_failed_servers_only(head, before, after, lost):
             for key, entry in table_of(service, now).items()
         }
         waiting = judge.list_waiting(report(service, now)["checker"]["services"])
-        return judge.View("agent", up=up, waiting=waiting), guard.expected(conf.read(text, "x").document, "agent")
+        return judge.View("agent", up=up, waiting=waiting), guard.build_expected_state(
+            conf.read(text, "x").document, "agent"
+        )
 
     (old, _expected), (new, expected) = observe(*before), observe(*after)
     assert [lost in one.text for one in judge.complaints(old, new, new, expected)] == [True] * bool(lost)

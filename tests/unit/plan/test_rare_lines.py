@@ -102,7 +102,7 @@ def test_interfaces_share_a_queue_only_within_their_garp_group():
 
 
 def test_the_segment_is_not_searched_for_a_router_that_advertises_no_address():
-    assert segment.routers(read(instance("interface eth0", "virtual_ipaddress_excluded {\n192.0.2.9\n}"))) == {}
+    assert segment.group_routers(read(instance("interface eth0", "virtual_ipaddress_excluded {\n192.0.2.9\n}"))) == {}
 
 
 @pytest.mark.parametrize(("line", "name"), [("", "org.keepalived.Vrrp1"), ("dbus_service_name a.b.C", "a.b.C")])

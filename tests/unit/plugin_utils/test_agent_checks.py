@@ -15,7 +15,7 @@ def get(check: str = "", url: str = "") -> str:
     return f"HTTP_GET {{\n{check}\nurl {{\npath /\n{url}\n}}\n}}"
 
 
-def checked(lines: str, engine: str) -> director_needs.Checked:
+def checked(lines: str, engine: str) -> director_needs.CheckResult:
     servers = "".join(f"real_server 10.0.0.{number} 80 {{\n{lines}\n}}\n" for number in (2, 3))
     text = f"virtual_server 10.0.0.1 80 {{\nprotocol TCP\nlvs_sched rr\nlvs_method NAT\n{servers}}}\n"
     return director_needs.check(text, "d1:keepalived.conf", "d1", engine)

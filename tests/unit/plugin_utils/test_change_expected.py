@@ -57,7 +57,7 @@ def document(text=TEXT):
 
 
 def test_what_the_file_answers_for():
-    expected = guard.expected(document(), "agent")
+    expected = guard.build_expected_state(document(), "agent")
     assert expected.engine == "agent"
     assert expected.addresses == ("192.0.2.80",)
     assert expected.routers == (judge.RouterKey("eth0", 4, 51),)
@@ -69,8 +69,8 @@ def test_what_the_file_answers_for():
 
 def test_an_ipv6_router_is_expected_under_its_family():
     text = "vrrp_instance V {\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress {\n2001:db8::80/64\n}\n}\n"
-    expected = guard.expected(document(text), "agent")
-    assert judge.Expected.of(expected.as_json()).routers == (judge.RouterKey("eth0", 6, 51),)
+    expected = guard.build_expected_state(document(text), "agent")
+    assert judge.ExpectedState.of(expected.as_json()).routers == (judge.RouterKey("eth0", 6, 51),)
 
 
 @pytest.mark.parametrize(
@@ -100,10 +100,10 @@ def test_behind_routers_every_director_has_the_address():
     service = (
         "virtual_server 192.0.2.80 80 {\nprotocol TCP\nlvs_sched mh\nlvs_method DR\nreal_server 192.0.2.11 80 {\n}\n}\n"
     )
-    alone = guard.expected(document(service), "agent")
+    alone = guard.build_expected_state(document(service), "agent")
     assert (alone.addresses, alone.probes) == (("192.0.2.80",), ("192.0.2.80 80",))
     announced = "global_defs {\n@lvs_agent announce_table 9651\n}\n" + service
-    found = guard.expected(document(announced), "agent")
+    found = guard.build_expected_state(document(announced), "agent")
     assert (found.addresses, found.probes) == ((), ())
     assert found.servers == alone.servers
 
@@ -202,7 +202,7 @@ def test_what_changes_in_the_kernel_and_the_connections_it_touches(new, lines):
 def test_a_served_address_that_no_instance_has_any_more_is_watched():
     """A typo in virtual_ipaddress: whoever held the served address lets it go, and that is worse than before."""
     typo = TEXT.replace("192.0.2.80/24", "192.0.2.81/24")
-    expected = guard.expected(guard.document(typo, "f", "d1"), "agent")
+    expected = guard.build_expected_state(guard.document(typo, "f", "d1"), "agent")
     assert expected.addresses == ("192.0.2.81", "192.0.2.80")
     held, nobody = ({"192.0.2.80 eth0": who} for who in (frozenset({judge.SELF}), judge.NOBODY))
     before, after = (judge.View("agent", holders=holders) for holders in (held, nobody))

@@ -94,7 +94,7 @@ def test_addresses_are_compared_in_one_spelling_and_names_as_they_are(text, norm
 def test_each_address_of_a_range_is_served(member, ends):
     text = f"virtual_server_group G {{\n{member} 80\n}}\nvirtual_server group G {{\nprotocol TCP\n}}\n"
     document = conf.read(text, "keepalived.conf").document
-    stated = endpoints.stated(document, document.virtual_servers[0], ())
+    stated = endpoints.list_stated_endpoints(document, document.virtual_servers[0], ())
     assert [one.address for one in stated] == [f"192.0.2.{end}" for end in ends]
 
 

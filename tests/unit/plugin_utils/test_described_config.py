@@ -5,22 +5,22 @@
 from __future__ import annotations
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.render import between, described
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.render import between, render_description
 
 ROUTER = {"name": "V", "interface": "eth0", "virtual_router_id": 51, "virtual_ipaddress": ["192.0.2.80/24"]}
 TEXT = "vrrp_instance V {\n    interface eth0\n    virtual_router_id 51\n    virtual_ipaddress {\n        192.0.2.80/24\n    }\n}\n"
 
 
 def test_a_text_is_taken_as_it_is():
-    assert described("anything", "x") == ("anything", [], [], None, ())
+    assert render_description("anything", "x") == ("anything", [], [], None, ())
 
 
 def test_a_mapping_becomes_the_file():
-    assert described({"vrrp_instances": [ROUTER]}, "config")[:3] == (TEXT, [], [])
+    assert render_description({"vrrp_instances": [ROUTER]}, "config")[:3] == (TEXT, [], [])
 
 
 def test_every_mistake_has_its_path():
-    text, errors, notes, _origins, _lines = described(
+    text, errors, notes, _origins, _lines = render_description(
         {"vrrp_instances": [{**ROUTER, "priority": 300, "state": "SLAVE"}], "virtul_servers": []}, "config"
     )
     assert text is None
@@ -29,7 +29,7 @@ def test_every_mistake_has_its_path():
 
 
 def test_what_is_no_configuration_at_all():
-    (error,) = described(["x"], "d1:director_config").errors
+    (error,) = render_description(["x"], "d1:director_config").errors
     assert error.startswith("d1:director_config: error[bad-value]: a list does not belong here")
 
 
@@ -39,7 +39,7 @@ def test_between_directors():
     )
     texts = {"d1.example.org": secret, "d2": secret.replace("geheimnis", "verraten")}
     documents = {host: conf.read(text, host).document for host, text in texts.items()}
-    errors, warnings = between({host: described(text, host) for host, text in texts.items()}, documents)
+    errors, warnings = between({host: render_description(text, host) for host, text in texts.items()}, documents)
     shown = "\n".join(errors)
     assert "d2:keepalived.conf:4:5: error[auth-differs]" in shown
     assert "error[priority-equal]: V has priority 100 on d1.example.org too" in shown
@@ -49,7 +49,10 @@ def test_between_directors():
 
 
 def test_between_mappings_the_paths_are_told():
-    made = {host: described({"vrrp_instances": [{**ROUTER, "priority": 100}]}, "lvs_cluster") for host in ("d1", "d2")}
+    made = {
+        host: render_description({"vrrp_instances": [{**ROUTER, "priority": 100}]}, "lvs_cluster")
+        for host in ("d1", "d2")
+    }
     documents = {host: conf.read(one.text or "", host).document for host, one in made.items()}
     ((error,), warnings) = between(made, documents)
     assert error.startswith("d2: lvs_cluster.vrrp_instances[0].priority: error[priority-equal]: ")
@@ -57,7 +60,9 @@ def test_between_mappings_the_paths_are_told():
 
 
 def test_a_finding_of_the_text_is_told_with_its_path():
-    made = described({"vrrp_instances": [{**ROUTER, "virtual_ipaddress": [], "no_accept": True, "accept": True}]}, "x")
+    made = render_description(
+        {"vrrp_instances": [{**ROUTER, "virtual_ipaddress": [], "no_accept": True, "accept": True}]}, "x"
+    )
     assert {made.render_finding(found).split(" ")[0] for found in conf.read(made.text or "", "c").findings} == {
         "x.vrrp_instances[0].name:", "x.vrrp_instances[0].no_accept:"
     }  # fmt: skip

@@ -9,7 +9,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, 
 
 def test_a_shared_description_is_warned_about_once() -> None:
     config = {"vrrp_scripts": [{"name": "c", "script": "/bin/a | b"}], "global_defs": {"nftables": "disabled"}}
-    out = check.check({host: render.described(config, "lvs_cluster") for host in ("d1", "d2")}, {})
+    out = check.check({host: render.render_description(config, "lvs_cluster") for host in ("d1", "d2")}, {})
     folded = check.fold_warnings(out)
     assert len(folded) == len(out.warnings["d1"]) == len(out.warnings["d2"]) > 1
     assert all(one.startswith("d1, d2: lvs_cluster.") for one in folded), folded

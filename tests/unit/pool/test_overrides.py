@@ -47,7 +47,7 @@ TARGETS = st.tuples(st.sampled_from(["10.0.0.1", "10.0.0.2", "10.0.0.9"]), st.sa
 
 
 def table_of(planned):
-    return plan_checks.desired(planned, plan_checks.starting_states(planned))
+    return plan_checks.build_table(planned, plan_checks.starting_states(planned))
 
 
 def weights_of(planned):

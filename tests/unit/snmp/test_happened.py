@@ -160,7 +160,7 @@ def test_what_a_file_and_the_command_line_ask_for() -> None:
 def test_why_it_became_master(heard: tuple, own: int, reason: str) -> None:
     reasons = Reasons(lambda _message: None)
     for priority in heard:
-        reasons.heard(priority)
+        reasons.record_advert(priority)
     assert reasons.became_master(own) == reason == reasons.master
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ...text import octets
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 from .dialogue import ANY, Dialogue, Turn
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ _LAST = re.compile(rb"[1-5][0-9][0-9](?: |\Z)")
 
 
 @dataclass(frozen=True)
-class FtpCheck(Secured):
+class FtpCheck(TlsCheck):
     """One FTP_CHECK. login, passwd: the credentials; file: a file that must exist, or None."""
 
     endpoint: Endpoint

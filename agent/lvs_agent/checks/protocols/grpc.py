@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from ...network import format_endpoint
 from ...text import octets
 from ..outcome import Conversation, Outcome
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 from .http import Headers, list_http2_fields
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ _FIXED_SIZES = {1: 8, 5: 4}
 
 
 @dataclass(frozen=True)
-class GrpcCheck(Secured):
+class GrpcCheck(TlsCheck):
     """One GRPC_CHECK. service: '' for the server as a whole. headers: the call's metadata."""
 
     endpoint: Endpoint

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -94,7 +94,7 @@ _CODES.update({51: "busy", 52: "unavailable", 53: "unwillingToPerform", 34: "inv
 
 
 @dataclass(frozen=True)
-class LdapCheck(Secured):
+class LdapCheck(TlsCheck):
     """One LDAP_CHECK. base: the object to search for ("": the root DSE); receive: an expression that must match it."""
 
     endpoint: Endpoint

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ...text import octets
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 from .dialogue import ANY, Dialogue, Turn
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ _READY = re.compile(rb"[*] (?:OK|PREAUTH)\b", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
-class ImapCheck(Secured):
+class ImapCheck(TlsCheck):
     """One IMAP_CHECK. login, passwd: the credentials; None: do not log in."""
 
     endpoint: Endpoint
@@ -50,7 +50,7 @@ class ImapCheck(Secured):
 
 
 @dataclass(frozen=True)
-class PopCheck(Secured):
+class PopCheck(TlsCheck):
     """One POP_CHECK. login, passwd: the credentials; None: do not log in."""
 
     endpoint: Endpoint

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ...text import octets
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 from .dialogue import ANY, Dialogue, Turn
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ _GROUP = re.compile(rb"211")
 
 
 @dataclass(frozen=True)
-class NntpCheck(Secured):
+class NntpCheck(TlsCheck):
     """One NNTP_CHECK. group: a newsgroup that must exist, or None."""
 
     endpoint: Endpoint

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ..outcome import Conversation, Outcome, Step
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -23,7 +23,7 @@ MAX_ANSWER_SIZE = 65536
 
 
 @dataclass(frozen=True)
-class SimpletcpCheck(Secured):
+class SimpletcpCheck(TlsCheck):
     """One SIMPLETCP_CHECK. request: bytes to send; receive: the expression."""
 
     endpoint: Endpoint

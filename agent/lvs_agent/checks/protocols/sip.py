@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from ...network import format_host
 from ...text import octets
 from ..outcome import Conversation, Exchange, Outcome, Step
-from ..tls_settings import Secured
+from ..tls_settings import TlsCheck
 
 if TYPE_CHECKING:
     from ..endpoint import Endpoint
@@ -41,7 +41,7 @@ class SipCheck:
 
 
 @dataclass(frozen=True)
-class SipStreamCheck(Secured):
+class SipStreamCheck(TlsCheck):
     """One SIP_CHECK over TCP, or over TLS."""
 
     endpoint: Endpoint

@@ -62,11 +62,11 @@ def as_json(document: model.Document, status: Status, cleared: vrrp.Counts) -> s
         excluded = running.addresses(excluded=True)
         if excluded:
             values["evips"] = excluded
-        values.update(_tracked(document, block))
+        values.update(_list_tracked_objects(document, block))
         values["auth_type"] = {"PASS": 1, "AH": 2}.get(
             (block.authentication and block.authentication.auth_type) or "", 0
         )
-        instances.append({"data": values, "stats": vrrp.since(vrrp.counted(one), cleared.get(block.name, {}))})
+        instances.append({"data": values, "stats": vrrp.since(vrrp.name_counters(one), cleared.get(block.name, {}))})
     whole: object = {"vrrp": instances} if effective.global_defs(document).json_version == 2 else instances
     return json.dumps(whole, separators=(",", ":")) + "\n"
 
@@ -88,7 +88,7 @@ def _scripts(block: model.VrrpInstance) -> dict[str, str]:
     return {name: text for name, text in commands.items() if text}
 
 
-def _tracked(document: model.Document, block: model.VrrpInstance) -> dict[str, list[str]]:
+def _list_tracked_objects(document: model.Document, block: model.VrrpInstance) -> dict[str, list[str]]:
     """The tracked interfaces, and the commands of the tracked scripts."""
     commands = {script.name: script_command(script.script) or "" for script in document.vrrp_scripts}
     tracked = {

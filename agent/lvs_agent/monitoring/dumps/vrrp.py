@@ -48,7 +48,7 @@ def address_lines(own: Own, block: model.VrrpInstance, *, there: bool, excluded:
     return [" ".join([*_words(each), *(["set"] if there else [])]) for each in addresses]
 
 
-def _words(item: keepalived_text.Shown) -> Iterator[str]:
+def _words(item: keepalived_text.AddressEntry) -> Iterator[str]:
     line, address = item.line, item.address
     six = len(address.address) == 16
     single = address.prefixlen == len(address.address) * 8
@@ -137,10 +137,10 @@ def instances(document: model.Document, status: Status) -> list[Running]:
 
 def counts(status: Status) -> dict[str, dict[str, int]]:
     """The counters of every instance by keepalived's names."""
-    return {name: counted(one) for name, one in read_instances(status).items()}
+    return {name: name_counters(one) for name, one in read_instances(status).items()}
 
 
-def counted(one: Instance) -> dict[str, int]:
+def name_counters(one: Instance) -> dict[str, int]:
     """An instance's counters by keepalived's names."""
     counter, discards = one.get("counters") or {}, one.get("discards") or {}
     totals = {
@@ -184,7 +184,7 @@ def stats(document: model.Document, status: Status, cleared: Counts) -> str:
     """keepalived.stats."""
     lines: list[str] = []
     for block, one, _own in instances(document, status):
-        number = since(counted(one), cleared.get(block.name, {}))
+        number = since(name_counters(one), cleared.get(block.name, {}))
         lines += [
             f"VRRP Instance: {block.name}",
             "  Advertisements:",

@@ -30,7 +30,7 @@ _VALUE = re.compile(r"[^a-z]+|\w*\d")
 _WORD_PROPOSAL = re.compile(r"write (?!preference N)([^\[].*?)((?:,| for the) .*)?|did you mean '([^']*)'\?.*")
 _QUOTED = re.compile(r"'([^']+)'")
 _PLAIN = re.compile(r"[\w/][\w/. -]*")
-_OF_FILES = {
+_DESCRIPTION_WORDING = {
     NO_SUCH_VARIABLE: "a description has the variables of Ansible, not those of keepalived.conf",
     "one address a line": "one address in each item of the list",
     "take the line away": "remove the key",
@@ -44,7 +44,7 @@ def convert_rule_help(text: str) -> str:
 
 def _as_key(match: re.Match[str]) -> str:
     word, items, following = match.groups()
-    kinds, key = _kinds().get(word, ()), word.replace("-", "_")
+    kinds, key = _index_kinds().get(word, ()), word.replace("-", "_")
     if not kinds:
         return word
     if items or (following and any(_is_value(kind, following) for kind in kinds)):
@@ -58,55 +58,55 @@ def _is_value(kind: scalars.Kind, word: str) -> bool:
 
 
 @cache
-def _kinds() -> dict[str, list[scalars.Kind]]:
+def _index_kinds() -> dict[str, list[scalars.Kind]]:
     """The kinds that each keyword has, in all blocks."""
     kinds: dict[str, list[scalars.Kind]] = {}
-    for block in set(_blocks(model.Document)):
+    for block in set(_walk_blocks(model.Document)):
         for keyword in spec(block).keywords:
             kinds.setdefault(keyword.word, []).append(keyword.kind)
     return kinds
 
 
-def _blocks(block: type) -> Iterator[type]:
+def _walk_blocks(block: type) -> Iterator[type]:
     yield block
     for keyword in spec(block).keywords:
         for inner in model.CHECKS if isinstance(keyword.kind, Checks) else filter(None, [keyword.kind.block]):
-            yield from _blocks(inner)
+            yield from _walk_blocks(inner)
 
 
-def convert_value_help(kind: scalars.Kind, item: object, bad: InvalidValue) -> str:
+def convert_value_help(kind: scalars.Kind, item: object, error: InvalidValue) -> str:
     """The help for a wrong value. Where it proposes another word, it shows the whole value, if that is accepted."""
-    text = bad.help
-    for of_file, of_description in _OF_FILES.items():
+    text = error.help
+    for of_file, of_description in _DESCRIPTION_WORDING.items():
         text = text.replace(of_file, of_description)
     match = _WORD_PROPOSAL.fullmatch(text)
-    corrected = _correct_item(kind, item, bad, match[1] or match[3]) if match and isinstance(item, str) else None
+    corrected = _correct_item(kind, item, error, match[1] or match[3]) if match and isinstance(item, str) else None
     if match is None or corrected is None:
         return text
     try:
         value_of(kind, corrected)
     except InvalidPart:
         return text
-    except InvalidValue as again:
-        if again.level == ERROR:
-            return f"{corrected} would be wrong too: {again.message}"
+    except InvalidValue as second_error:
+        if second_error.level == ERROR:
+            return f"{corrected} would be wrong too: {second_error.message}"
     if match[3]:
         return text.replace(f"'{match[3]}'", f"'{corrected}'", 1)
     return f"write {corrected if _PLAIN.fullmatch(corrected) else json.dumps(corrected)}{match[2] or ''}"
 
 
-def _correct_item(kind: scalars.Kind, item: str, bad: InvalidValue, proposal: str) -> str | None:
+def _correct_item(kind: scalars.Kind, item: str, error: InvalidValue, proposal: str) -> str | None:
     """The item with the proposal in place of what is wrong. None if the item has no such word."""
     words = [] if kind.raw or isinstance(kind, scalars.Word) else split(item)
-    at = bad.word if kind.listed else bad.word - 1  # the line of a list has no keyword
-    if not 0 <= at < len(words):
+    position = error.word if kind.listed else error.word - 1  # the line of a list has no keyword
+    if not 0 <= position < len(words):
         return None
-    wrong = _QUOTED.search(bad.message)
+    wrong = _QUOTED.search(error.message)
     if proposal.startswith("/"):  # a prefix length
-        proposal = words[at].partition("/")[0] + proposal
-    elif wrong and wrong[1] in words[at]:
-        proposal = words[at].replace(wrong[1], proposal, 1)
+        proposal = words[position].partition("/")[0] + proposal
+    elif wrong and wrong[1] in words[position]:
+        proposal = words[position].replace(wrong[1], proposal, 1)
     try:
-        return " ".join([*map(quoted, words[:at]), proposal, *map(quoted, words[at + 1 :])])
+        return " ".join([*map(quoted, words[:position]), proposal, *map(quoted, words[position + 1 :])])
     except ValueError:
         return None

@@ -309,7 +309,7 @@ def connect_timeout(virtual_server: model.VirtualServer, real_server: model.Real
     return _first(own, real_server.connect_timeout, virtual_server.connect_timeout, otherwise=5.0)
 
 
-def timed(check: model.Check) -> model.Check:
+def with_host_timing(check: model.Check) -> model.Check:
     """The check with the times from its host blocks, because these times apply to the whole SMTP_CHECK.
 
     In keepalived the last line with such a time wins. Here the last host block with one wins, because `write` puts host
@@ -328,7 +328,7 @@ def timed(check: model.Check) -> model.Check:
 
 def timing(virtual_server: model.VirtualServer, real_server: model.RealServer, check: model.Check) -> Timing:
     """The times of a check: its own, or those of the real server, of the virtual server, or of its kind."""
-    check = timed(check)
+    check = with_host_timing(check)
     loop = delay_loop(virtual_server, real_server, check)
     before_retry = _CHECK_DELAY_BEFORE_RETRY.get(check.keyword, 1.0)
     retry = _CHECK_RETRY.get(check.keyword, 1)

@@ -21,7 +21,7 @@ MIN_DEFAULT_TIMEOUT = 1.0
 _UNIT_TYPES = ("service", "socket", "target", "mount", "automount", "device", "swap", "path", "timer", "slice", "scope")
 
 
-def tracked(document: Document) -> list[VrrpTrackCheck]:
+def list_tracked_checks(document: Document) -> list[VrrpTrackCheck]:
     """The blocks that an instance or sync group tracks; of several with one name, the first."""
     used = {line.name for block in document.vrrp_instances for line in block.track_check}
     used |= {line.name for group in document.vrrp_sync_groups for line in group.track_check}

@@ -69,7 +69,7 @@ class Reader:
         for node in nodes:
             text, _place, children = node
             if children is not None:
-                self._nested(of, node, children, values)
+                self._read_inner_block(of, node, children, values)
                 continue
             hit = line_cache.get(text) or self._line(of, node, line_cache)
             if hit is None:
@@ -78,7 +78,7 @@ class Reader:
             if entry.many:
                 values.setdefault(attribute, []).append(value)
             elif attribute in values:
-                self._repeated(of, node, hit, values, nodes)
+                self._report_repetition(of, node, hit, values, nodes)
             else:
                 values[attribute] = value
         for attribute in of.grows:
@@ -127,7 +127,7 @@ class Reader:
             self._report_odd_character(TOLERATED if never else WARNING, node, text)
         return hit
 
-    def _nested(self, of: Spec, node: Node, children: list[Node], values: dict[str, Any]) -> None:
+    def _read_inner_block(self, of: Spec, node: Node, children: list[Node], values: dict[str, Any]) -> None:
         """One block inside a block."""
         words = split(node[0]) if node[0] else [""]
         entry = of.words.get(words[0])
@@ -291,7 +291,7 @@ class Reader:
         if len(words) > 1:
             self._find(WARNING, "extra-words", f"'{words[1]}' is ignored", node, 1)
 
-    def _repeated(self, of: Spec, node: Node, hit: _Hit, values: dict[str, Any], nodes: list[Node]) -> None:
+    def _report_repetition(self, of: Spec, node: Node, hit: _Hit, values: dict[str, Any], nodes: list[Node]) -> None:
         attribute, value, entry = hit
         earlier = self._first.get((id(nodes), attribute), 0)
         if not earlier:

@@ -28,7 +28,7 @@ def timeouts_fit(context: RuleContext, server: model.VirtualServer, real: model.
     """A check that takes longer than the interval only delays the next one, so this is a note."""
     for check in real.checks:
         if isinstance(check, model.ConnectOptions) and isinstance(check, model.Check):
-            loop = effective.delay_loop(server, real, effective.timed(check))
+            loop = effective.delay_loop(server, real, effective.with_host_timing(check))
             if check.connect_timeout is not None and check.connect_timeout > loop:
                 message = f"connect_timeout {check.connect_timeout:g} s is above the delay_loop of {loop:g} s"
                 context.note("timeout-above-interval", message, check, "connect_timeout")

@@ -34,7 +34,7 @@ def ignored(document: Document, path: str) -> list[Finding]:
 def _set_keywords(block: object, where: str) -> Iterator[tuple[str, Keyword]]:
     kind: type = type(block)
     own = vars(block)
-    for keyword in _marked(kind):
+    for keyword in _list_ignored_keywords(kind):
         value = own.get(keyword.attribute)
         if value not in (None, False, ()) or (value == () and not keyword.many and not keyword.kind.listed):
             yield where, keyword
@@ -50,7 +50,7 @@ def _title(block: object) -> list[str]:
 
 
 @cache
-def _marked(kind: type) -> tuple[Keyword, ...]:
+def _list_ignored_keywords(kind: type) -> tuple[Keyword, ...]:
     return tuple(keyword for keyword in spec(kind).keywords if keyword.ignored)
 
 
@@ -60,6 +60,6 @@ def _inside(kind: type) -> tuple[tuple[str, str], ...]:
     blocks: dict[str, str] = {}
     for word, entry in spec(kind).words.items():
         inner = entry.kind.block if entry.mode == BLOCK and isinstance(entry.kind, Block) else None
-        if inner is not None and (_marked(inner) or _inside(inner)):
+        if inner is not None and (_list_ignored_keywords(inner) or _inside(inner)):
             blocks.setdefault(entry.attribute, word)
     return tuple(blocks.items())

@@ -21,7 +21,9 @@ _FINE_WEIGHT = 10
 """From this weight on, a load agent can change it in steps of 10 percent or less."""
 
 
-def weighted(document: model.Document, instance: model.VrrpInstance) -> Iterator[tuple[str, int, str, int]]:
+def list_weighted_objects(
+    document: model.Document, instance: model.VrrpInstance
+) -> Iterator[tuple[str, int, str, int]]:
     """(attribute, position, name, weight) of each tracked object whose failure changes the priority of the instance."""
     own = {
         "track_script": {one.name: one.weight.weight for one in document.vrrp_scripts if one.weight},
@@ -45,7 +47,7 @@ def nopreempt_keeps_a_broken_master(context: RuleContext) -> None:
     for instance in context.document.vrrp_instances:
         if not effective.nopreempt(instance):
             continue
-        for attribute, position, name, _weight in weighted(context.document, instance):
+        for attribute, position, name, _weight in list_weighted_objects(context.document, instance):
             message = f"when {name} fails, this director keeps the addresses: with nopreempt nobody takes over from it"
             help_text = "weight 0, so that the instance goes to FAULT, and a backup takes over"
             context.warning(

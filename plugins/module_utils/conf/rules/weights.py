@@ -31,7 +31,9 @@ _TRACKED = (
 def weights_count(context: RuleContext) -> None:
     """Report weights that have no effect, or are too small for a takeover by a backup with the default priority."""
     document = context.document
-    grouped = {name: group for group in document.vrrp_sync_groups for name in group.group or () if not _weighted(group)}
+    grouped = {
+        name: group for group in document.vrrp_sync_groups for name in group.group or () if not _has_weight(group)
+    }
     for instance in document.vrrp_instances:
         priority = effective.priority(instance)
         for attribute, position, weight in tracked_weights(document, instance):
@@ -67,7 +69,7 @@ def tracked_weights(
                 yield attribute, position, weight
 
 
-def _weighted(group: model.VrrpSyncGroup) -> bool:
+def _has_weight(group: model.VrrpSyncGroup) -> bool:
     return bool(group.sync_group_tracking_weight)
 
 

@@ -173,7 +173,7 @@ class Expander:
                 if not quote and rest[0] in "#!":
                     at, changed = at + 1, True
                     if self._read_again(line):
-                        self._glued(line, at)
+                        self._report_glued_comment(line, at)
                         continued = text.rstrip("\r").endswith("\\")
                         break
                 else:
@@ -181,7 +181,7 @@ class Expander:
                     at += 1
             elif char in "#!" and not quote:
                 changed = True
-                self._glued(line, at)
+                self._report_glued_comment(line, at)
                 continued = text.rstrip("\r").endswith("\\")
                 break
             positions.append(at)
@@ -203,7 +203,7 @@ class Expander:
             return False
         return not self.builder.open or not self.builder.open[0][0][-1][0].startswith("global_defs")
 
-    def _glued(self, line: Line, at: int) -> None:
+    def _report_glued_comment(self, line: Line, at: int) -> None:
         """Report a comment that starts inside a word. It is often the rest of a password without quotes."""
         before, after = line.text[at - 1 : at], line.text[at + 1 : at + 2]
         if before.strip(" \t\r{}") and after.strip():
@@ -325,7 +325,7 @@ class Expander:
         undefined = None if replaced.text.startswith(("~SEQ", "~LST")) else self.variables.undefined(replaced.text)
         if undefined:
             name, at, quoted = undefined
-            self._undefined(name, replaced.place, replaced.columns[at], quoted=quoted)
+            self._report_undefined_variable(name, replaced.place, replaced.columns[at], quoted=quoted)
         if replaced.text != line.text:
             replaced = self._decomment(replaced)[0]
             if replaced.text.startswith(("@", "~SEQ", "~LST")) or _DEFINITION.match(replaced.text):
@@ -338,7 +338,7 @@ class Expander:
         for further in following:
             self.process(further, depth + 1)
 
-    def _undefined(self, name: str, place: int, column: int, *, quoted: bool) -> None:
+    def _report_undefined_variable(self, name: str, place: int, column: int, *, quoted: bool) -> None:
         """Report an undefined variable. keepalived does not replace it. In quotes, for example in a password, this may
         be intended."""
         message, help_text = f"the variable {name} is not defined", f"${name}=VALUE before"
@@ -395,7 +395,7 @@ class Expander:
             finding = self._warning(line.place, column, "unexpected-brace", message, "fill the template in first")
             self.places.findings.append(finding)
         elif template:
-            self._unfilled(line, template.start())
+            self._report_placeholder(line, template.start())
             line = line._replace(text=_TEMPLATE.sub(lambda match: "x" * len(match.group()), line.text))
         text, start = line.text, 0
         for match in _BRACES.finditer(text):
@@ -411,7 +411,7 @@ class Expander:
                 self.builder.end(place)
         self._piece(line.part(start) if start else line)
 
-    def _unfilled(self, line: Line, at: int) -> None:
+    def _report_placeholder(self, line: Line, at: int) -> None:
         """Report a placeholder of a template that was not filled in. Further findings about the line are suppressed."""
         message = "this is a template's placeholder, not a value"
         column = line.columns[at]
