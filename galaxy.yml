@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 namespace: lvs
 name: cluster
-version: 0.1.0
+version: 1.0.0
 readme: README.md
 authors:
   - lvs.cluster authors
@@ -35,6 +35,7 @@ build_ignore:
   - ".venv*"
   - ansible.cfg
   - build
+  - changelogs/.plugin-cache.yaml
   - conftest.py
   - Makefile
   - pyproject.toml

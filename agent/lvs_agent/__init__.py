@@ -40,6 +40,6 @@ them on to the children that subscribe to them:
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """
 
-__version__ = "0.1.0"
+__version__ = "1.0.0"
 KEEPALIVED_VERSION = f"Keepalived v2.2.7 (lvs-agent {__version__})"
 """The answer to requests for keepalived's version: the release whose dumps, tables and labels the agent provides."""

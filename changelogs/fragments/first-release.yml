@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 release_summary: >-
   The first release. One description and one playbook give a Linux Virtual Server cluster or a floating address, run by
-  ``lvs-agent`` or by keepalived.
+  ``lvs-agent`` or by keepalived. The breaking changes concern only those who used an earlier commit.
 major_changes:
   - >-
     The roles ``director`` and ``real_server`` set up NAT, DR and TUN for IPv4 and IPv6, with their firewall rules, and remove
@@ -32,26 +32,29 @@ major_changes:
   - The metrics listener serves a status page, ``/status.json`` and ``/master/NAME``. ``metrics_allow`` limits it to networks.
 breaking_changes:
   - >-
-    For users of an earlier commit - whoever reaches the metrics listener can read the status page too.
+    Whoever reaches the metrics listener can read the status page too.
     ``@lvs_agent status_page off`` turns that off.
   - >-
-    For users of an earlier commit - a master repeats its gratuitous ARP every 5 seconds. ``garp_master_refresh 0`` turns that off.
+    A master repeats its gratuitous ARP every 5 seconds. ``garp_master_refresh 0`` turns that off.
   - >-
-    For users of an earlier commit - ``lvs-agent check`` exits with 2 for whatever a reload refuses. ``--as-start`` gives the
+    ``lvs-agent check`` exits with 2 for whatever a reload refuses. ``--as-start`` gives the
     verdict of a start.
   - >-
-    For users of an earlier commit - ``site`` and ``upgrade`` stop if a host lacks an interface, a source address or ip_vs, or if
+    ``site`` and ``upgrade`` stop if a host lacks an interface, a source address or ip_vs, or if
     another host has a new virtual address. ``lvs_ignore_findings`` overrides that.
   - >-
-    For users of an earlier commit - where the agent is the engine, ``keepalived.service`` is an alias of it. Change the engine
+    Where the agent is the engine, ``keepalived.service`` is an alias of it. Change the engine
     with ``lvs.cluster.upgrade``, not by starting that unit.
   - >-
-    For users of an earlier commit - a director with virtual servers and without ip_vs yields to one that can forward.
+    A director with virtual servers and without ip_vs yields to one that can forward.
     ``@lvs_agent ipvs_optional`` keeps its priority.
   - >-
-    For users of an earlier commit - with ``enable_script_security``, a script needs a user (its own, ``script_user``, or the
+    With ``enable_script_security``, a script needs a user (its own, ``script_user``, or the
     account ``keepalived_script``), as in keepalived.
-  - For users of an earlier commit - copy ``extensions/monitoring/lvs-agent.rules.yml`` again; it has new and corrected alerts.
+  - Copy ``extensions/monitoring/lvs-agent.rules.yml`` again; it has new and corrected alerts.
   - >-
-    For users of an earlier commit - the role ``director`` sizes the IPVS connection table by the host's memory. That takes effect at
+    The role ``director`` sizes the IPVS connection table by the host's memory. That takes effect at
     the next boot; until then the play and ``lvs-agent doctor`` warn with ``reboot-needed``. ``director_conn_tab_bits: 0`` turns it off.
+known_issues:
+  - It is tested on Debian 12 and 13 only (``docs/platforms.md``).
+  - The agent needs more memory and processor time than keepalived (``docs/benchmarks.md``).

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: change_plan
 short_description: Decide the next step of a change of directors
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - This filter is internal to the playbooks C(site), C(rollback) and C(verify), and may change.
   - It reads the results that their earlier plays have registered.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: agent_package
 short_description: Install lvs-agent on a director, or remove it (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Installs C(lvs-agent) from this collection on a director. The director needs no network access and no packages

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: arp_probe
 short_description: Show which hosts answer for the virtual addresses, and which VRRP packets arrive
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Listens on an interface for some seconds and asks repeatedly which host has each address. Returns what this host
     received.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_adopt
 short_description: Write the inventory of an LVS cluster that was set up with other tools (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.adopt). Use the playbook instead of this module.
   - Writes C(inventory.yml), C(group_vars) and C(host_vars) on the controller, from what

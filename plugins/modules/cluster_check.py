@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_check
 short_description: Check the configurations of all directors before any host changes (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.site). Use the playbook instead of this module.
   - Reads each director's configuration on the controller and fails with all mistakes of all directors at once, each

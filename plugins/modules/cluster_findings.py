@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_findings
 short_description: Find faults in the network of a cluster, from what its hosts see (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.segment). Use the playbook instead of this module.
   - Compares on the controller what M(lvs.cluster.arp_probe) returned on several hosts at the same time.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_host_info
 short_description: Read the role of a host in an LVS cluster that was set up with other tools (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.adopt). Use the playbook instead of this module.
   - Reads the files of ldirectord, heartbeat, piranha and keepalived, the kernel's IPVS table, addresses, routes,

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_probe
 short_description: Examine a director or a real server for the preflight and the verdict (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbooks C(lvs.cluster.site), C(lvs.cluster.upgrade) and C(lvs.cluster.verify). It changes nothing.
   - Reads the interfaces, routes, listening sockets and firewall rules of the host, and on a director the state of the

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_verdict
 short_description: Judge whether clusters serve, and whether a play may change them (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbooks C(lvs.cluster.site), C(lvs.cluster.upgrade) and C(lvs.cluster.verify). It compares the
     reports of M(lvs.cluster.cluster_probe) on the controller.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: director_announce
 short_description: Let BIRD announce the virtual addresses of an LVS director to its routers (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Writes the C(bird.conf) for C(announce) of the cluster's description, and lets BIRD 2 run with it. BIRD announces

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: director_firewall
 short_description: Prepare the firewall of an LVS director (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Opens firewalld, ufw or an nftables ruleset that drops by default for VRRP (with AH where it is used, also on

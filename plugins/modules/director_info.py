@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: director_info
 short_description: Show the state of a director
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Returns which program runs, which virtual addresses the director has, which servers in the kernel's IPVS table
     get connections, and the result of the last change by M(lvs.cluster.director_commit).
@@ -102,7 +102,7 @@ director:
     servers: {"TCP 192.0.2.80:80": ["192.0.2.11:80"]}
     connections: {"TCP 192.0.2.80:80 -> 192.0.2.11:80": [3, 17]}
     change: {state: confirmed, reasons: []}
-    status: {version: 0.1.0, pid: 512}
+    status: {version: 1.0.0, pid: 512}
 """
 
 from ansible.module_utils.basic import AnsibleModule

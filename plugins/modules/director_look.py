@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: director_look
 short_description: Check with one task whether a director needs changes (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Checks the file, kernel modules and sysctls, firewall, agent and service, for which the role

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: director_scripts
 short_description: Install check and notify scripts on a director (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.director#role). Use the role instead of this module.
   - Writes all scripts at once. Files that were at their paths before are kept, and O(state=absent) restores them.

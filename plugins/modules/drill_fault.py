@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: drill_fault
 short_description: Cause a failure on a host for a drill, and repair it after a set time (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - With O(state=armed) starts two processes on the host. The first waits O(hold) seconds and then runs O(undo), even if

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: drill_plan
 short_description: Check the plan of a game day, which is a list of drills (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - Reads the plan on the controller and contacts no host. Fails with all mistakes, each with its path and how to fix

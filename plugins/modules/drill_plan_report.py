@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: drill_plan_report
 short_description: Add a drill to the report of a game day (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - Writes C(report.html) and C(report.json) with one row for each drill of a plan into a folder on the controller.

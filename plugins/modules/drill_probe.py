@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: drill_probe
 short_description: Send requests to a virtual address as a client, and record the answers (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - With O(state=started) starts a process on the host that opens a new connection every O(interval), keeps O(held)

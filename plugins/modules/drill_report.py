@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: drill_report
 short_description: Make a report from the log of a drill (role step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the role P(lvs.cluster.drill#role). Use the role instead of this module.
   - Reads the log of M(lvs.cluster.drill_probe) on the controller and writes C(report.json), C(junit.xml) and

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: incident_log
 short_description: Read what a director logged during an incident (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.incident). Use the playbook instead of this module.
   - Reads the journal entries of the engine, C(lvs-agent) or C(keepalived), and those of the kernel about network links.

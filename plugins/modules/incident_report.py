@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: incident_report
 short_description: Make one page of what all directors logged during an incident (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.incident). Use the playbook instead of this module.
   - Combines the results of M(lvs.cluster.incident_log) from all directors, corrects the differences between their

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ipvs_info
 short_description: Read the kernel's IPVS table and its sysctls
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Returns the kernel's IPVS table of a director, with the keywords of C(keepalived.conf), whichever program made
     it.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: keepalived_config
 short_description: Check a director's keepalived.conf and write it
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Checks the text on the controller, before the host changes, and fails with all mistakes at once.
   - Then replaces the file in one step, readable by root only.

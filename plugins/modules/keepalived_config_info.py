@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: keepalived_config_info
 short_description: Read a director's keepalived.conf as data, with its mistakes
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Reads the file on the host, with the files that it includes, and returns it in the form of
     O(lvs.cluster.keepalived_config#module:config).

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: real_server
 short_description: Prepare a host as a real server of an LVS cluster, or restore it
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - For DR and TUN, gives the host the virtual addresses of a cluster in such a way that it never answers ARP for
     them. The sysctls are set before the addresses and removed after them.

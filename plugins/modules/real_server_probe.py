@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: real_server_probe
 short_description: Examine a host that is no director (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - What M(lvs.cluster.cluster_probe) runs on a host that is no director, because it is smaller. Use that
     module instead. It changes nothing.

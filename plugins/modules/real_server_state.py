@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: real_server_state
 short_description: Drain a real server of a director, or return it to service
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Sets the weight of the real server to 0 in the director's IPVS table, so that it gets no new connections, and waits
     until its existing connections have ended.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: real_server_weight
 short_description: Set the weight of a real server of a director at run time
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Gives a real server another weight than the director's file does, like C(lvs-agent weight). The agent keeps it
     across reloads, restarts and reboots. The quorum still counts the weights of the file.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: segment_capture
 short_description: Capture what directors say to each other and who answers for the virtual addresses (playbook step)
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - A step of the playbook C(lvs.cluster.segment). Use the playbook instead of this module.
   - Captures ARP, Neighbor Discovery, VRRP, BFD and the connections that IPVS daemons send each other on one interface,
