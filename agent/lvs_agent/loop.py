@@ -116,10 +116,11 @@ class Loop:
 
     def __init__(self) -> None:
         self.lateness = 0.0
-        """The longest delay of a deadline so far, in seconds."""
+        """The longest delay of a deadline so far, in seconds. The time before `run` does not count."""
         self.stalls = 0
-        """How often the process fell behind its deadlines by more than STALL seconds."""
+        """How often the process fell behind its deadlines by more than STALL_THRESHOLD seconds."""
         self._stall_ended = 0.0
+        self._run_started = 0.0
         self.now = time.monotonic
         self._epoll = select.epoll()
         self._ready: dict[int, Ready] = {}
@@ -173,6 +174,7 @@ class Loop:
     def run(self) -> None:
         """Run until `stop()`. Exceptions of callbacks pass through."""
         self._running = True
+        self._run_started = self.now()
         while self._running:
             self.turn()
 
@@ -228,7 +230,7 @@ class Loop:
         """
         earliest = self._wheel.earliest()
         if earliest <= polled_at:
-            late = self.now() - earliest
+            late = self.now() - max(earliest, self._run_started)
             self.lateness = max(self.lateness, late)
             if (
                 late > STALL_THRESHOLD and earliest > self._stall_ended

@@ -66,6 +66,15 @@ def test_past_deadlines_of_many_slots_are_all_served(loop: Loop):
     assert 1.0 <= loop.lateness < 2.0
 
 
+def test_the_preparation_before_the_run_is_no_lateness(loop: Loop):
+    clock = [100.0]
+    loop.now = lambda: clock[0]
+    loop.wake("set while the process prepares", 100.0, lambda _now: loop.stop())
+    clock[0] = 102.0
+    loop.run()
+    assert (loop.lateness, loop.stalls) == (0.0, 0)
+
+
 def test_each_stall_is_counted_once_however_many_deadlines_it_delays(loop: Loop):
     clock = [100.0]
     loop.now = lambda: clock[0]
