@@ -80,6 +80,9 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
         os.nice(-20)
     except PermissionError:
         pass
+    # Garbage collection during the measurement would delay the probe.
+    gc.collect()
+    gc.freeze()
     _begin(settings, log)
     jobs: list[_Job] = []
 
@@ -112,9 +115,6 @@ def serve(settings: Settings, ready: Callable[[], None]) -> None:
     loop.every(socket_io.now(), 1.0, lambda _now: log_and_observe("clock"))
     log.flush()
     ready()
-    # Garbage collection during the measurement would delay the probe.
-    gc.collect()
-    gc.freeze()
     try:
         loop.run()
     except Exception as error:

@@ -7,6 +7,7 @@ The directors here answer on the virtual address themselves: what is measured is
 
 from __future__ import annotations
 
+import gc
 import os
 import re
 import signal
@@ -177,6 +178,16 @@ def test_blackout_is_what_tcpdump_says(pair, tmp_path, fault, version, advert_in
     # The second director has no such connections: it resets them, or nobody answers them at all.
     assert measured["kept"] == 0
     assert measured["broken"] + measured["silent"] == 4
+
+
+def test_garbage_is_collected_before_the_measurement(pair, tmp_path, monkeypatch):
+    """A collection can take longer than the pause after which a director no longer counts as the holder."""
+    times = tmp_path / "collected"
+    monkeypatch.setattr(gc, "collect", lambda: times.write_text(str(time.monotonic())))
+    settings = probe(pair, tmp_path)
+    assert daemon.stop(settings.log)
+    lines, _broken = records.parse(Path(settings.log).read_text().splitlines())
+    assert float(times.read_text()) <= timeline.timeline(lines).begin + 1e-6  # the log rounds to microseconds
 
 
 def test_nothing_stays_behind(pair, tmp_path):
