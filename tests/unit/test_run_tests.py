@@ -29,8 +29,10 @@ def resource():
     time.sleep(0.5)
     open("released", "w").close()
 def test_it(resource):
-    os.write(os.open("started", os.O_WRONLY), b"yes")
+    with open("started", "w") as pipe:
+        pipe.write("yes")
     time.sleep(120)
+    open("finished", "w").close()
 """
 
 
@@ -68,7 +70,9 @@ def test_a_lab_test_that_passes_alone_is_green_and_named(tmp_path):
     ]
 
 
-def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(tmp_path):
+@pytest.mark.parametrize("thread", [0, -1], ids=["main thread", "thread of a lane"])
+def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(tmp_path, thread):
+    """Any thread may get a signal. Linux prefers the one whose ID was given."""
     make_checkout(tmp_path, "unit/test_d.py", WAITS)
     os.mkfifo(tmp_path / "started")
     with subprocess.Popen(
@@ -80,10 +84,11 @@ def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(tmp_path):
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # noqa: PLW1509 - a background job ignores it
     ) as runner:
         assert (tmp_path / "started").read_text() == "yes"
-        runner.send_signal(signal.SIGINT)
+        os.kill(int(os.listdir(f"/proc/{runner.pid}/task")[thread]), signal.SIGINT)
         status, is_released = runner.wait(), (tmp_path / "released").exists()
         output = runner.stdout.read()
     assert (status, is_released, output.splitlines()[-1]) == (130, True, "run-tests: interrupted")
+    assert not (tmp_path / "finished").exists()
     assert "real kernels" not in output
 
 
