@@ -79,7 +79,8 @@ class Run:
             command = ["setpriv", "--pdeathsig", "KILL", "timeout", "-s", "KILL", str(self.limit)]
             command += ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork"]
             command += ["--kill-child=KILL", "--mount-proc", "--propagation", "private"]
-            command += ["sh", "-c", PRIVATE, "sh", *inner]
+            # In the default folder, a pytest that ends removes the files of other runs, which can take minutes.
+            command += ["sh", "-c", PRIVATE, "sh", *inner, f"--basetemp={self.out / 'tmp'}"]
             environment = dict(os.environ, LAB="netns", OUT=str(self.out))
         with open(self.out / "output", "wb") as output:
             self.process = subprocess.Popen(
@@ -129,7 +130,7 @@ class Run:
         if not any(report.when == "teardown" for report in reports):
             reports = [*reports, self._error(item, f"the run there ended with status {self.process.returncode}")]
         elif not self.todo:
-            status = self._ended(30)
+            status = self._ended(SLOWER * 30)
             if status != int(self.failed):
                 reports = [*reports, self._error(item, f"the run there ended with status {status}")]
         if not self.todo:
