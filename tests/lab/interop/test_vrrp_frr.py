@@ -99,7 +99,7 @@ def family(request: pytest.FixtureRequest) -> int:
 @pytest.mark.parametrize("ours_is_stronger", [True, False], ids=["ours-is-stronger", "frr-is-stronger"])
 def test_one_life_of_a_pair(family: int, ours_is_stronger: bool, tmp_path: Path) -> None:
     tmp_path.chmod(0o755)
-    for folder in tmp_path.parents[:3]:
+    for folder in tmp_path.parents[:2]:
         folder.chmod(0o755)
     usual = Facts(family=family, interval=INTERVAL)
     ours = usual.but(priority=101 if ours_is_stronger else 100, host=31)
