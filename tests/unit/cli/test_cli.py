@@ -8,6 +8,7 @@ import json
 
 import pytest
 
+from lvs_agent import __version__
 from lvs_agent.cli import main as cli
 from lvs_agent.parent.run_options import parse
 from lvs_agent.plan import table_diff
@@ -127,7 +128,7 @@ def test_nothing_in_a_file_is_a_traceback(tmp_path, capsys, raw: bytes) -> None:
         (["check", "/nonexistent/file"], 3, "/nonexistent/file: No such file"),
         (["run", "-n", "-l", "-f", "/nonexistent/file"], 6, "/nonexistent/file: No such file"),
         (["run", "-n", "-l", "-s", "no-such-namespace"], 2, "no network namespace no-such-namespace"),
-        (["-v"], 0, "lvs-agent 0."),
+        (["-v"], 0, f"lvs-agent {__version__}\n"),
         (["--signum=JSON"], 0, "36\n"),
         (["--signum", "STATS_CLEAR"], 0, "63\n"),
         (["-t", "-f", "/nonexistent/file"], 3, "/nonexistent/file: No such file"),
