@@ -116,7 +116,12 @@ def serve(options: SimpleNamespace) -> int:
         callbacks = replace(callbacks, prepare_table=_preparing(identity, daemon_options, planner))
     parent = Parent(daemon_options, config, reread, callbacks)
     status = parent.run()
-    return _exec_again(home, parent.title.words) if status == EXEC_AGAIN else status
+    if status == EXEC_AGAIN:
+        return _exec_again(home, parent.title.words)
+    # Python drops its handlers while it exits, and a repeated signal would then replace the exit status.
+    for number in (signal.SIGTERM, signal.SIGINT, *REQUESTS):
+        signal.signal(number, signal.SIG_IGN)
+    return status
 
 
 def _warn(options: SimpleNamespace) -> None:
