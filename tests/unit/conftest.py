@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import socket
+
 import pytest
 
 from lvs_agent.parent import start
@@ -17,3 +20,17 @@ def no_director_on_this_machine(monkeypatch) -> None:
         raise AssertionError("this test would run a director on this machine: use a mark of tests/lab")
 
     monkeypatch.setattr(start, "Parent", serve)
+
+
+@pytest.fixture
+def reserve_port():
+    """Returns TCP ports that refuse clients until the test listens on them, and that no other socket is given."""
+    with contextlib.ExitStack() as sockets:
+
+        def reserve():
+            sock = sockets.enter_context(socket.socket())
+            sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            sock.bind(("127.0.0.1", 0))
+            return sock.getsockname()[1]
+
+        yield reserve

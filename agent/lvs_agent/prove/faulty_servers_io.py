@@ -23,13 +23,17 @@ class Stubs:
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
         self._open: dict[int, socket.socket] = {}
+        self._reserved: dict[int, socket.socket] = {}
 
     def closed(self, kind: int) -> int:
-        """A port without a listener."""
-        with socket.socket(socket.AF_INET, kind) as sock:
+        """A port that refuses clients. It stays bound, so that the kernel gives it to no other server."""
+        if kind not in self._reserved:
+            self._reserved[kind] = sock = socket.socket(socket.AF_INET, kind)
             sock.bind((LOOPBACK, 0))
-            port: int = sock.getsockname()[1]
-            return port
+            if kind == socket.SOCK_DGRAM:
+                sock.connect(sock.getsockname())  # every other sender then gets "port unreachable"
+        port: int = self._reserved[kind].getsockname()[1]
+        return port
 
     def silent(self, kind: int) -> int:
         """A server that accepts data and never answers."""
@@ -59,6 +63,8 @@ class Stubs:
         """Close all servers."""
         for sock in list(self._open.values()):
             self._drop(sock)
+        for sock in self._reserved.values():
+            sock.close()
 
     def _listen(self, kind: int, greet: Callable[[socket.socket], None], answer: Answer) -> int:
         sock = socket.socket(socket.AF_INET, kind | socket.SOCK_NONBLOCK)

@@ -78,15 +78,14 @@ def test_what_somebody_should_see_to_is_logged_once_a_day(loop, caplog, monkeypa
     assert len(caplog.records) == 3
 
 
-def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop):
+def test_nothing_is_told_of_a_first_failure_that_is_tried_again(loop, reserve_port):
     told = []
 
     def tell(_key, _before, after, _outcome) -> None:
         told.append(after.up)
         loop.stop()
 
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        port = server.getsockname()[1]
+    port = reserve_port()
     runner = Runner(loop, tell, lambda: 0.0)
     schedule = Schedule(60.0, 0.01, retry=2, warmup=0.0, always_retry=True)
     runner.load({"check": (schedule, SmtpCheck(Endpoint("127.0.0.1", port)))}, lambda _key: None)

@@ -21,14 +21,11 @@ from lvs_agent.plan.peers import Plan
 
 
 @pytest.fixture
-def pair(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Any]]:
+def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[..., Any]]:
     loop, made, kernels, line_ends = Loop(), [], {}, direct_io.open_line()
 
     def make(connections: int, loses: int = 0, keys: tuple[bytes, bytes] = (KEY, KEY)) -> tuple[Any, ...]:
-        ports = []
-        for _turn in range(2):
-            with socket.create_server(("127.0.0.1", 0)) as probe:
-                ports.append(probe.getsockname()[1])
+        ports = [reserve_port(), reserve_port()]
         for number, lines in enumerate(([line(n) for n in range(connections)], [])):
             told: list[object] = []
             plan = Plan(
