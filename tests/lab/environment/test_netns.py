@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import os
+import socket
 import subprocess
 import time
 
 import pytest
-from netns import Host, KeepOpen, Poller, bridge, get, plug, wait
+from netns import SOURCE_PORTS, Host, KeepOpen, Poller, bridge, connect, get, plug, wait
 
 pytestmark = pytest.mark.netns(limit=60)
 
@@ -41,6 +42,20 @@ def test_two_hosts_talk(pair):
         assert get("10.1.0.2", 81) is None
     assert client.has("10.1.0.1")
     assert not client.has("10.1.0.2")
+
+
+def test_a_client_takes_a_new_port_for_each_request_and_skips_those_in_use(pair):
+    client, _server = pair
+    ports = []
+    with client, socket.create_server(("127.0.0.1", 80)) as listener, socket.socket() as other:
+        for number in range(1000):
+            with connect("127.0.0.1", 80, 60) as connection:
+                listener.accept()[0].close()
+                assert connection.recv(1) == b""  # the server closes first, so the client's port is free at once
+                ports.append(connection.getsockname()[1])
+            if number == 0:
+                other.bind(("", SOURCE_PORTS[(SOURCE_PORTS.index(ports[0]) + 1) % len(SOURCE_PORTS)]))
+    assert len(set(ports)) == len(ports)
 
 
 def test_ipv6(pair):

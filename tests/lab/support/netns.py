@@ -12,7 +12,10 @@ without starting ipvsadm.
 from __future__ import annotations
 
 import ctypes
+import errno
+import itertools
 import os
+import random
 import signal
 import socket
 import subprocess
@@ -26,7 +29,10 @@ if TYPE_CHECKING:
 
 CLONE_NEWNET = 0x40000000
 WEB = Path(__file__).parents[1] / "hosts" / "web"
+SOURCE_PORTS = range(32769, 61000, 2)
+"""The ports that Linux gives to `bind`; it gives the even ones to `connect`."""
 
+_source_port_numbers = itertools.count(random.randrange(len(SOURCE_PORTS)))
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -195,11 +201,27 @@ def plug(host: Host, device: str, switch: str, *addresses: str) -> None:
         host.batch(*(f"addr add {address} dev {device}" for address in addresses), f"link set {device} up")
 
 
+def connect(address: str, port: int, timeout: float, source_port: int = 0) -> socket.socket:
+    """Open a TCP connection, by default from the next free one of SOURCE_PORTS.
+
+    The kernel would choose at random, and sometimes the port of a recent connection. A director that still has that
+    connection's entry neither schedules nor counts the new one.
+    """
+    source = "::" if ":" in address else ""
+    for _attempt in SOURCE_PORTS:
+        chosen_port = source_port or SOURCE_PORTS[next(_source_port_numbers) % len(SOURCE_PORTS)]
+        try:
+            return socket.create_connection((address, port), timeout, (source, chosen_port))
+        except OSError as error:
+            if source_port or error.errno != errno.EADDRINUSE:
+                raise
+    raise OSError(errno.EADDRINUSE, "all source ports are in use")
+
+
 def get(address: str, port: int = 80, timeout: float = 1.0, source_port: int = 0) -> str | None:
     """One HTTP request on a new connection: the body, or None when it failed."""
-    source = ("::" if ":" in address else "", source_port)
     try:
-        with socket.create_connection((address, port), timeout, source) as connection:
+        with connect(address, port, timeout, source_port) as connection:
             connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n")
             data = b""
             while True:
