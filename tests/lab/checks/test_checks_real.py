@@ -184,7 +184,6 @@ WELL = {"healthy", "slow"}
 KEYWORDS = {check.split()[0] for check, _up in CASES.values()}
 
 NAMES = [f"{name}-{family}" for family in FAMILIES for name in CASES]
-EXPECTED = {f"{name}-{family}": up for family in FAMILIES for name, (_check, up) in CASES.items()}
 # Checks of the daemons: what they say when those are stopped (the kernel goes on taking connections), and killed.
 OF_DAEMONS = {
     name: check.partition("connect_port ")[2].partition(" ")[0] in ("80", "443", "25", "53")
@@ -201,11 +200,9 @@ WORDS = (
 )
 
 
-def configuration(expected=None) -> str:
+def configuration(expected, delay: int) -> str:
     """One virtual server a case and family, its port tells which. alpha: up only by a success."""
     text = "global_defs {\n  script_user root\n}\n"
-    # All cases every second, by two engines, are more than a guest can do: its timers would fall ever further behind.
-    delay = 4 if expected is None or len(expected) > 100 else 1
     number = 9
     for family, address in FAMILIES.items():
         places = {"HERE": address.format(10), "ABSENT": ABSENT[family]}
@@ -214,7 +211,7 @@ def configuration(expected=None) -> str:
         )
         for name, (check, _up) in CASES.items():
             number += 1
-            if expected is not None and f"{name}-{family}" not in expected:
+            if f"{name}-{family}" not in expected:
                 continue
             text += f"virtual_server {address.format(250)} {number} {{\n  delay_loop {delay}\n  protocol TCP\n  lb_algo rr\n"
             text += "  lb_kind NAT\n  alpha\n  warmup 0\n  retry 1\n  delay_before_retry 1\n"
@@ -264,9 +261,9 @@ def ours(text: str, seconds: float, expected):
     return found
 
 
-def verdicts(tmp_path, expected, seconds: float):
+def verdicts(tmp_path, expected, seconds: float, delay: int = 1):
     """What our checks say else than expected, and which servers Debian's keepalived has up at that time."""
-    text = configuration(expected)
+    text = configuration(expected, delay)
     file, home = tmp_path / "keepalived.conf", str(tmp_path / "pid")
     file.write_text(text)
     with open(tmp_path / "log", "wb") as log:
@@ -295,10 +292,13 @@ def served(expected):
     return {name: number in ports for number, name in enumerate(NAMES, 10) if name in expected}
 
 
-def test_verdicts_are_right_and_keepalived_agrees(servers, tmp_path):
-    wrong, theirs = verdicts(tmp_path, EXPECTED, 15.0)
+@pytest.mark.parametrize("family", FAMILIES)
+def test_verdicts_are_right_and_keepalived_agrees(servers, tmp_path, family):
+    """One family at a time and every four seconds: with more, a busy guest handles timeouts after the late answers."""
+    expected = {f"{name}-{family}": up for name, (_check, up) in CASES.items()}
+    wrong, theirs = verdicts(tmp_path, expected, 15.0, delay=4)
     assert wrong == {}
-    assert theirs == EXPECTED
+    assert theirs == expected
 
 
 def test_the_table_in_the_documentation_is_of_these_cases():
