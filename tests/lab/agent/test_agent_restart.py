@@ -136,9 +136,8 @@ def test_no_request_fails(cluster, way: str) -> None:
     time.sleep(1.5 if way in ("reloaded", "checker killed") else 3.6 * INTERVAL + 1)  # the peer's active-down interval
     figures, odd = load.stop(), watch.stop()
     print(f"{way}: {figures}")
-    assert figures["failed"] == {}
+    assert (figures["failed"], odd) == ({}, []), f"{d1.log()[-1500:]}\n--- d2\n{cluster.d2.log()[-700:]}"
     assert figures["rate"] > 95, figures
-    assert odd == []
     status = d1.status()
     assert status["vrrp"]["instances"]["VI_1"]["state"] == "MASTER"
     assert (d1.program.pid == parent) is (way != "parent killed")

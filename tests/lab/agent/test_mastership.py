@@ -36,20 +36,37 @@ def test_no_request_fails(pair) -> None:
     assert pair.status("d1")["vrrp"]["mastership"] == {}
 
 
+def kill_vrrp(director) -> None:
+    killed = director.child("vrrp")
+    os.kill(killed, signal.SIGKILL)
+    assert wait(lambda: director.child("vrrp") not in (None, killed), 20, 0.1) is not None
+
+
+def restart_agent(director) -> None:
+    director.stop(director.program)
+    director.up()
+    assert wait(lambda: os.path.exists(director.socket), 20, 0.1) is not None  # a graceful stop takes it away
+
+
 def test_a_request_survives_its_process_and_ends_in_time(pair) -> None:
-    until = time.monotonic() + 25
-    assert pair.ask("d1", command="standby", seconds=25)["ok"]
-    os.kill(pair.directors["d1"].child("vrrp"), signal.SIGKILL)
-    assert wait(lambda: (pair.status("d1")["vrrp"] or {}).get("mastership"), 5, 0.1) is not None
-    instance = pair.status("d1")["vrrp"]["instances"]["VI_1"]
-    assert (instance["state"], instance["priority"], instance["effective_priority"]) == ("BACKUP", 101, 1)
+    def read_request():
+        return (pair.status("d1")["vrrp"] or {}).get("mastership", {}).get("VI_1")
+
     d1 = pair.directors["d1"]
-    d1.stop(d1.program)  # a whole new agent goes on with it, too
-    d1.up()
-    assert wait(lambda: os.path.exists(d1.socket), 20, 0.1) is not None  # a graceful stop takes it away
-    assert wait(lambda: "VI_1" in (pair.status("d1")["vrrp"] or {}).get("mastership", {}), 20, 0.2) is not None
-    assert not holds(d1)
-    assert wait(lambda: pair.settled("d1"), until - time.monotonic() + 5, 0.05) is not None
+    assert pair.ask("d1", command="standby", seconds=3600)["ok"]  # longer than any machine needs for the restarts
+    latest_end = time.monotonic() + 3600
+    for replace in (kill_vrrp, restart_agent):
+        replace(d1)
+        assert wait(read_request, 20, 0.2) is not None
+        most_seconds_left = latest_end - time.monotonic()
+        assert read_request()["seconds_left"] <= most_seconds_left
+        instance = pair.status("d1")["vrrp"]["instances"]["VI_1"]
+        assert (instance["state"], instance["priority"], instance["effective_priority"]) == ("BACKUP", 101, 1)
+        assert not holds(d1)
+    until = time.monotonic() + 15
+    assert pair.ask("d1", command="standby", seconds=15)["ok"]
+    restart_agent(d1)
+    assert wait(lambda: pair.settled("d1"), max(0, until - time.monotonic()) + 10, 0.05) is not None
     assert time.monotonic() >= until
     assert pair.status("d1")["vrrp"]["mastership"] == {}
 
