@@ -15,8 +15,8 @@ from netns import Poller, wait
 
 pytestmark = pytest.mark.uml(limit=300)
 
-INTERVAL = 3
-"""Seconds between adverts: a busy machine may need five to start a killed VRRP process."""
+INTERVAL = 4
+"""Seconds between adverts. The peer waits for three; a busy guest needs seven seconds to start a killed VRRP process."""
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +41,7 @@ def settled(cluster):
         if director.program not in director.programs:
             director.write()
             director.up()
-    assert wait(cluster.settled, 30, 0.1) is not None, cluster.d1.log()[-3000:] + cluster.d2.log()[-3000:]
+    assert wait(cluster.settled, 60, 0.1) is not None, cluster.d1.log()[-3000:] + cluster.d2.log()[-3000:]
 
 
 def test_the_vip_is_served_by_both_servers(cluster) -> None:
@@ -105,6 +105,7 @@ def test_a_killed_child_is_back_and_nobody_else_holds_the_vip(cluster, name: str
     pid = d1.child(name)
     assert pid > 0
     table = d1.ipvs()
+    d2.await_adverts(1)  # the peer's down timer has just started
     os.kill(pid, signal.SIGKILL)
     back = wait(lambda: d1.child(name) not in (None, pid), 5)
     assert back is not None

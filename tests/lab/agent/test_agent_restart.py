@@ -37,8 +37,10 @@ LOADED = """virtual_server 192.168.140.140 8080 {
     }
 }
 """
-INTERVAL = 3
-"""Seconds between adverts. A busy machine may need five to start a killed VRRP process; the peer waits for eleven."""
+INTERVAL = 10
+"""Seconds between adverts. A VRRP process that is killed just before an advert has two intervals to come back, and a
+busy guest needs seven seconds. test_restart_adverts.py checks that a planned restart misses no advert at all.
+"""
 FULL = {
     f"TCP {VIP}:80 wrr": {"192.168.140.137:80": 1, "192.168.140.139:80": 1},
     f"TCP {VIP}:8080 rr": {"192.168.140.137:8080": 1, "192.168.140.139:8080": 1},
@@ -133,7 +135,10 @@ def test_no_request_fails(cluster, way: str) -> None:
 
     becomes(replaced, new, 60)
     assert wait(d1.serves, 60, 0.1) is not None
-    time.sleep(1.5 if way in ("reloaded", "checker killed") else 3.6 * INTERVAL + 1)  # the peer's active-down interval
+    if way in ("reloaded", "checker killed"):
+        time.sleep(1.5)
+    else:
+        cluster.d2.await_adverts(2)  # the second one shows that the timer of the new process runs
     figures, odd = load.stop(), watch.stop()
     print(f"{way}: {figures}")
     assert (figures["failed"], odd) == ({}, []), f"{d1.log()[-1500:]}\n--- d2\n{cluster.d2.log()[-700:]}"

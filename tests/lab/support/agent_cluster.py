@@ -101,6 +101,16 @@ class Director(Host):
         except OSError:
             return False
 
+    def await_adverts(self, count: int) -> None:
+        """Wait until this director has received `count` more adverts."""
+
+        def count_adverts() -> int:
+            instance = unix.ask({"command": "status"}, self.socket, 30)["status"]["vrrp"]["instances"]["VI_1"]
+            return instance["counters"].get("advert_received", 0)
+
+        target, timeout = count_adverts() + count, 30 + count * self.facts["interval"]
+        assert wait(lambda: count_adverts() >= target, timeout, 0.2) is not None, f"{self.name} receives no adverts"
+
     def child(self, name: str) -> int | None:
         """The process id of a child; never 0, with which os.kill signals the tests themselves."""
         for entry in Path("/proc").glob("[0-9]*"):
