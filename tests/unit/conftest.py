@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Unit tests run on the machine itself: none of them may start a director there."""
+"""Unit tests run on the machine itself: none of them may start a director or change the packet filter there."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ import socket
 import pytest
 
 from lvs_agent.parent import start
+from lvs_agent.peers import takeover_filter_io
+from lvs_agent.peers_process import sharing_io
 
 
 @pytest.fixture(autouse=True)
@@ -20,6 +22,17 @@ def no_director_on_this_machine(monkeypatch) -> None:
         raise AssertionError("this test would run a director on this machine: use a mark of tests/lab")
 
     monkeypatch.setattr(start, "Parent", serve)
+
+
+@pytest.fixture(autouse=True)
+def no_packet_filter_on_this_machine(monkeypatch) -> None:
+    """Fails a test in which the agent would run nft or iptables."""
+
+    def run_program(words, _text=""):
+        raise AssertionError(f"this test would run {words[0]} on this machine: use a mark of tests/lab")
+
+    for module in (takeover_filter_io, sharing_io):
+        monkeypatch.setattr(module, "run_program", run_program)
 
 
 @pytest.fixture

@@ -7,7 +7,9 @@ from __future__ import annotations
 import io
 import socket
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any, Callable
+from unittest import mock
 
 import pytest
 from linked_pair import KEY, Kernel, line
@@ -15,6 +17,7 @@ from linked_pair import KEY, Kernel, line
 from lvs_agent.ipc import direct_io
 from lvs_agent.loop import Loop
 from lvs_agent.peers.takeover_filter import TakeoverFilter
+from lvs_agent.peers.takeover_filter_io import Rules
 from lvs_agent.peers_process import exchange, transfer_io
 from lvs_agent.peers_process.directors import Directors, Host
 from lvs_agent.plan.peers import Plan
@@ -36,7 +39,8 @@ def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[...
                 checked=False,
                 quiet=TakeoverFilter(),
             )
-            one = Directors(loop, told.append, line_ends[number], Host.open(loop), plan)
+            host = replace(Host.open(loop), rules=lambda: mock.Mock(spec=Rules))
+            one = Directors(loop, told.append, line_ends[number], host, plan)
             kernels[id(one.host.exchange)] = kernel = Kernel(lines, loses if number else 0)
             made.append((one, told, kernel, plan))
         return (loop, *made)

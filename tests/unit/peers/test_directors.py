@@ -19,6 +19,7 @@ from lvs_agent.ipc import messages
 from lvs_agent.loop import Loop
 from lvs_agent.peers_process import exchange, samples, transfer_io
 from lvs_agent.peers_process.status import list_problems, report
+from lvs_agent.peers_process.worker_io import Worker
 from lvs_agent.plan.peers import plan as plan_peers
 from lvs_agent.plan.process import PEER_WAIT
 from lvs_agent.vrrp.router import Settings, State, create
@@ -98,6 +99,7 @@ def test_the_default_wait_cuts_off_only_a_transfer_without_progress(pair, monkey
     monkeypatch.setattr(transfer_io, "_READS", 1)
     monkeypatch.setattr(transfer_io.slices, "SLICE", 0)
     monkeypatch.setattr(transfer_io.slices, "REST", PEER_WAIT * (100 if stalls else 0.1))
+    monkeypatch.setattr(Worker, "run", lambda _worker, work, done: done(work()))  # a thread takes real time
     loop, (serves, _told, _kernel, plan), (returns, told, kernel, other) = pair(500)
     begin = now = loop.now()
     loop.now = lambda: now
@@ -246,9 +248,8 @@ def test_a_closed_port_is_not_blamed_on_the_file(pair: Callable[..., Any]) -> No
     assert report(one)["directors"]["127.0.0.1"]["trouble"] == "Connection refused"
 
 
-def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pair, monkeypatch) -> None:
+def test_connections_are_fetched_from_a_master_that_reports_the_switch_first(pair) -> None:
     """A busy parent passes this director's own new state on later than the link brings the other one's."""
-    monkeypatch.setattr("lvs_agent.peers.takeover_filter_io.run_program", lambda _words, _text: (True, ""))
     loop, *both = pair(5)
     (old, *_rest), (new, _told, kernel, _plan) = both
     old.on_states({"VI_1": "MASTER"})
