@@ -28,6 +28,7 @@ from long_answers import CHECKS, Server, outcome_of
 from netns import wait
 from speaker import Speaker
 
+from lvs_agent.checks.protocols import http2  # noqa: F401 - compiling its library is not the cost of an answer
 from lvs_agent.control import client, logs, unix
 from lvs_agent.monitoring import http_io
 from lvs_agent.notify import mail as mails
