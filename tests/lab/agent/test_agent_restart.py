@@ -39,7 +39,7 @@ LOADED = """virtual_server 192.168.140.140 8080 {
 """
 INTERVAL = 10
 """Seconds between adverts. A VRRP process that is killed just before an advert has two intervals to come back, and a
-busy guest needs seven seconds. test_restart_adverts.py checks that a planned restart misses no advert at all.
+busy guest needs seven seconds. test_restart_adverts.py checks planned restarts with short intervals.
 """
 FULL = {
     f"TCP {VIP}:80 wrr": {"192.168.140.137:80": 1, "192.168.140.139:80": 1},
