@@ -66,6 +66,11 @@ class _Pending:
     on_status: Callable[[str], None]
     problems: list[Problem]
 
+    def mark_silent(self, name: str) -> None:
+        """Record that a child gave no part, so that the status does not look clean without its problems."""
+        self.parts[name] = None
+        self.status["processes"].setdefault(name, {"pid": None, "deaths": 0})["silent"] = True
+
 
 class Statuses:
     """Requests the children's parts and combines them."""
@@ -109,9 +114,11 @@ class Statuses:
             self._finish(number)
 
     def on_child_end(self, name: str) -> None:
-        """Stop waiting for the parts of a child that has ended."""
+        """Stop waiting for the parts of a child that has ended. Unless it was told to stop, that is a problem."""
         for number, pending in list(self._pending.items()):
             if name in pending.missing:
+                if self._children[name].needed:
+                    pending.mark_silent(name)
                 self.collect(number, name, None)
 
     def _finish(self, number: int) -> None:
@@ -119,8 +126,7 @@ class Statuses:
         self._loop.wake(("status", number), None, lambda _now: None)
         if pending is not None:
             for name in pending.missing:
-                pending.parts[name] = None
-                pending.status["processes"].setdefault(name, {"pid": None, "deaths": 0})["silent"] = True
+                pending.mark_silent(name)
             parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
             whole: Any = {**pending.status, **parts}
             all_problems = problems.collect(whole, pending.problems)

@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import signal
+import socket
 import subprocess
 import sys
 from typing import TYPE_CHECKING
@@ -33,9 +35,6 @@ if TYPE_CHECKING:
     ],
 )
 def test_a_malformed_request_gets_an_error_and_nothing_else(agent: Agent, line: bytes, says: str) -> None:
-    import json
-    import socket
-
     with socket.socket(socket.AF_UNIX) as sock:
         sock.settimeout(10)
         sock.connect(agent.socket)
@@ -96,3 +95,19 @@ def test_which_file_is_served(agent: Agent, tmp_path, capfd) -> None:
     assert operate.served_file(str(tmp_path / "nobody")) == "/etc/keepalived/keepalived.conf"
     assert cli.main(["segment", "--socket", agent.socket]) == 3
     assert "x.conf: No such file" in capfd.readouterr().err
+
+
+@pytest.mark.parametrize("name", ["vrrp", "checker"])
+def test_a_child_that_dies_before_it_answers_is_a_critical_problem(agent: Agent, name: str) -> None:
+    pid = agent.child(name)
+    with socket.socket(socket.AF_UNIX) as sock:
+        sock.settimeout(60)
+        sock.connect(agent.socket)
+        os.kill(pid, signal.SIGSTOP)
+        sock.sendall(b'{"command": "status"}\n')
+        agent.ask(command="ping")  # the parent has the earlier request by now
+        with contextlib.suppress(ProcessLookupError):  # its watchdog may be first
+            os.kill(pid, signal.SIGKILL)
+        status = json.loads(sock.makefile().readline())["status"]
+    problems = [(one["code"], one["severity"], one["subject"]) for one in status["problems"]]
+    assert ("process-down", "critical", name) in problems
