@@ -51,6 +51,9 @@ breaking_changes:
   - >-
     With ``enable_script_security``, a script needs a user (its own, ``script_user``, or the
     account ``keepalived_script``), as in keepalived.
+  - >-
+    ``lvs-agent dump --mask --format conf`` of earlier commits hid no secrets. Change the passwords and keys in any such output
+    that you have shared.
   - Copy ``extensions/monitoring/lvs-agent.rules.yml`` again; it has new and corrected alerts.
   - >-
     The role ``director`` sizes the IPVS connection table by the host's memory. That takes effect at

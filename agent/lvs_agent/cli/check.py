@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, fold, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, files_io, fold
 
 from ..config.load import Config, Unreadable, cluster, load
 from .parser import parser
@@ -20,10 +21,18 @@ OK, WARNED, ERRORS, UNREADABLE = 0, 1, 2, 3
 
 def print_findings(config: Config, form: str) -> None:
     """Print the findings on stderr, unless the format is json."""
-    if form == "json":
-        return
+    if form != "json":
+        _print_folded(config.findings)
+
+
+def print_skipped(findings: Sequence[Finding]) -> None:
+    """Print the mistakes that a start skips on stderr: a command's result does not show that they are left out."""
+    _print_folded([finding for finding in findings if finding.tolerated])
+
+
+def _print_folded(findings: Sequence[Finding]) -> None:
     colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
-    for finding in fold(config.findings):
+    for finding in fold(findings):
         print(finding.render(colour), file=sys.stderr)
 
 
@@ -73,8 +82,9 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
             config = replace(config, findings=tuple(one for one in config.findings if one.code != "weight-too-small"))
         configs.append(config)
         print_findings(config, options.format)
-        if options.format == "text" and config.errors and config.document == model.Document():
-            _print_other_format(path, config)
+        if options.format == "text" and config.errors and os.path.isfile(path):  # a pipe cannot be read again
+            with contextlib.suppress(OSError):
+                report_other_format(path, files_io.read_text(path))
         findings += [(path, finding) for finding in config.findings]
         levels = [finding.level for finding in fold(config.findings)]
         if config.errors:
@@ -98,14 +108,14 @@ def check(arguments: list[str], tolerated_status: int = OK) -> int:
     return worst
 
 
-def _print_other_format(path: str, config: Config) -> None:
-    """Print which command reads the file, if it has another known format."""
-    from ..convert.conversion import detect_format  # noqa: PLC0415 - only a mistake needs it
+def report_other_format(path: str, text: str) -> bool:
+    """Whether the file has another known format. If so, print which."""
+    from .other_formats import describe_other_format  # noqa: PLC0415 - `check` needs it only after a mistake
 
-    name = detect_format("\n".join(finding.source_line for finding in config.findings))
-    if name in ("description", "ldirectord", "piranha", "ipvsadm"):  # the others can be lines of a broken file
-        remedy = "the playbook lvs.cluster.site checks it" if name == "description" else "lvs-agent convert reads it"
-        print(f"lvs-agent: {path} is not a keepalived.conf: {remedy}", file=sys.stderr)
+    description = describe_other_format(text)
+    if description:
+        print(f"lvs-agent: {path} is not a keepalived.conf: {description}", file=sys.stderr)
+    return bool(description)
 
 
 def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Finding]:

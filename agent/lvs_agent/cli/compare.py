@@ -8,7 +8,7 @@ import json
 import sys
 
 from ..control import unix
-from .check import ERRORS, OK, UNREADABLE, print_findings, read
+from .check import ERRORS, OK, UNREADABLE, print_findings, print_skipped, read
 from .operate import request_parser, served_file
 
 
@@ -25,6 +25,7 @@ def diff(arguments: list[str]) -> int:
     if config.errors:
         print_findings(config, "text")
         return ERRORS
+    print_skipped(config.findings)
     from ..plan.table_diff import Running, changes, kernel_table  # noqa: PLC0415 - for diff alone
 
     try:
@@ -64,6 +65,7 @@ def segment(arguments: list[str]) -> int:
     if config.errors:
         print_findings(config, "text")
         return ERRORS
+    print_skipped(config.findings)
     from .. import segment_process as segment_child  # noqa: PLC0415 - for segment alone
 
     return segment_child.command(config.document, options.seconds, as_json=options.json)

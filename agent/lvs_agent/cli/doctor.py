@@ -19,11 +19,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 
 from ..control import unix
-from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, read
+from .check import ERRORS, OK, UNREADABLE, WARNED, print_findings, print_skipped, read
 from .operate import request_parser, served_file
 
 if TYPE_CHECKING:
     from ..config.load import Config
+    from ..status_types import Status
 
 _SCRIPT_REMEDY = "make the script exist, begin with #!, and belong to root: chown root: FILE; chmod 755 FILE"
 _FILE_REMEDIES = {
@@ -52,6 +53,7 @@ def main(arguments: list[str]) -> int:
     if config.errors:
         print_findings(config, "text")
         return ERRORS
+    print_skipped(config.findings)
     try:
         findings = examine_host(config, options.socket)
     except host_io.ProbeError as error:
@@ -78,12 +80,19 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
         for one in config.findings
         if one.code in _FILE_REMEDIES
     ]
-    if not facts.engines:
+    status = _ask_status(socket_path) if "lvs-agent" in facts.engines or not facts.engines else None
+    # Outside its unit an agent is recognised by these children, which a file need not start.
+    is_idle = status is not None and not {"vrrp", "checker"} & set(status["processes"])
+    if "lvs-agent" in facts.engines or is_idle:
+        findings += engine_state.check_status(status)
+    elif not facts.engines:
         cause = "neither lvs-agent nor keepalived runs"
         findings.append(Finding(WARNING, "no-engine", cause, "systemctl enable --now lvs-agent"))
-    elif "lvs-agent" in facts.engines:
-        try:
-            findings += engine_state.check_status(unix.ask({"command": "status"}, socket_path).get("status"))
-        except (OSError, ValueError):
-            findings += engine_state.check_status(None)
     return sorted(findings, key=lambda finding: finding.level != ERROR)
+
+
+def _ask_status(socket_path: str) -> Status | None:
+    try:
+        return unix.ask({"command": "status"}, socket_path).get("status")
+    except (OSError, ValueError):
+        return None

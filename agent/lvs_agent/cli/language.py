@@ -10,9 +10,11 @@ import sys
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain as catalogue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, formatter, mapping, suggest, write
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import masked
 
 from ..atomic_io import replace_file
 from ..text import octets
+from .check import print_skipped, report_other_format
 from .output import data
 from .parser import parser
 
@@ -49,21 +51,21 @@ def fmt(arguments: list[str]) -> int:
 def _format_file(path: str, *, check: bool, in_place: bool) -> int:
     try:
         text = files_io.read_text(path)
+        if report_other_format(path, text):
+            return 2
         formatted = formatter.fmt(text, path)
         if check:
             return 0 if formatted == text else 1
-        if not in_place:
-            data(formatted)
-        elif formatted != text:
+        if in_place and formatted != text:
             _replace(path, formatted)
     except formatter.CannotFormat as error:
         print(f"lvs-agent: {path}: left as it is: {error}", file=sys.stderr)
         return 2
-    except BrokenPipeError:  # of the output, not of the file
-        raise
     except OSError as error:
         print(f"lvs-agent: {path}: {error.strerror}", file=sys.stderr)
         return 3
+    if not in_place:
+        data(formatted)
     return 0
 
 
@@ -90,6 +92,7 @@ def dump(arguments: list[str]) -> int:
             reading = files_io.read_file(options.file, config_id=options.config_id, ask_machine=False)
             document = None if reading.errors else reading.document
             errors = [finding.render(colour=False) for finding in reading.errors]
+            print_skipped(reading.findings)
     except OSError as error:
         print(f"lvs-agent: {options.file}: {error.strerror}", file=sys.stderr)
         return 3
@@ -98,7 +101,10 @@ def dump(arguments: list[str]) -> int:
     if document is None:
         return 2
     try:
-        data(mapping.to_json(document, mask=options.mask) if options.format == "json" else write(document))
+        if options.format == "json":
+            data(mapping.to_json(document, mask=options.mask))
+        else:
+            data(masked(write(document)) if options.mask else write(document))
     except ValueError as error:  # a file can hold a value that no line of one's own can
         print(f"lvs-agent: {options.file}: {error}", file=sys.stderr)
         return 2

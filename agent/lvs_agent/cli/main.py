@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import errno
 import io
 import sys
 
@@ -29,12 +30,20 @@ def usage() -> str:
 def main(arguments: list[str] | None = None) -> int:
     """Run the command. A command line that begins with an option means `run`, as for keepalived."""
     try:
-        return _dispatch(arguments)
+        status = _dispatch(arguments)
+        if status == 0 and sys.stdout:
+            sys.stdout.flush()
     except BrokenPipeError:
         sys.stderr.close()
         return 1
+    except OSError as error:
+        if error.errno not in (errno.ENOSPC, errno.EDQUOT) or error.filename:
+            raise
+        print(f"lvs-agent: the output cannot be written: {error.strerror}", file=sys.stderr)
+        return 3
     except KeyboardInterrupt:
         return 130
+    return status
 
 
 def _dispatch(arguments: list[str] | None) -> int:

@@ -81,6 +81,7 @@ def _try_request(
 def status(arguments: list[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
     p = request_parser("status", "Show the running agent's problems, virtual routers and servers.")
+    p.epilog = "exit status: 0 the agent answered, also if it has problems; 3 it did not"
     p.add_argument("--json", action="store_true", help="print JSON; with --watch, one document on each line")
     p.add_argument(
         "--watch",
@@ -162,7 +163,9 @@ def reload(kind: str, arguments: list[str]) -> int:
             "restarting",
         ),
     }[kind]
-    path = request_parser(kind, text).parse_args(arguments).socket
+    p = request_parser(kind, text)
+    p.epilog = "exit status: 0 done, 2 refused, 3 the agent does not answer"
+    path = p.parse_args(arguments).socket
     answer = send_request({"command": kind}, path)
     if answer is None:
         return UNREADABLE

@@ -11,7 +11,7 @@ import sys
 from collections.abc import Sequence
 
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
-from .check import read
+from .check import print_findings, print_skipped, read
 
 SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
 """Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
@@ -36,9 +36,9 @@ def main(arguments: list[str]) -> int:
     if config is None:
         return UNREADABLE
     if config.errors:
-        for finding in config.findings:
-            print(finding.render(sys.stderr.isatty() and "NO_COLOR" not in os.environ), file=sys.stderr)
+        print_findings(config, "text")
         return ERRORS
+    print_skipped(config.findings)
     proofs = prove(config.document)
     if options.format == "json":
         print(json.dumps([_as_json(proof) for proof in proofs], indent=1))

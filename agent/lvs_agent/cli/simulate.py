@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 import sys
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
@@ -16,7 +15,7 @@ from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
-from .check import read
+from .check import print_findings, print_skipped, read
 
 DONE, ERRORS, UNREADABLE = 0, 2, 3
 """Exit statuses: done; an error in the file or in an option; the file cannot be read."""
@@ -52,9 +51,9 @@ def main(arguments: list[str]) -> int:
     if config is None:
         return UNREADABLE
     if config.errors:
-        for finding in config.findings:
-            print(finding.render(sys.stderr.isatty() and "NO_COLOR" not in os.environ), file=sys.stderr)
+        print_findings(config, "text")
         return ERRORS
+    print_skipped(config.findings)
     services = [
         each
         for each in plan_checks.plan(config.document).services.values()

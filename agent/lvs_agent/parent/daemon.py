@@ -360,7 +360,8 @@ class Parent:
             self._apply_roles()
             log.info(events.RELOADED, self.options.file)
         self._report_ready()
-        return list(config.rendered)
+        idle = [f"warning: {one.text}" for one in self._list_problems() if one.code == "nothing-configured"]
+        return [*config.rendered, *([] if config.errors else idle)]
 
     def restart(self, answer: Answer) -> None:
         """Replace this process by the program now on disk; the children serve until it has started its own. The file is

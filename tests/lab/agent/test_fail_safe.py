@@ -129,10 +129,14 @@ def test_an_emptied_file_is_a_problem(segment) -> None:
     director.up(LINK + instance(150))
     peers = director.pid("peers")
     director.conf.write_text("")
-    assert director.ask("reload")["ok"]
+    answer = director.ask("reload")
+    assert answer["ok"]
+    assert "this director serves nothing" in "".join(answer["findings"])
     assert director.problems() == {"nothing-configured"}
     director.expect(lambda: not os.path.exists(f"/proc/{peers}"))
     assert "peer_key" not in director.log()
+    findings = json.loads(director.run("sh", "-c", '"$@" || :', "sh", *director.command("doctor", "--json")))
+    assert {one["code"] for one in findings} & {"nothing-configured", "no-engine"} == {"nothing-configured"}
     director.conf.write_text(instance(150))
     assert director.ask("reload")["ok"]
     director.expect(lambda: not director.problems())

@@ -81,6 +81,7 @@ COMMANDS = (
     ("check", "{conf}"),
     ("check", "--format", "json", "{conf}"),
     ("dump", "--mask", "{conf}"),
+    ("dump", "--mask", "--format", "conf", "{conf}"),
     ("status",),
     ("status", "--json"),
     ("reload",),
