@@ -104,7 +104,9 @@ def test_the_tests_install_no_server_and_enable_no_service(root):
 def test_the_install_gives_the_collection_and_the_agent(root):
     (block,) = [block.text for block in pages.blocks(README) if "ansible-galaxy" in block.text]
     run(root, "apt-get -q -y install --no-install-recommends python3-venv")
-    use = "cd /; lvs-agent explain unknown-keyword; ansible-playbook --syntax-check -i localhost, lvs.cluster.site"
-    output = run(root, block + use)
+    run(root, "rm -rf .ansible")  # the demo's link to the checkout
+    use = "lvs-agent explain unknown-keyword; ansible-playbook --syntax-check -i localhost, lvs.cluster.site"
+    output = run(root, f"{block}{use}; cd /; {use}")
+    assert "will not be picked up" not in output
     assert "Wrong:" in output
-    assert "playbook: " in output
+    assert output.count("playbook: ") == 2
